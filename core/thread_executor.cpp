@@ -13,6 +13,9 @@ namespace {
 
 // Maximum number of tasks per loan, so that a thread that reads from peers soon gets back to it.
 constexpr int kMaxOnLoan = 16;
+// A thread that finds its tasks on loan looks again by itself. Otherwise the lender would have to
+// wake it for its next timer, just when a client waits for the response.
+constexpr std::int64_t kLookAgainUs = 1'000;
 
 thread_local ThreadLoan* loan_of_this_thread = nullptr;
 thread_local LoanAfterwards* work_of_this_thread = nullptr;
@@ -36,7 +39,8 @@ void ThreadExecutor::add(Task task, bool may_borrow) {
   {
     const std::lock_guard lock(mutex_);
     if (stopped_) return;
-    tasks_.push_back(std::move(task));
+    tasks_.push_back({.task = std::move(task),
+                      .lender = may_borrow ? std::this_thread::get_id() : std::thread::id()});
     // A busy thread looks at the queue again before it waits.
     if (waiting_ == 0 || on_loan_) return;
     // The one that borrows for brief tasks only may have others before this one, for which its own
@@ -47,7 +51,7 @@ void ThreadExecutor::add(Task task, bool may_borrow) {
       return;
     }
   }
-  wake_.notify_one();
+  wake_->notify_one();
 }
 
 void ThreadExecutor::post_at(std::int64_t when_us, Task task) {
@@ -57,21 +61,21 @@ void ThreadExecutor::post_at(std::int64_t when_us, Task task) {
     timers_.push({when_us, timer_sequence_++, std::make_shared<Task>(std::move(task))});
     if (on_loan_ || !has_earlier_timer()) return;
   }
-  wake_.notify_one();
+  wake_->notify_one();
 }
 
 void ThreadExecutor::stop() {
   {
     std::unique_lock lock(mutex_);
     stopped_ = true;
-    wake_.notify_all();
-    wake_.wait(lock, [this] { return !on_loan_; });
+    wake_->notify_all();
+    wake_->wait(lock, [this] { return !on_loan_; });
   }
   for (std::thread& thread : threads_) {
     if (thread.joinable()) thread.join();
   }
   // Destroying a dropped task may post another one, so this happens outside the lock.
-  std::deque<Task> dropped;
+  std::deque<Posted> dropped;
   decltype(timers_) dropped_timers;
   {
     const std::lock_guard lock(mutex_);
@@ -93,12 +97,10 @@ void ThreadExecutor::run() {
 }
 
 int ThreadExecutor::run_on_loan(const ThreadLoan& loan, int most) {
-  // Timers, and tasks that have come since, may take long.
-  if (borrows_ == Borrows::brief) most = std::min(most, 1);
   std::unique_lock lock(mutex_);
   Task task;
   int ran = 0;
-  while (ran < most && !stopped_ && (borrows_ == Borrows::brief ? take_posted(task) : take(task))) {
+  while (ran < most && !stopped_ && take_on_loan(task)) {
     ++ran;
     lock.unlock();
     task();
@@ -108,9 +110,11 @@ int ThreadExecutor::run_on_loan(const ThreadLoan& loan, int most) {
     if (is_wanted_back) break;
   }
   on_loan_ = false;
-  // Notifies with the lock held, because the thread that waits in stop() may destroy this object
-  // next.
-  if (stopped_ || !tasks_.empty() || has_earlier_timer()) wake_.notify_all();
+  if (!stopped_ && tasks_.empty() && !has_earlier_timer()) return ran;
+  // A thread that is woken while the lock is held goes straight back to sleep.
+  const auto wake = wake_;
+  lock.unlock();
+  wake->notify_all();
   return ran;
 }
 
@@ -125,20 +129,28 @@ bool ThreadExecutor::take(Task& task) {
 
 bool ThreadExecutor::take_posted(Task& task) {
   if (tasks_.empty()) return false;
-  task = std::move(tasks_.front());
+  task = std::move(tasks_.front().task);
   tasks_.pop_front();
   return true;
+}
+
+bool ThreadExecutor::take_on_loan(Task& task) {
+  if (borrows_ == Borrows::all) return take(task);
+  // What is brief for an HTTP thread may be too long for the one that reads from peers.
+  return !tasks_.empty() && tasks_.front().lender == std::this_thread::get_id() &&
+         take_posted(task);
 }
 
 bool ThreadExecutor::next(std::unique_lock<std::mutex>& lock, Task& task) {
   while (!stopped_) {
     if (!on_loan_ && take(task)) return true;
     ++waiting_;
-    sleeps_until_us_ = on_loan_ || timers_.empty() ? kForever : timers_.top().when_us;
+    sleeps_until_us_ = timers_.empty() ? kForever : timers_.top().when_us;
+    if (on_loan_) sleeps_until_us_ = std::max(sleeps_until_us_, now_us() + kLookAgainUs);
     if (sleeps_until_us_ == kForever) {
-      wake_.wait(lock);
+      wake_->wait(lock);
     } else {
-      wake_.wait_until(lock, deadline_at(sleeps_until_us_));
+      wake_->wait_until(lock, deadline_at(sleeps_until_us_));
     }
     --waiting_;
   }

@@ -63,6 +63,12 @@ class ThreadExecutor final : public ProcessExecutor {
     }
   };
 
+  struct Posted {
+    Task task;
+    // The thread that may run it on loan although it is not the executor's, if any.
+    std::thread::id lender;
+  };
+
   void add(Task task, bool may_borrow);
   void run();
   // Runs up to `most` tasks on the calling thread, and returns how many.
@@ -71,6 +77,8 @@ class ThreadExecutor final : public ProcessExecutor {
   bool take(Task& task);
   // Leaves out timers.
   bool take_posted(Task& task);
+  // Returns false if the next task is one for the executor's own thread.
+  bool take_on_loan(Task& task);
   // Returns false once stopped.
   bool next(std::unique_lock<std::mutex>& lock, Task& task);
   bool has_tasks();
@@ -79,8 +87,10 @@ class ThreadExecutor final : public ProcessExecutor {
   const Borrows borrows_;
   // Guards all members below except threads_.
   std::mutex mutex_;
-  std::condition_variable wake_;
-  std::deque<Task> tasks_;
+  // Shared with a lender, who may still be notifying when stop() has returned.
+  const std::shared_ptr<std::condition_variable> wake_ =
+      std::make_shared<std::condition_variable>();
+  std::deque<Posted> tasks_;
   std::priority_queue<Timer, std::vector<Timer>, std::greater<>> timers_;
   std::uint64_t timer_sequence_ = 0;
   std::size_t waiting_ = 0;

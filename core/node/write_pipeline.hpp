@@ -210,8 +210,10 @@ class WritePipeline {
   CommitQueue queue_;
   // [any]
   SlowTransactions slow_transactions_;
+  // About as long as the flush of the log, for which the same thread waits afterwards.
+  static constexpr std::int64_t kShortUs = 300;
   // [any] Of transactions that ran alone. Unknown ones are not short.
-  QueryTimes run_times_{QueryTimes::kShortUs, 2 * QueryTimes::kShortUs};
+  QueryTimes run_times_{kShortUs, 2 * kShortUs};
   std::atomic<bool> is_scheduled_ = false;
   WriteAllowance allowance_;
   std::optional<InFlight> in_flight_;

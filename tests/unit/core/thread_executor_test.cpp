@@ -102,6 +102,23 @@ TEST_CASE("an executor that borrows for brief tasks leaves all others to its own
   CHECK(runner_of(executor) == own);
 }
 
+TEST_CASE("a loan runs all brief tasks that its thread has posted, and none of another thread") {
+  ThreadExecutor executor("borrower", 1, Borrows::brief);
+  const std::thread::id own = runner_of(executor);
+  wait_until_idle(executor);
+  std::promise<std::thread::id> second;
+  std::promise<std::thread::id> foreign;
+  {
+    const ThreadLoan loan;
+    executor.post_brief([] {});
+    executor.post_brief([&] { second.set_value(std::this_thread::get_id()); });
+    const std::jthread other(
+        [&] { executor.post_brief([&] { foreign.set_value(std::this_thread::get_id()); }); });
+  }
+  CHECK(second.get_future().get() == std::this_thread::get_id());
+  CHECK(foreign.get_future().get() == own);
+}
+
 TEST_CASE("a loan can serve a writer and its log by turns, and then one task of others") {
   ThreadExecutor writer("writer", 1, Borrows::brief);
   ThreadExecutor log("log", 1, Borrows::all);
