@@ -38,10 +38,21 @@ class Judge {
         });
   }
 
-  void steady(const std::string& name, double times) {
-    add(fmt::format("{}, {} connections: p99 below {} × p50", name, many_, times), false, times,
+  void sooner_than(const std::string& name, const std::string& other) {
+    add(fmt::format("{}, 1 connection: p50 at most 1 × {}", name, other), false, 1,
         [=, this](const std::string& subject) -> std::optional<double> {
-          const Measurement* const ours = find(measurements_, subject, name, many_);
+          const Measurement* const ours = find(measurements_, subject, name, 1);
+          const Measurement* const theirs = find(measurements_, other, name, 1);
+          if (ours == nullptr || theirs == nullptr) return std::nullopt;
+          return ratio(static_cast<double>(ours->latency(0.5).count()),
+                       static_cast<double>(theirs->latency(0.5).count()));
+        });
+  }
+
+  void steady(const std::string& name, std::size_t connections, double times) {
+    add(fmt::format("{}, {} at once: p99 below {} × p50", name, connections, times), false, times,
+        [=, this](const std::string& subject) -> std::optional<double> {
+          const Measurement* const ours = find(measurements_, subject, name, connections);
           if (ours == nullptr) return std::nullopt;
           return ratio(static_cast<double>(ours->latency(0.99).count()),
                        static_cast<double>(ours->latency(0.5).count()));
@@ -105,7 +116,7 @@ std::vector<std::string> targets_of(const std::vector<Measurement>& measurements
   return targets;
 }
 
-bool is_acquired(const std::string& target) {
+bool is_ours(const std::string& target) {
   return std::ranges::find(kTopologies, target) != kTopologies.end();
 }
 
@@ -127,9 +138,13 @@ std::vector<Goal> judge(const std::vector<Measurement>& measurements, std::size_
   judge.at_least(kInserts, 8, "etcd", kInserts);
   judge.at_least(kInserts, 3, "PostgreSQL", kInserts);
   judge.at_least(kInserts, 0.25, kEcho, kInserts);
-  judge.steady(kInserts, 4);
-  judge.near_the_floor(kInserts, 2.5);
-  judge.at_least(kLocalReads, 0.6, kEcho, kLocalReads);
+  judge.at_least(kInserts, 0.8, kCopies, kInserts);
+  for (const char* const name : {kInserts, kLocalReads, kLinearizableReads})
+    judge.steady(name, many, 4);
+  judge.steady(kInserts, 1, 4);
+  judge.near_the_floor(kInserts, 1.7);
+  judge.sooner_than(kInserts, "PostgreSQL");
+  judge.at_least(kLocalReads, 0.7, kEcho, kLocalReads);
   judge.at_least(kLinearizableReads, 0.4, kEcho, kLocalReads);
   judge.bulk(kBulkInserts, 250'000);
   return std::move(judge).goals();
@@ -165,15 +180,15 @@ std::string ratios_to_markdown(const std::vector<Measurement>& measurements) {
   std::string text = "| how many times the rate of |";
   std::string line = "|---|";
   for (const std::string& target : targets) {
-    text += is_acquired(target) ? "" : fmt::format(" {} |", target);
-    line += is_acquired(target) ? "" : "---:|";
+    text += is_ours(target) ? "" : fmt::format(" {} |", target);
+    line += is_ours(target) ? "" : "---:|";
   }
   text += '\n' + line + '\n';
   for (const Measurement& ours : measurements) {
-    if (!is_acquired(ours.target)) continue;
+    if (!is_ours(ours.target)) continue;
     text += fmt::format("| {}, {}: {} |", ours.name, ours.connections, ours.target);
     for (const std::string& target : targets) {
-      if (is_acquired(target)) continue;
+      if (is_ours(target)) continue;
       const Measurement* const other = find(measurements, target, ours.name, ours.connections);
       const std::optional<double> value =
           other == nullptr ? std::nullopt : ratio(ours.median(), other->median());

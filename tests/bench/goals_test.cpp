@@ -38,6 +38,9 @@ TEST_CASE("a goal is met, missed or not measured, for each topology by itself") 
       measured(kThreeProcesses, kInserts, 1, 1'000, microseconds(501)),
       measured(kEmbedded, kBulkInserts, 1, 3, microseconds(300'000)),
       measured(kThreeProcesses, kBulkInserts, 1, 2, microseconds(500'000)),
+      measured(kCopies, kInserts, 64, 6'000, microseconds(10)),
+      measured(kTwoAndWitness, kInserts, 1, 1'000, microseconds(700)),
+      measured("PostgreSQL", kInserts, 1, 1'000, microseconds(600)),
       measured(kDisk, kDiskSync, 1, 1, microseconds(150)),
       measured(kLoopback, kTwoRoundTrips, 1, 1, microseconds(50)),
   };
@@ -49,6 +52,10 @@ TEST_CASE("a goal is met, missed or not measured, for each topology by itself") 
   CHECK_FALSE(result_of(goals, "rqlite", kEmbedded).value.has_value());
   CHECK_FALSE(result_of(goals, "rqlite", kEmbedded).is_met);
   CHECK(result_of(goals, "fdatasync", kEmbedded).value == doctest::Approx(2.5).epsilon(0.02));
+  CHECK(result_of(goals, kCopies, kEmbedded).is_met);
+  CHECK_FALSE(result_of(goals, kCopies, kThreeProcesses).is_met);
+  CHECK(result_of(goals, "at most 1 × PostgreSQL", kEmbedded).is_met);
+  CHECK_FALSE(result_of(goals, "at most 1 × PostgreSQL", kTwoAndWitness).is_met);
   CHECK(result_of(goals, "p99 below", kEmbedded).is_met);
   CHECK(result_of(goals, kBulkInserts, kEmbedded).value == doctest::Approx(1.2));
   CHECK(result_of(goals, kBulkInserts, kEmbedded).is_met);

@@ -27,7 +27,7 @@ int run(int argc, char** argv) {
   app.add_option("--commit", options.commit, "Named in the report");
   app.add_option("--only", options.only, "Of the table, the targets whose names contain this");
   app.add_option("--connections", options.connections, "Of the measurements with many")
-      ->check(CLI::Range(2, 1'024))
+      ->check(CLI::Range(1, 1'024))
       ->capture_default_str();
   CLI::Option* const rounds =
       app.add_option("--rounds", options.rounds)->check(CLI::Range(1, 100))->capture_default_str();
