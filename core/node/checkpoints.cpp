@@ -22,20 +22,12 @@ void Checkpoints::flush_if_due() {
   const CoreLimits& limits = node_.options.limits;
   const std::uint64_t flush_bytes =
       std::min<std::uint64_t>(limits.flush_bytes, limits.log_retain_bytes);
-  if (unflushed_bytes_ >= flush_bytes || unflushed_entries_ >= limits.flush_entries) flush();
+  if (unflushed_bytes_ >= flush_bytes || unflushed_entries_ >= limits.flush_entries)
+    trim_now(Drops::durable);
 }
 
-void Checkpoints::trim_now() {
-  is_short_of_space_ = true;
-  if (unflushed_entries_ > 0) {
-    flush();
-  } else {
-    compact_if_due();
-  }
-  is_short_of_space_ = false;
-}
-
-void Checkpoints::flush() {
+void Checkpoints::trim_now(Drops drops) {
+  if (unflushed_entries_ == 0) return compact_if_due(drops);
   unflushed_bytes_ = 0;
   unflushed_entries_ = 0;
   const auto durable = node_.options.engine->flush();
@@ -46,36 +38,45 @@ void Checkpoints::flush() {
   // to the first part.
   node_.durable = std::max(node_.durable,
                            node_.keeps(Rule::keep_log_of_series) ? *durable : node_.applied.index);
-  compact_if_due();
+  compact_if_due(drops);
+}
+
+Index Checkpoints::first_needed(Drops drops) const {
+  Index needed = node_.durable;
+  for (const Member& member : node_.membership.members) {
+    if (member.id == node_.id() || member.witness) continue;
+    if (drops == Drops::all_possible && node_.silence_us(member.id) > kAwayUs) continue;
+    const auto found = node_.reports.find(member.id);
+    if (found == node_.reports.end()) return 0;
+    const AppliedReport& report = found->second;
+    needed = std::min(needed, drops == Drops::durable ? report.durable : report.applied.index);
+  }
+  return drops == Drops::all_possible ? needed : std::min(needed, backed_up_to().load());
 }
 
 // The log is needed from the point where the least durable database ends. Data nodes keep only as
 // much of it as the limit allows, and a node that misses more gets a snapshot. A witness cannot
 // provide snapshots, so it keeps everything that is needed: if all data nodes but a lagging one are
 // lost, that one gets the rest from the witness. A backup needs the log, too.
-void Checkpoints::compact_if_due() {
+void Checkpoints::compact_if_due(Drops drops) {
   if (!node_.leads) return;
-  Index needed = node_.durable;
-  for (const Member& member : node_.membership.members) {
-    if (member.id == node_.id() || member.witness) continue;
-    const bool is_away = !node_.reaches(member.id) && node_.silence_us(member.id) > kAwayUs;
-    if (is_short_of_space_ && is_away) continue;
-    const auto report = node_.reports.find(member.id);
-    needed = std::min(needed, report == node_.reports.end() ? 0 : report->second.durable);
-  }
-  if (!is_short_of_space_) needed = std::min(needed, backed_up_to().load());
+  const Index needed = first_needed(drops);
   const Index surplus = surplus_below(node_.driver->view(), node_.options.limits.log_retain_bytes);
   Index floor = std::max(needed, std::min(surplus, node_.durable));
   // The receiver of the snapshot continues from there in the log. Without these entries it would
   // have to start over, again and again.
   if (const auto lent = snapshots_.log_needed_from()) floor = std::min(floor, *lent);
-  if (floor <= compacted_below_ && needed <= needed_from_) return;
+  // A node that lacks space is told again, because it may not have been able to follow last time.
+  if (drops == Drops::durable && floor <= compacted_below_ && needed <= needed_from_) return;
   compacted_below_ = std::max(compacted_below_, floor);
   needed_from_ = std::max(needed_from_, needed);
   for (const Member& member : node_.membership.members) {
     const bool keeps_all = member.witness && node_.keeps(Rule::witness_keeps_what_is_missing);
+    // Only its own full disk is a reason for a witness to drop what another node lacks.
+    const Drops its_own =
+        node_.is_short_of_space(member.id) ? drops : std::min(drops, Drops::applied);
     if (member.id != node_.id())
-      node_.send(member.id, CompactBelow{.index = keeps_all ? needed : floor});
+      node_.send(member.id, CompactBelow{.index = keeps_all ? first_needed(its_own) : floor});
   }
   node_.driver->compact(floor);
 }

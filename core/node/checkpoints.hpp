@@ -16,15 +16,24 @@ class Checkpoints {
   // Counts an entry that is about to be applied.
   void note(const Entry& entry);
   void flush_if_due();
+  // Which entries may go.
+  enum class Drops : std::uint8_t {
+    // Those that are durable in all databases.
+    durable,
+    // Those that all nodes have applied. Each keeps its own until they are durable.
+    applied,
+    // Also those that only a backup needs, or a node that has been away for a while.
+    all_possible,
+  };
   // As leader: compacts the log on all nodes, if there is anything to compact.
-  void compact_if_due();
-  // While space is short: also drops what only a backup needs.
-  void trim_now();
+  void compact_if_due(Drops drops = Drops::durable);
+  // Makes the database durable first, so that more can be compacted.
+  void trim_now(Drops drops);
   // Compacts the log as the leader asks.
   void handle(const NodeId& from, const CompactBelow& compact) const;
 
  private:
-  void flush();
+  Index first_needed(Drops drops) const;
 
   NodeContext& node_;
   const SnapshotTransfer& snapshots_;
@@ -33,7 +42,6 @@ class Checkpoints {
   // As leader: the indexes last announced to the other members.
   Index compacted_below_ = 0;
   Index needed_from_ = 0;
-  bool is_short_of_space_ = false;
 };
 
 }  // namespace quorate

@@ -54,8 +54,11 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   }
   const bool in_contact =
       is_viewer || (peer != view.peers.end() && view.now - peer->second.last_contact < contact_us);
+  node.detail = report.detail;
+  node.disk_free_bytes = report.free_bytes;
   if (member.witness) {
-    node.state = !leads ? "unknown" : in_contact ? "running" : "unreachable";
+    if (leads) node.lag = view.commit - std::min(view.commit, node.match_index);
+    node.state = leads ? state_of(report, node.lag, in_contact) : "unknown";
     return node;
   }
   const bool is_known = is_viewer || reported != view.reports.end();
@@ -64,8 +67,6 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   node.version = report.version;
   node.applied_index = report.applied.index;
   node.digest = is_known ? to_string(report.digest) : "";
-  node.detail = report.detail;
-  node.disk_free_bytes = report.free_bytes;
   node.url = report.api_url;
   node.lag =
       view.commit - std::min(view.commit, is_known ? report.applied.index : node.match_index);

@@ -179,7 +179,8 @@ void DbNode::sweep() {
   if (node_.stopped) return;
   node_.stall_watch.beat();
   const std::int64_t now = node_.now_us();
-  node_.options.writer.post_at(now + kSweepUs, [this] { sweep(); });
+  // Timers go before other tasks, so slow sweeps would leave those no turn.
+  node_.options.writer.post_at(now + kSweepUs, [this] { node_.post([this] { sweep(); }); });
   writes_.expire_queued(now);
   reads_.expire(now, space_.is_short());
   verifier_.expire(now);
@@ -210,20 +211,18 @@ void DbNode::check_database(std::int64_t now) {
 void DbNode::make_room() {
   const SpaceKeeper::Need need = space_.look();
   const bool lacks_entries = space_.awaits_space() || node_.driver->view().refuses_entries;
-  node_.explain(NodeContext::Topic::space,
-                lacks_entries ? "Its disk has no room for the latest changes. It catches up once "
-                                "there is more."
-                              : "");
+  node_.explain(NodeContext::Topic::space, lacks_entries ? kNoRoomForEntries : "");
   if (space_.awaits_space()) members_.yield_leadership(0);
   // Nodes may share a disk.
   if (space_.stays_short()) members_.yield_leadership(space_.free_bytes() + kMuchMoreRoomBytes);
-  if (need.refuse_writes) writes_.refuse_queued(space_.no_room());
+  if (need.refuse_writes) writes_.refuse_queued(space_.no_room(node_.mode));
+  if (need.compact_log) checkpoints_.trim_now(Checkpoints::Drops::applied);
   if (!need.free_space) return;
   if (space_.is_low()) {
     if (auto freed = node_.options.engine->free_space(); !freed)
       return node_.go_down(freed.error());
   }
-  checkpoints_.trim_now();
+  checkpoints_.trim_now(Checkpoints::Drops::all_possible);
   report_progress(true);
 }
 

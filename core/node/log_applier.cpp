@@ -9,8 +9,10 @@ namespace quorate {
 
 namespace {
 
-// After there was no space for the parts of a batch.
-constexpr std::int64_t kRereadAgainUs = 2'000'000;
+// After an entry did not fit, a node rests this many times as long as the attempt took.
+constexpr std::int64_t kRestFactor = 10;
+constexpr std::int64_t kLeastRestUs = 20'000;
+constexpr std::int64_t kMostRestUs = 10'000'000;
 
 // Every sound copy can apply committed entries, as the leader's did. So unless the disk failed or a
 // retry may help, this copy is to blame.
@@ -28,12 +30,13 @@ Error failure_to_apply(Error error, Index index) {
 
 bool LogApplier::apply_decided() {
   while (!node_.to_apply.empty() && node_.is_running() && !node_.stopped && !rereads_parts_ &&
-         node_.now_us() >= reread_not_before_us_) {
+         node_.now_us() >= retry_us_) {
     const Entry entry = node_.to_apply.front();
     if (writes_.waits_for_followers(entry)) return true;
+    if (!node_.held || !space_.awaits_space()) tried_us_ = node_.now_us();
     Result<bool> is_replaced = apply(entry);
     if (!is_replaced) {
-      if (space_.waits_for_space(entry, is_replaced.error())) return true;
+      if (waits_for_space(entry, is_replaced.error())) return true;
       if (const auto first = std::exchange(missing_from_, std::nullopt)) {
         reread_parts(*first, entry.index);
         return true;
@@ -55,6 +58,13 @@ bool LogApplier::apply_decided() {
     node_.publish();
     writes_.settle(entry);
   }
+  return true;
+}
+
+bool LogApplier::waits_for_space(const Entry& entry, const Error& why) {
+  if (!space_.waits_for_space(entry, why)) return false;
+  const std::int64_t now = node_.now_us();
+  retry_us_ = now + std::clamp(kRestFactor * (now - tried_us_), kLeastRestUs, kMostRestUs);
   return true;
 }
 
@@ -180,10 +190,9 @@ void LogApplier::reread_parts(Index next, Index last) {
     node_.post([this, next, last, part = std::move(part)] {
       if (!node_.is_running()) return;
       if (auto held = apply_batch(part); !held) {
-        if (!space_.waits_for_space(part, held.error()))
+        if (!waits_for_space(part, held.error()))
           return node_.go_down(failure_to_apply(held.error(), next));
         rereads_parts_ = false;
-        reread_not_before_us_ = node_.now_us() + kRereadAgainUs;
         return;
       }
       reread_parts(next + 1, last);
@@ -231,12 +240,13 @@ Result<void> LogApplier::commit_held(const Entry& entry) {
 void LogApplier::handle(const NodeId& from, PrepareRequest& request) {
   // From a leader that has been replaced.
   if (request.term < node_.leadership.term) return;
-  if (!node_.is_running()) {
-    return node_.send(from, PrepareReply{.term = request.term,
-                                         .batch = request.batch,
-                                         .refusal = Error{.code = ErrorCode::quarantined,
-                                                          .message = node_.detail}});
-  }
+  const auto refuse = [&](ErrorCode code, std::string why) {
+    node_.send(from, PrepareReply{.term = request.term,
+                                  .batch = request.batch,
+                                  .refusal = Error{.code = code, .message = std::move(why)}});
+  };
+  if (!node_.is_running()) return refuse(ErrorCode::quarantined, node_.detail);
+  if (space_.awaits_space()) return refuse(ErrorCode::disk_full, kNoRoomForEntries);
   if (request.base > node_.applied.index) {
     waiting_prepare_ = {from, std::move(request)};
     return;

@@ -43,6 +43,7 @@ class LogApplier {
   Result<void> apply_empty(const Entry& entry, const MetaChange& change);
   Result<void> apply_batch(const Entry& entry);
   Result<void> apply_membership(const Entry& entry);
+  bool waits_for_space(const Entry& entry, const Error& why);
   void reread_parts(Index next, Index last);
   Result<Differences> hold_part(BatchRecord record);
   Result<void> commit_held(const Entry& entry);
@@ -61,7 +62,9 @@ class LogApplier {
   bool rereads_parts_ = false;
   // The first part that is missing, after apply_batch() has failed for that reason.
   std::optional<Index> missing_from_;
-  std::int64_t reread_not_before_us_ = 0;
+  // When the latest attempt to apply an entry began, including parts that it had to read back.
+  std::int64_t tried_us_ = 0;
+  std::int64_t retry_us_ = 0;
 };
 
 }  // namespace quorate

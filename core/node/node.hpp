@@ -14,6 +14,10 @@
 
 namespace quorate {
 
+// What a node says about itself while it stays behind for lack of space.
+inline constexpr const char* kNoRoomForEntries =
+    "Its disk has no room for the latest changes. It catches up once there is more.";
+
 // All members may be called from any thread and return immediately.
 class Node {
  public:

@@ -32,6 +32,11 @@ std::int64_t NodeContext::silence_us(const NodeId& member) const {
   return now_us() - (reported == reported_us.end() ? leadership_since_us : reported->second);
 }
 
+bool NodeContext::is_short_of_space(const NodeId& member) const {
+  const auto report = reports.find(member);
+  return report != reports.end() && report->second.is_short_of_space;
+}
+
 bool NodeContext::in_contact(const Raft::PeerView& peer) const {
   return now_us() - peer.last_contact < to_us(options.timing.election_timeout);
 }

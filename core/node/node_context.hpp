@@ -159,6 +159,8 @@ class NodeContext {
   std::vector<NodeId> dual_write_nodes() const;
   // As leader: for how long this node has not reported.
   std::int64_t silence_us(const NodeId& member) const;
+  // As leader: whether this node has reported that its disk is nearly full.
+  bool is_short_of_space(const NodeId& member) const;
   // As leader: whether this peer was heard from within an election timeout.
   bool in_contact(const Raft::PeerView& peer) const;
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/node/node_context.hpp"
+#include "core/storage/prepare_limits.hpp"
 
 namespace quorate {
 
@@ -33,7 +34,7 @@ class SpaceKeeper {
   }
   // Whether a committed entry waits for space on this node's disk.
   bool awaits_space() const { return awaits_space_; }
-  Error no_room() const;
+  Error no_room(ConsistencyMode mode) const;
 
   // What to do now. look() is called periodically.
   struct Need {
@@ -41,6 +42,8 @@ class SpaceKeeper {
     bool refuse_writes = false;
     // Free the space that is used only for speed.
     bool free_space = false;
+    // As leader: another node is low on space, so compact the log as far as all have applied it.
+    bool compact_log = false;
   };
   Need look();
   void on_leadership_change() { full_node_.clear(); }
@@ -52,17 +55,16 @@ class SpaceKeeper {
 
   // As leader: whether an entry of this size may be proposed. If it is a part of a batch, the nodes
   // may still have to apply those before it.
-  bool has_room_for(std::size_t entry_bytes, std::size_t earlier_bytes = 0) const;
-  // As leader: how much one transaction may add to the content. Nodes may share a disk, and each
-  // writes it three times: to its log, to the database's own and into the database.
-  std::uint64_t room_to_grow() const;
+  bool has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
+                    std::size_t earlier_bytes = 0) const;
+  // As leader: how much one batch may add to the content, and how much of it the batch may write.
+  struct Room {
+    std::uint64_t growth_bytes = kAnyGrowth;
+    std::uint64_t write_bytes = kAnyGrowth;
+  };
+  Room room_for_batch(ConsistencyMode mode) const;
   // Whether writes must wait for space that is being freed.
   bool writes_wait() const;
-  // While this disk is nearly full, free_before() returns its free bytes before a batch is run.
-  // check_space_for_others() then fails if the other nodes, which may be on the same disk, could
-  // not write as much as this one has since.
-  std::uint64_t free_before() const;
-  Result<void> check_space_for_others(std::uint64_t free_before) const;
 
   // Whether transactions run one at a time, so that none fails because of the space that another
   // one needs.
@@ -70,8 +72,13 @@ class SpaceKeeper {
   void take_one_at_a_time();
 
  private:
+  bool takes_part(const Member& member) const;
   NodeId find_full_node() const;
-  std::pair<std::uint64_t, NodeId> free_where_needed() const;
+  bool is_any_copy_full() const;
+  bool is_other_low() const;
+  // Witnesses store only the log.
+  enum class Stored : std::uint8_t { log, content };
+  std::pair<std::uint64_t, NodeId> free_where_needed(ConsistencyMode mode, Stored stored) const;
 
   const NodeContext& node_;
   bool is_short_ = false;

@@ -6,7 +6,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::int64_t kLookUs = 250'000;
+constexpr std::int64_t kLookUs = 100'000;
 
 }  // namespace
 
@@ -41,13 +41,26 @@ Result<std::unique_ptr<WitnessNode>> WitnessNode::open(Options options) {
 
 void WitnessNode::start() {
   driver_->start();
-  options_.consensus.post([this] { look_for_removal(); });
+  options_.consensus.post([this] { sweep(); });
 }
 
-void WitnessNode::look_for_removal() {
+void WitnessNode::sweep() {
   if (!outbox_->open || down_) return;
-  removal_->look(driver_->view());
-  options_.consensus.post_at(options_.consensus.now_us() + kLookUs, [this] { look_for_removal(); });
+  const ConsensusDriver::View view = driver_->view();
+  removal_->look(view);
+  report_space(view);
+  options_.consensus.post_at(options_.consensus.now_us() + kLookUs, [this] { sweep(); });
+}
+
+void WitnessNode::report_space(const ConsensusDriver::View& view) {
+  const NodeId& leader = view.leadership.leader;
+  if (options_.space == nullptr || leader.empty() || leader == id()) return;
+  AppliedReport report;
+  report.is_short_of_space = options_.space->is_short() || view.refuses_entries;
+  report.free_bytes = options_.space->free_bytes();
+  if (view.refuses_entries) report.detail = kNoRoomForEntries;
+  options_.transport.send(
+      {.from = id(), .to = leader, .body = std::move(report), .instance = outbox_->instance});
 }
 
 void WitnessNode::stop() {
@@ -124,7 +137,7 @@ void WitnessNode::go_down(NodeState state, Error why) {
 
 bool WitnessNode::has_caught_up() const {
   const ConsensusDriver::View view = driver_->view();
-  return !view.leadership.leader.empty() && view.leader_commit != 0 &&
+  return !view.leadership.leader.empty() && view.leader_commit != 0 && !view.refuses_entries &&
          view.commit + kCaughtUpLag >= view.leader_commit;
 }
 

@@ -12,6 +12,7 @@
 #include "core/cluster_config.hpp"
 #include "core/node/node.hpp"
 #include "core/node/removal_check.hpp"
+#include "core/storage/space_reserve.hpp"
 
 namespace quorate {
 
@@ -23,6 +24,8 @@ class WitnessNode final : public MessageReceiver, public Node, private Consensus
     CoreLimits limits;
     Timing timing;
     std::unique_ptr<LogStore> log;
+    // Null: free disk space is not checked.
+    std::shared_ptr<SpaceReserve> space = {};
     Executor& consensus;
     Transport& transport;
     NodeObserver& observer;
@@ -64,7 +67,8 @@ class WitnessNode final : public MessageReceiver, public Node, private Consensus
   void on_leadership(Leadership) override {}
   void on_log_failure(Error error) override;
   void on_snapshot_wanted(NodeId leader, SnapshotOffer offer) override;
-  void look_for_removal();
+  void sweep();
+  void report_space(const ConsensusDriver::View& view);
   void compact_below(const NodeId& leader, Index index);
   void answer(const NodeId& from, Call& call);
   void go_down(NodeState state, Error why);

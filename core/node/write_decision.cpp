@@ -44,7 +44,8 @@ void WritePipeline::send_part() {
                                                              .clock_us = batch.clock_us,
                                                              .transactions = transactions,
                                                              .changes = changes->bytes}));
-  if (!space_.has_room_for(batch.payload->size(), batch.logged_bytes)) return refuse_for_space();
+  if (!space_.has_room_for(batch.mode, batch.payload->size(), batch.logged_bytes))
+    return refuse_for_space();
   batch.logged_bytes += batch.payload->size();
   batch.is_last_part = is_last;
   node_.held->clock_us = batch.clock_us;
@@ -86,7 +87,7 @@ void WritePipeline::fail_changes(const Error& error) {
 // There is no room for the batch, of which at least the last part has not been proposed. If it has
 // several transactions, each is retried alone, because most of them may fit.
 void WritePipeline::refuse_for_space() {
-  if (in_flight_->submissions.size() == 1) return abandon(space_.no_room());
+  if (in_flight_->submissions.size() == 1) return abandon(space_.no_room(in_flight_->mode));
   space_.take_one_at_a_time();
   const bool is_in_log = in_flight_->part != 0;
   give_back(true);

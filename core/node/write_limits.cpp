@@ -22,18 +22,21 @@ Error too_long(std::int64_t took_us) {
 }  // namespace
 
 // Returns the limits for running these submissions, which must stay in place meanwhile.
-PrepareLimits WritePipeline::prepare_limits(std::vector<Submission>& submissions) {
+PrepareLimits WritePipeline::prepare_limits(std::vector<Submission>& submissions,
+                                            ConsistencyMode mode) {
   const auto stop = [this, &submissions](std::size_t place, std::chrono::microseconds ran) {
     node_.stall_watch.beat();
     const bool others_wait =
         submissions.size() > 1 || is_gathering() || !queue_.empty() || node_.has_arrivals();
     return reason_to_stop(submissions[place], others_wait, ran);
   };
+  const SpaceKeeper::Room room = space_.room_for_batch(mode);
   return {.statement_time = node_.options.limits.statement_time,
           .max_rows = node_.options.limits.result_rows,
           .max_bytes = node_.options.limits.result_bytes,
           .max_kept_bytes = node_.options.limits.kept_result_bytes,
-          .growth_bytes = space_.room_to_grow(),
+          .growth_bytes = room.growth_bytes,
+          .write_bytes = room.write_bytes,
           .definitions = why_not_define(),
           // Only one transaction runs at a time.
           .memory_bytes = result_memory().limit() / 2,

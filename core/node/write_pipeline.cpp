@@ -195,20 +195,18 @@ void WritePipeline::prepare(std::vector<Submission> submissions) {
   Result<bool> extended = false;
   const bool is_begun = is_gathering();
   if (is_begun) {
-    extended = node_.held->batch.extend(batch, prepare_limits(submissions));
+    extended = node_.held->batch.extend(batch, prepare_limits(submissions, mode));
     if (extended && *extended)
       return add_prepared(std::move(submissions), std::move(batch), node_.held->batch.outcome(),
                           now);
     take_back_gathered(submissions, batch);
   }
   node_.held.reset();
-  const std::uint64_t free_before = space_.free_before();
-  auto prepared = extended
-                      ? prepare_batch(*node_.options.engine, batch, prepare_limits(submissions))
-                      : Result<PreparedBatch>(fail(extended));
-  if (prepared) {
-    if (auto enough = space_.check_space_for_others(free_before); !enough) prepared = fail(enough);
-  }
+  auto prepared =
+      extended ? prepare_batch(*node_.options.engine, batch, prepare_limits(submissions, mode))
+               : Result<PreparedBatch>(fail(extended));
+  if (!prepared && prepared.error().code == ErrorCode::disk_full)
+    prepared = fail(space_.no_room(mode));
   if (!prepared) return fail_preparing(std::move(submissions), std::move(batch), prepared.error());
 
   in_flight_ =
@@ -248,8 +246,8 @@ void WritePipeline::propose_other(Submission submission) {
     if (auto outcome = restore_.outcome_of(record))
       return confirm(std::move(submission), std::move(*outcome));
     const std::size_t bytes = record.bytes.size();
-    if (bytes != 0 && (space_.is_full() || !space_.has_room_for(bytes)))
-      return submission.done(fail(space_.no_room()));
+    if (bytes != 0 && (space_.is_full() || !space_.has_room_for(node_.mode, bytes)))
+      return submission.done(fail(space_.no_room(node_.mode)));
     next.payload =
         std::make_shared<const std::string>(encode(record, node_.options.writer.wall_clock_us()));
   }
@@ -289,8 +287,7 @@ void WritePipeline::fail_preparing(std::vector<Submission> submissions, Batch ba
     return;
   }
   // Other nodes would hardly do better.
-  for (Submission& submission : submissions)
-    refuse(submission, error.code == ErrorCode::disk_full ? space_.no_room() : error);
+  for (Submission& submission : submissions) refuse(submission, error);
 }
 
 // Adds the results to the batch that is gathering.

@@ -181,7 +181,7 @@ class WritePipeline {
   void give_back(bool in_flight_too);
 
   // write_limits.cpp: what a transaction may use while it runs
-  PrepareLimits prepare_limits(std::vector<Submission>& submissions);
+  PrepareLimits prepare_limits(std::vector<Submission>& submissions, ConsistencyMode mode);
   std::optional<Error> reason_to_stop(Submission& submission, bool others_wait,
                                       std::chrono::microseconds ran);
   std::optional<Error> reason_to_give_up() const;

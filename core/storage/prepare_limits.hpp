@@ -33,6 +33,9 @@ struct PrepareLimits {
   // the disk is nearly full: a batch that is held has then been written as far as possible, so that
   // its commit needs almost no more space.
   std::uint64_t growth_bytes = kAnyGrowth;
+  // How much of the content may be written, new or not. Deleting a few bytes from every page writes
+  // all of it. A batch that writes more fails with disk_full.
+  std::uint64_t write_bytes = kAnyGrowth;
   // The caller will commit the batch if its transactions succeed, so the engine may do so at once.
   bool will_commit = false;
   // The error for statements that change the schema; nullopt if they are allowed.

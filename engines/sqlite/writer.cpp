@@ -29,6 +29,13 @@ constexpr std::size_t kCommitBytes = 4UL * 1024 * 1024;
 // How long save_space() has an effect. It is called repeatedly while space is short.
 constexpr std::chrono::seconds kSavingTime{2};
 
+std::uint64_t status_of(sqlite3* database, int counter, bool resets = false) {
+  int value = 0;
+  int highest = 0;
+  sqlite3_db_status(database, counter, &value, &highest, resets ? 1 : 0);
+  return static_cast<unsigned>(value);
+}
+
 }  // namespace
 
 Writer::Writer(const std::filesystem::path& file, Role role)
@@ -87,6 +94,7 @@ Result<void> Writer::begin() {
     overwrite_deleted(true);
   }
   run_once(begin_);
+  status_of(connection_.handle(), SQLITE_DBSTATUS_CACHE_WRITE, true);
   Result<void> unchanged = check_unchanged();
   if (!unchanged) rollback();
   if (runner_) runner_->capture().begin();
@@ -128,17 +136,24 @@ Result<BatchOutcome> Writer::prepare(const Batch& batch, const PrepareLimits& li
     return fail(ErrorCode::internal, "prepare() needs a meta, and nothing held.");
   if (auto begun = guarded([&] { return begin(); }); !begun) return fail(begun);
   if (limits.growth_bytes == 0) save_space();
+  bool writes_too_much = false;
   Result<BatchOutcome> outcome = guarded([&]() -> Result<BatchOutcome> {
     limit_growth(limits.growth_bytes);
     auto done = run_batch(batch, limits);
-    const Result<void> written = done && limits.growth_bytes == 0 ? write_early() : Result<void>{};
+    const Result<void> written = done ? check_written(limits) : Result<void>{};
+    writes_too_much = !written && written.error().code == ErrorCode::disk_full;
     if (!written) return fail(written);
     return done;
   });
   held_ = outcome.has_value();
   has_all_changes_ = batch.empty();
-  if (!held_) rollback();
-  return outcome;
+  if (held_) return outcome;
+  rollback();
+  const bool overwrites = secure_delete_ != 0 && !saves_space_until_;
+  if (!writes_too_much || !overwrites) return outcome;
+  // A deletion may fit if the pages that it frees are left as they are.
+  save_space();
+  return prepare(batch, limits);
 }
 
 Result<std::optional<BatchOutcome>> Writer::extend(const Batch& more, const PrepareLimits& limits) {
@@ -147,8 +162,12 @@ Result<std::optional<BatchOutcome>> Writer::extend(const Batch& more, const Prep
   Settled settled(more.size());
   BatchOutcome outcome;
   const bool in_savepoints = batches_in_savepoints_ > 0;
-  const Result<bool> complete =
-      guarded([&] { return run_pass(more, limits, settled, outcome, in_savepoints); });
+  const Result<bool> complete = guarded([&]() -> Result<bool> {
+    auto ran = run_pass(more, limits, settled, outcome, in_savepoints);
+    const Result<void> written = ran && *ran ? check_written(limits) : Result<void>{};
+    if (!written) return fail(written);
+    return ran;
+  });
   held_ = complete && *complete;
   if (held_) return outcome;
   if (complete) {
@@ -197,12 +216,24 @@ void Writer::limit_growth(std::uint64_t bytes) {
   sqlite3_exec(connection_.handle(), limit.c_str(), nullptr, nullptr, nullptr);
 }
 
-// Pages that are still in use are written at commit.
-Result<void> Writer::write_early() {
+// A page that leaves the cache several times is counted each time.
+std::uint64_t Writer::written_bytes() {
+  return page_bytes_ * status_of(connection_.handle(), SQLITE_DBSTATUS_CACHE_WRITE);
+}
+
+// SQLite does not tell how many pages in its cache are changed, so they are written now if they
+// could be too many. Pages that are still in use are written at commit.
+Result<void> Writer::check_written(const PrepareLimits& limits) {
+  const std::uint64_t cached = status_of(connection_.handle(), SQLITE_DBSTATUS_CACHE_USED);
+  if (limits.growth_bytes != 0 && written_bytes() + cached <= limits.write_bytes) return {};
   const int code = sqlite3_db_cacheflush(connection_.handle());
-  if (code == SQLITE_OK || code == SQLITE_BUSY) return {};
-  // The connection does not remember this one.
-  return fail(error_code_of(code), sqlite3_errstr(code));
+  // The connection does not remember this error.
+  if (code != SQLITE_OK && code != SQLITE_BUSY)
+    return fail(error_code_of(code), sqlite3_errstr(code));
+  const std::uint64_t all_bytes =
+      page_bytes_ * static_cast<std::uint64_t>(most_pages_ - pages_left());
+  if (std::min(written_bytes(), all_bytes) <= limits.write_bytes) return {};
+  return fail(ErrorCode::disk_full, "The transaction changes more pages than there is room for.");
 }
 
 Result<BatchOutcome> Writer::run_batch(const Batch& batch, const PrepareLimits& limits) {
@@ -311,9 +342,9 @@ Result<bool> Writer::commit(Position position, const MetaChange& change) {
   if (done) return true;
   rollback();
   // A virtual table may also fail at commit, after a savepoint that it has not understood.
-  const bool is_acquired =
+  const bool may_be_applied =
       runner_ && (runner_->capture().must_be_applied() || !is_database_failure(done.error().code));
-  if (is_acquired) return false;
+  if (may_be_applied) return false;
   return fail(done);
 }
 

@@ -70,7 +70,9 @@ class Writer {
   void limit_growth(std::uint64_t bytes);
   void save_space();
   void overwrite_deleted(bool overwrites);
-  Result<void> write_early();
+  std::uint64_t written_bytes();
+  // Errors: disk_full, if the open transaction writes more than it may.
+  Result<void> check_written(const PrepareLimits& limits);
   // Precondition: the write transaction has begun.
   Result<BatchOutcome> run_batch(const Batch& batch, const PrepareLimits& limits);
   // Runs the batch on top of what is already held. Returns false if the write transaction has been

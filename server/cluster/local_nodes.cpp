@@ -117,6 +117,7 @@ Result<Runtime> LocalNodes::Impl::open_witness(const NodeConfig& node, NodeFiles
                                    .limits = config.limits,
                                    .timing = config.timing,
                                    .log = std::move(files.log),
+                                   .space = std::move(files.space),
                                    .consensus = *runtime.consensus,
                                    .transport = transport,
                                    .observer = coordinator->observer()});

@@ -177,6 +177,7 @@ Result<void> SharedWitness::Impl::start(NodeFiles opened) {
                          .limits = options.limits,
                          .timing = options.timing,
                          .log = std::make_unique<EpochLogStore>(std::move(opened.log), *epoch),
+                         .space = std::move(opened.space),
                          .consensus = *consensus,
                          .transport = options.transport,
                          .observer = *this});

@@ -14,16 +14,21 @@ DISK_BYTES = 48 * 1024 * 1024
 ROW_BYTES = 100_000
 LEFT_BYTES = 4 * 1024 * 1024  # what a node needs for a moment as soon as space gets low
 INSERT = ("INSERT INTO t (v) VALUES (randomblob(?))", [ROW_BYTES])
+SMALL_ROWS = ("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500) "
+              "INSERT INTO t (v) SELECT randomblob(900) FROM n")
+DELETE_ONE = "DELETE FROM t WHERE id = (SELECT max(id) FROM t)"
+DELETE_ON_EVERY_PAGE = "DELETE FROM t WHERE id % 4 = 0"
 
 
 @pytest.fixture
 def make_small_cluster(make_cluster):
-    """make_small_cluster(flags) starts three nodes with 48 MiB each."""
+    """make_small_cluster(flags) starts three nodes with 48 MiB each. A witness is the first of `strangers`."""
     mounted = []
 
-    def make(*flags):
-        cluster = make_cluster(flags=[*PATIENT, *flags], start=False)
-        for node in cluster:
+    def make(*flags, witness=False):
+        cluster = make_cluster(2 if witness else 3, flags=[*PATIENT, *flags], start=False)
+        witnesses = [cluster.add_witness()] if witness else []
+        for node in [*cluster, *witnesses]:
             node.volume.path.mkdir(exist_ok=True)
             done = subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK_BYTES}", "tmpfs", node.volume.path],
                                   capture_output=True, text=True)
@@ -33,6 +38,10 @@ def make_small_cluster(make_cluster):
         cluster.start()
         cluster.wait_leader("n1").must_write("CREATE TABLE t (id INTEGER PRIMARY KEY, v)", *[INSERT] * 20)
         cluster.wait_settled()
+        for node in witnesses:
+            node.start(node.command("--join", cluster["n1"].peer, "--join", cluster["n2"].peer))
+            cluster.wait_ready(node)
+            assert wait_until(lambda: state_of(cluster, node.id)["role"] == "witness", PATIENCE_S)
         return cluster
 
     yield make
@@ -90,13 +99,14 @@ def test_what_a_full_disk_keeps_from_growing_can_shrink(make_small_cluster, full
 
 def test_the_others_go_on_without_a_follower_whose_disk_is_full(make_small_cluster):
     cluster = make_small_cluster()
+    enlarge(cluster["n1"], cluster["n2"])
     fill(cluster["n3"])
-    for _ in range(60):  # more than it had in reserve
+    for _ in range(200):  # more than it had in reserve and can free
         cluster["n1"].must_write(INSERT)
     time.sleep(1)
-    assert 20 <= cluster["n3"].rows("SELECT count(*) FROM t", consistency="local")[0][0] < 80
+    assert 20 <= cluster["n3"].rows("SELECT count(*) FROM t", consistency="local")[0][0] < 220
     assert "is down" not in cluster["n3"].log()
-    make_room(cluster["n3"])
+    enlarge(cluster["n3"])
     cluster.check_equal()
 
 
@@ -126,15 +136,21 @@ def test_a_leader_that_has_no_room_for_what_is_decided_makes_way(make_small_clus
     cluster.check_equal()
 
 
-def test_a_change_that_the_followers_have_no_room_for_is_refused(make_small_cluster):
+@pytest.mark.parametrize("down", [[], ["n3"]], ids=["none has", "only one that is down has"])
+def test_a_change_that_the_followers_have_no_room_for_is_refused(make_small_cluster, down):
     cluster = make_small_cluster()
-    enlarge(cluster["n1"])
+    enlarge(*(cluster[name] for name in ["n1", *down]))
     for _ in range(10):
         cluster["n1"].must_write(*[INSERT] * 10)
+    cluster.wait_settled()
+    for name in down:
+        cluster[name].kill()
     response = cluster["n1"].write(("UPDATE t SET v = randomblob(?)", [ROW_BYTES]))
     assert response.status_code == 507, response.text
     for _ in range(10):
-        cluster["n1"].must_write("DELETE FROM t WHERE id = (SELECT max(id) FROM t)")
+        cluster["n1"].must_write(DELETE_ONE)
+    for name in down:
+        cluster.start_node(cluster[name])
     cluster.check_equal()
 
 
@@ -160,7 +176,7 @@ def test_a_follower_without_room_for_a_large_change_says_so_and_catches_up_later
     cluster["n1"].must_write(("UPDATE t SET v = randomblob(?)", [ROW_BYTES]))
 
     def says_so():
-        cluster["n1"].must_write("DELETE FROM t WHERE id = (SELECT max(id) FROM t)")
+        cluster["n1"].must_write(DELETE_ONE)
         node = state_of(cluster, "n2")
         return node["state"] == "catching_up" and "no room for the latest changes" in node["detail"]
     assert wait_until(says_so, PATIENCE_S), state_of(cluster, "n2")
@@ -185,3 +201,81 @@ def test_a_snapshot_that_does_not_fit_is_not_begun(make_small_cluster):
     assert not list(cluster["n1"].volume.path.glob("*lent*"))
     enlarge(*cluster)
     cluster.check_equal()
+
+
+def load_small_rows(cluster, *then_full):
+    """Writes 40 MB, and then leaves little room on these nodes' disks, also once they have freed what they can."""
+    enlarge(*cluster)
+    for _ in range(80):
+        cluster["n1"].must_write(SMALL_ROWS)
+    cluster.wait_settled()
+    for _ in range(3):
+        for name in then_full:
+            path = cluster[name].volume.path
+            disk = os.statvfs(path)
+            size = (disk.f_blocks - disk.f_bavail) * disk.f_frsize + 2 * LEFT_BYTES
+            subprocess.run(["mount", "-o", f"remount,size={size}", path], check=True)
+        time.sleep(1)
+
+
+@pytest.mark.parametrize("full, mode", [(["n2", "n3"], "quorum"), (["n3"], "dual_write")])
+def test_a_small_change_to_more_pages_than_fit_is_refused(make_small_cluster, full, mode):
+    cluster = make_small_cluster()
+    load_small_rows(cluster, *full)
+    response = cluster["n1"].write(DELETE_ON_EVERY_PAGE, mode=mode)
+    assert response.status_code == 507, response.text
+    assert response.json()["node"] in full
+    cluster["n1"].must_write(DELETE_ONE, mode=mode)
+    cluster["n1"].must_write("DROP TABLE t", mode=mode)  # frees all pages, but need not write them
+    cluster.check_equal()
+
+
+def test_a_node_that_has_no_room_to_apply_its_log_does_not_stay_leader(make_small_cluster):
+    cluster = make_small_cluster()
+    load_small_rows(cluster, "n2")
+    cluster["n1"].must_write(DELETE_ON_EVERY_PAGE)
+    assert wait_until(lambda: "no room" in state_of(cluster, "n2").get("detail", ""), PATIENCE_S)
+    assert cluster["n1"].write(DELETE_ONE, mode="dual_write").status_code == 507
+    cluster["n1"].request("POST", "/v1/cluster/leader", {"node": "n2"})
+    cluster.wait_writable(cluster["n3"], DELETE_ONE)
+    enlarge(cluster["n2"])
+    cluster.check_equal()
+
+
+def test_a_node_that_is_out_of_dual_write_limits_nothing(make_small_cluster):
+    cluster = make_small_cluster("--mode", "dual_write", "--dual-write-degrade", "true")
+    enlarge(cluster["n1"], cluster["n2"])
+    cluster["n3"].kill()
+    assert wait_until(lambda: state_of(cluster, "n3")["out_of_dual_write"], PATIENCE_S)
+    cluster["n1"].must_write(*[INSERT] * 250)
+
+
+def test_a_full_witness_is_relieved_when_the_missing_node_is_back(make_small_cluster):
+    cluster = make_small_cluster(witness=True)
+    witness = cluster.strangers[0]
+    enlarge(*cluster)
+    cluster["n2"].kill()
+    fill(witness)
+    while (response := cluster["n1"].write(INSERT)).status_code == 200:
+        time.sleep(0.02)  # the witness reports ten times a second
+    assert (response.status_code, response.json().get("node")) == (507, witness.id), response.text
+    cluster["n1"].must_write(DELETE_ONE)
+    cluster.start_node(cluster["n2"])
+    for _ in range(150):  # more than the witness has room for, and less than makes the leader compact anyway
+        cluster.wait_writable(cluster["n1"], INSERT)
+    last = cluster["n1"].status()["commit_index"]
+    assert wait_until(lambda: state_of(cluster, witness.id)["match_index"] >= last, PATIENCE_S)
+    cluster["n1"].kill()
+    cluster.wait_writable(cluster["n2"], DELETE_ONE)
+
+
+def test_a_witness_with_room_keeps_the_log_when_the_leader_has_none(make_small_cluster):
+    cluster = make_small_cluster(witness=True)
+    enlarge(cluster["n2"], *cluster.strangers)
+    cluster["n2"].kill()
+    cluster["n1"].must_write("INSERT INTO t (v) VALUES ('kept')")
+    fill(cluster["n1"])
+    time.sleep(22)  # the leader keeps its own log for 20 s
+    cluster["n1"].kill()
+    cluster.start_node(cluster["n2"])
+    cluster.wait_writable(cluster["n2"], "DELETE FROM t WHERE v = 'kept'")
