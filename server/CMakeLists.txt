@@ -86,6 +86,7 @@ add_library(quorate_server STATIC
   backup/backup_keeper.cpp
   backup/backup_restore.cpp
   backup/backup_store.cpp
+  backup/backup_watch.cpp
   backup/content_chain.cpp
   backup/directory_store.cpp
   backup/s3_store.cpp
@@ -98,6 +99,7 @@ add_library(quorate_server STATIC
   cluster/embedded_files.cpp
   cluster/local_nodes.cpp
   cluster/restarted_nodes.cpp
+  cluster/file_access.cpp
   cluster/local_copy.cpp
   cluster/recovery.cpp
   cluster/shared_cluster.cpp

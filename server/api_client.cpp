@@ -118,7 +118,8 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
                   ErrorCode::identity_mismatch,
                   "The certificate of " + url() + " is not trusted: " + response.error().message +
                       (options.authorities.empty() ? " Name its authority with --ca or QUORATE_CA."
-                                                   : ""))};
+                                                   : ". It may have expired, or be for another "
+                                                     "name or from another authority."))};
     }
     return {.json = fail(ErrorCode::io_error,
                          "Cannot talk to " + url() + ": " + response.error().message + ".",

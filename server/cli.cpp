@@ -352,7 +352,12 @@ int run_command_line(int argc, char** argv) {
   }
   if (health.parsed()) return health_command(std::move(health_flags));
   if (recover.parsed()) return recover_command(std::move(recover_flags));
-  if (client_command) return client_command();
+  if (client_command) {
+    const int status = client_command();
+    if (std::cout.flush() || status != EXIT_SUCCESS) return status;
+    std::cerr << "quorate: The command was carried out, but its output could not be written.\n";
+    return EXIT_FAILURE;
+  }
   if (certs.parsed())
     return run_certs(certs_flags.directory, certs_flags.nodes, certs_flags.users, std::cout);
   return EXIT_SUCCESS;

@@ -1,8 +1,12 @@
 #include "server/config_command.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <cstdlib>
 #include <ostream>
+#include <set>
 
+#include "server/cluster/file_access.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/tls/tls_context.hpp"
 
@@ -30,20 +34,38 @@ std::string to_toml(const GivenSetting& given, bool is_list) {
   return is_list ? text + "]" : text;
 }
 
-Result<void> check_certificates(const ServeConfig& config) {
+// These are only warnings, because the server may run as another user.
+void warn_of_paths(const ServeConfig& config, std::ostream& errors) {
+  std::set<std::string> warnings;
+  const auto note = [&warnings](const Result<void>& allowed) {
+    if (!allowed) warnings.insert(allowed.error().message);
+  };
+  for (const NodeConfig& node : config.cluster.nodes) {
+    if (!node.log.empty()) note(check_writable(node));
+  }
+  if (!config.backup.to.empty() && !config.backup.to.contains("://"))
+    note(check_writable(config.backup.to));
+  for (const std::string& warning : warnings) errors << "quorate: " << warning << "\n";
+}
+
+Result<void> check_credentials(const ServeConfig& config) {
+  if (!config.admin_token_file.empty()) {
+    if (auto allowed = check_readable(config.admin_token_file); !allowed) return allowed;
+  }
   const TlsOptions& own = config.http.tls;
   if (!own.certificate.empty()) {
     const auto opened = TlsContext::open(
         {.certificate = own.certificate, .key = own.key, .authorities = own.client_authorities},
         TlsContext::Peer::offered);
     if (!opened) return fail(opened);
+    if (auto valid = (*opened)->check_expiry(); !valid) return valid;
   }
   const MemberConfig& member = config.cluster.member;
   if (member.certificate.empty()) return {};
   const auto opened = TlsContext::open(
       {.certificate = member.certificate, .key = member.key, .authorities = member.authority},
       TlsContext::Peer::needs_certificate);
-  return opened ? Result<void>{} : fail(opened);
+  return opened ? (*opened)->check_expiry() : fail(opened);
 }
 
 }  // namespace
@@ -57,9 +79,12 @@ int check_config(const LoadedConfig& loaded, std::ostream& out, std::ostream& er
   }
   out << "# Everything else has its default (see quorate serve --help)." << std::endl;
   for (const std::string& warning : loaded.warnings) errors << "quorate: " << warning << "\n";
-  const Result<void> certificates = check_certificates(loaded.config);
-  if (certificates) return EXIT_SUCCESS;
-  errors << "quorate: " << certificates.error().message << "\n";
+  warn_of_paths(loaded.config, errors);
+  // The log would repeat what is reported here.
+  spdlog::set_level(spdlog::level::off);
+  const Result<void> credentials = check_credentials(loaded.config);
+  if (credentials) return EXIT_SUCCESS;
+  errors << "quorate: " << credentials.error().message << "\n";
   return kConfigurationMistake;
 }
 

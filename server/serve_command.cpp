@@ -27,6 +27,7 @@
 #include "server/api/trace_exporter.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
+#include "server/cluster/file_access.hpp"
 #include "server/cluster/shared_cluster.hpp"
 #include "server/http/http_server.hpp"
 #include "server/logging.hpp"
@@ -126,6 +127,7 @@ void shut_down(Services& services, HttpServer& server, RunningCluster& cluster,
   if (!server.wait_for_connections(time_to_finish)) {
     spdlog::warn("some requests were not finished in time");
   }
+  if (services.backup_keeper) services.backup_keeper->finish();
   if (!cluster.stop(time_to_finish))
     spdlog::warn("some accepted writes were left without an answer");
   server.wait_for_connections(kLastAnswers);
@@ -173,10 +175,8 @@ Result<AccessOptions> access_options(const ServeConfig& config) {
     options.jwt = std::move(*verifier);
   }
   if (config.admin_token_file.empty()) return options;
-  std::ifstream file(config.admin_token_file);
-  if (!file)
-    return fail(ErrorCode::io_error, "Cannot read the file " + config.admin_token_file + ".");
-  file >> options.admin_token;
+  if (auto allowed = check_readable(config.admin_token_file); !allowed) return fail(allowed);
+  std::ifstream(config.admin_token_file) >> options.admin_token;
   if (options.admin_token.size() < kMinAdminTokenBytes) {
     return fail(ErrorCode::malformed_request,
                 "The file " + config.admin_token_file + " must hold a token of at least " +
@@ -270,6 +270,8 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
       .authenticator = authenticator,
       .quota = quota,
       .trace_one_in = config.trace.one_in};
+  services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
+  services.certificates.erase("");
   if (!config.backup.to.empty()) {
     auto store = BackupStore::open(config.backup.to);
     if (!store) return report(store.error());

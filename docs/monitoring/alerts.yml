@@ -147,6 +147,25 @@ groups:
             The leader cannot write to what --backup-to names; its log says why. The backup goes on by itself as soon as it
             can (docs/recovery.md).
 
+      # A backup that has never been written has no age.
+      - alert: QuorateBackupFails
+        expr: sum by (job) (increase(quorate_backup_failures_total[5m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.job }} keeps failing
+          description: The leader's log says why. Check what --backup-to names (docs/recovery.md).
+
+      - alert: QuorateCertificateExpires
+        expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate {{ $labels.file }} of {{ $labels.instance }} has less than two weeks left
+          description: Replace the file and its key. The server needs no restart (docs/security.md).
+
       - alert: QuorateFileDescriptors
         expr: process_open_fds{job=~"quorate.*"} / process_max_fds{job=~"quorate.*"} > 0.8
         for: 10m

@@ -15,6 +15,7 @@
 #include "core/version.hpp"
 #include "server/api/handlers.hpp"
 #include "server/api/services.hpp"
+#include "server/tls/tls_context.hpp"
 
 namespace quorate {
 namespace {
@@ -188,6 +189,15 @@ std::string label_text(std::string_view text) {
   return label;
 }
 
+void append_certificates(std::string& out, const std::set<std::string>& files) {
+  if (files.empty()) return;
+  constexpr std::string_view kName = "quorate_certificate_expiry_timestamp_seconds";
+  append_metric_head(out, kName, "gauge", "When the certificate expires; 0 if it cannot be read.");
+  for (const std::string& file : files)
+    fmt::format_to(std::back_inserter(out), "{}{{file=\"{}\"}} {}\n", kName, label_text(file),
+                   certificate_end_s(file));
+}
+
 void append_statements(std::string& out) {
   const auto longest = statement_times().longest(kStatements);
   if (longest.empty()) return;
@@ -219,6 +229,7 @@ HandlerResult get_metrics(const Services& services, const HttpRequest&) {
   append_cluster(out, services.database.known_status(), counts.nodes);
   append_writes(out);
   append_statements(out);
+  append_certificates(out, services.certificates);
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);
   co_return response;
 }

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <set>
 
 #include "config/http_options.hpp"
 #include "core/cluster_config.hpp"
@@ -33,6 +34,8 @@ struct Services {
   UserQuota& quota;
   // See TraceOptions.
   std::size_t trace_one_in = 1;
+  // The files of this process's own certificates.
+  std::set<std::string> certificates = {};
   // Null if no backups are kept.
   std::unique_ptr<BackupKeeper> backup_keeper = {};
   std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();

@@ -102,18 +102,15 @@ Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store) {
     add(catalog, name.substr(slash + 1));
   }
   std::vector<BackupCatalog> all;
-  for (auto& [id, catalog] : catalogs) all.push_back(std::move(catalog));
-  return all;
-}
-
-Result<BackupCatalog> read_catalog(BackupStore& store, const std::string& cluster_id) {
-  BackupCatalog catalog{.cluster_id = cluster_id};
-  for (const char* const kind : {"snapshot-", "log-"}) {
-    const auto names = store.list(cluster_id + "/" + kind);
-    if (!names) return fail(names);
-    for (const std::string& name : *names) add(catalog, name.substr(cluster_id.size() + 1));
+  for (auto& [id, catalog] : catalogs) {
+    for (BackupSnapshot& snapshot : catalog.snapshots) {
+      for (std::uint64_t part = 1; part <= snapshot.parts && snapshot.has_all_parts; ++part)
+        snapshot.has_all_parts =
+            std::ranges::binary_search(*names, id + "/" + name_of_part(snapshot, part));
+    }
+    all.push_back(std::move(catalog));
   }
-  return catalog;
+  return all;
 }
 
 std::string time_text(std::int64_t time_ms) {
@@ -133,7 +130,12 @@ std::string pack(std::string_view bytes) {
          (smaller ? *smaller : std::string(bytes));
 }
 
-Result<std::string> unpack(std::string_view packed) {
+Result<std::string> read_file(BackupStore& store, const BackupCatalog& catalog,
+                              const std::string& name) {
+  const std::string path = catalog.cluster_id + "/" + name;
+  const Result<std::string> file = store.get(path);
+  if (!file) return file;
+  const std::string_view packed = *file;
   constexpr std::size_t kHead = 1 + 32;
   if (packed.size() >= kHead && (packed[0] == 'p' || packed[0] == 'z')) {
     const std::string_view rest = packed.substr(kHead);
@@ -141,7 +143,7 @@ Result<std::string> unpack(std::string_view packed) {
         packed[0] == 'p' ? std::string(rest) : decompress_chunk(rest, kMostBytes);
     if (bytes && to_string(digest_of(*bytes)) == packed.substr(1, kHead - 1)) return bytes;
   }
-  return fail(ErrorCode::corrupt, "A file of the backup is damaged.");
+  return fail(ErrorCode::corrupt, "The file " + path + " of the backup is damaged.");
 }
 
 }  // namespace quorate

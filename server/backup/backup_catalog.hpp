@@ -27,6 +27,7 @@ struct BackupSnapshot {
   std::uint64_t parts = 0;
   // Of the content.
   Digest digest = {};
+  bool has_all_parts = true;
 };
 
 struct BackupLog {
@@ -57,7 +58,6 @@ struct BackupCatalog {
 };
 
 // Errors: those of BackupStore::list().
-Result<BackupCatalog> read_catalog(BackupStore& store, const std::string& cluster_id);
 Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store);
 
 // Returns a time such as 2026-05-01T12:30:00Z.
@@ -67,7 +67,12 @@ std::string place_text(Index index, std::int64_t time_ms);
 
 // Files begin with a checksum, and are compressed if that saves something.
 std::string pack(std::string_view bytes);
-// Errors: corrupt.
-Result<std::string> unpack(std::string_view packed);
+// Whether this error of read_file() means that trying again will not help.
+inline bool is_lost(const Error& error) {
+  return error.code == ErrorCode::corrupt || error.code == ErrorCode::not_found;
+}
+// Returns what was packed into this file. Errors: corrupt, and those of BackupStore::get().
+Result<std::string> read_file(BackupStore& store, const BackupCatalog& catalog,
+                              const std::string& name);
 
 }  // namespace quorate

@@ -37,6 +37,10 @@ int report(const std::string& message) {
   return EXIT_FAILURE;
 }
 
+std::string no_backup(const Flags& flags) {
+  return "There is no backup at " + flags.from + ", or none that this user may read.";
+}
+
 // An index, or a time in UTC such as 2026-05-01T12:30:00Z.
 Result<BackupMoment> parse_moment(const std::string& text) {
   BackupMoment moment;
@@ -87,8 +91,7 @@ Result<Source> open_source(const Flags& flags) {
   if (!catalogs) return fail(catalogs);
   if (!flags.cluster_id.empty())
     std::erase_if(*catalogs, [&](const auto& each) { return each.cluster_id != flags.cluster_id; });
-  if (catalogs->empty())
-    return fail(ErrorCode::not_found, "There is no backup at " + flags.from + ".");
+  if (catalogs->empty()) return fail(ErrorCode::not_found, no_backup(flags));
   if (catalogs->size() > 1) {
     std::string ids;
     for (const BackupCatalog& each : *catalogs) ids += " " + each.cluster_id;
@@ -104,13 +107,15 @@ int list_backups(const Flags& flags) {
   if (!store) return report(store.error().message);
   const auto catalogs = read_catalogs(**store);
   if (!catalogs) return report(catalogs.error().message);
-  if (catalogs->empty()) return report("There is no backup at " + flags.from + ".");
+  if (catalogs->empty()) return report(no_backup(flags));
   for (const BackupCatalog& catalog : *catalogs) {
     std::cout << "cluster " << catalog.cluster_id << "\n";
     for (const BackupSnapshot& snapshot : catalog.snapshots) {
       const auto logs = catalog.logs_after(snapshot);
       std::cout << "  snapshot of " << time_text(snapshot.time_ms) << ", index " << snapshot.index;
-      if (!logs.empty())
+      if (!snapshot.has_all_parts)
+        std::cout << "; cannot be used, because files are missing";
+      else if (!logs.empty())
         std::cout << "; every moment up to " << time_text(logs.back().time_ms) << ", index "
                   << logs.back().last;
       std::cout << "\n";
@@ -139,6 +144,8 @@ Result<RestoredNode> show_progress(const char* what, const Work& work) {
   Result<RestoredNode> restored = work(
       [&progress](std::uint64_t done, std::uint64_t total) { progress.show(done * 100 / total); });
   progress.clear();
+  if (restored && !restored->damage.empty())
+    std::cerr << "quorate: " << restored->damage << " An older snapshot was used instead.\n";
   if (restored && restored->is_after_end) {
     std::cerr << "quorate: The backup has nothing after index " << restored->index
               << ". If that is surprising, try again in a few seconds: what is written follows "
@@ -159,7 +166,8 @@ int verify(const Flags& flags) {
             << (restored->digest ? ", and is equal to what the cluster had\n"
                                  : "; the cluster's digest of that moment is not known, only every "
                                    "few seconds\n");
-  return EXIT_SUCCESS;
+  return restored->damage.empty() ? EXIT_SUCCESS
+                                  : report("Restart the cluster's leader to get a new snapshot.");
 }
 
 int restore(const Flags& flags) {

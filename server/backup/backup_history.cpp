@@ -93,9 +93,7 @@ Result<void> print_history(BackupStore& store, const BackupCatalog& catalog, std
   Index seen = 0;
   for (const BackupLog& log : catalog.logs) {
     if (log.time_ms < since_ms) continue;
-    const Result<std::string> packed = store.get(catalog.cluster_id + "/" + name_of(log));
-    if (!packed) return fail(packed);
-    const Result<std::string> bytes = unpack(*packed);
+    const Result<std::string> bytes = read_file(store, catalog, name_of(log));
     if (!bytes) return fail(bytes);
     const Result<LogFrame> frame = decode_log_frame(0, *bytes);
     if (!frame) return fail(frame);

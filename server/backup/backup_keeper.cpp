@@ -23,6 +23,9 @@ constexpr std::size_t kPartBytes = 64UL * 1024 * 1024;
 constexpr std::int64_t kPatienceMs = 10'000;
 // A snapshot that failed, perhaps for lack of space, is tried again after this time.
 constexpr std::int64_t kRetryMs = 60'000;
+// How often a process looks whether it is its turn to keep the backup.
+constexpr std::chrono::milliseconds kLookTime{500};
+constexpr std::chrono::seconds kFinishTime{3};
 
 const NodeConfig* find_node(const ClusterConfig& config, const std::string& id) {
   const auto found = std::ranges::find(config.nodes, id, &NodeConfig::id);
@@ -50,15 +53,29 @@ BackupKeeper::~BackupKeeper() {
   store_->is_cancelled = true;
 }
 
+void BackupKeeper::finish() {
+  const ClusterStatus status = cluster_.database().known_status();
+  if (find_node(cluster_.config(), status.leader) == nullptr) return;
+  const auto deadline = std::chrono::steady_clock::now() + kFinishTime;
+  // Clients may have their responses before the leader has applied their writes.
+  while (cluster_.database().applied_index() < status.commit_index &&
+         std::chrono::steady_clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  std::unique_lock lock(mutex_);
+  is_finishing_ = true;
+  wake_.notify_all();
+  wake_.wait_until(lock, deadline, [this] { return has_finished_; });
+  if (index < status.commit_index)
+    spdlog::warn("the backup lacks the latest writes until a node of this cluster leads again");
+}
+
 void BackupKeeper::run(const std::stop_token& stop) {
   // Until it is known what the backup has.
   backed_up_to() = 0;
   std::error_code ignored;
   // The previous process may have ended while it copied.
   for (const char* suffix : {"", ".partial"}) fs::remove(snapshot_file_ + suffix, ignored);
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any wake;
+  bool is_last = false;
   while (!stop.stop_requested()) {
     Result<void> done;
     try {
@@ -76,7 +93,12 @@ void BackupKeeper::run(const std::stop_token& stop) {
       spdlog::info("the backup is up to date again");
     }
     has_failed_ = !done;
-    wake.wait_for(lock, stop, options_.every, [] { return false; });
+    std::unique_lock lock(mutex_);
+    has_finished_ = is_last;
+    if (is_last) return wake_.notify_all();
+    const auto pause =
+        catalog_ || has_failed_ ? options_.every : std::min(options_.every, kLookTime);
+    is_last = wake_.wait_for(lock, stop, pause, [this] { return is_finishing_; });
   }
 }
 
@@ -126,7 +148,8 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   if (!kept) return kept;
   backed_up_to() = log_end_;
   index = log_end_;
-  complete_since_ms = now_ms;
+  if (auto looked = look_for_damage(); !looked) return looked;
+  if (!needs_snapshot_) complete_since_ms = now_ms;
   const bool is_due = needs_snapshot_ ||
                       now_ms - catalog_->snapshots.back().time_ms > options_.snapshot_every.count();
   if (is_due && now_ms >= next_snapshot_ms_) {
@@ -135,7 +158,19 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
       return taken;
     }
     needs_snapshot_ = false;
+    complete_since_ms = now_ms;
   }
+  return {};
+}
+
+Result<void> BackupKeeper::look_for_damage() {
+  if (needs_snapshot_) return {};
+  const Result<void> sound = watch_.look(*store_, *catalog_, log_end_);
+  if (sound || !is_lost(sound.error())) return sound;
+  if (auto there = check_files(); !there) return there;
+  spdlog::error("backup: {} A new snapshot follows.", sound.error().message);
+  ++failures;
+  needs_snapshot_ = true;
   return {};
 }
 
@@ -206,6 +241,7 @@ Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop) {
     return taken;
   }
   catalog_->snapshots.push_back(snapshot);
+  watch_.note_written(snapshot);
   spdlog::info("backup: a snapshot of index {}", snapshot.index);
   return {};
 }

@@ -14,7 +14,7 @@
 
 #include "config/serve_config.hpp"
 #include "core/storage/log_segments.hpp"
-#include "server/backup/backup_catalog.hpp"
+#include "server/backup/backup_watch.hpp"
 #include "server/backup/content_chain.hpp"
 #include "server/cluster/running_cluster.hpp"
 
@@ -26,6 +26,9 @@ class BackupKeeper {
   ~BackupKeeper();
   BackupKeeper(const BackupKeeper&) = delete;
   BackupKeeper& operator=(const BackupKeeper&) = delete;
+
+  // Adds what was written last, before the server stops. Blocks for a few seconds at most.
+  void finish();
 
   // For metrics: the last entry that is kept, and since when everything is that was decided then.
   // 0: this process has kept nothing yet.
@@ -41,6 +44,7 @@ class BackupKeeper {
   void go_on_from_snapshot();
   void go_on_from(Index end, const Digest& digest);
   Result<void> check_files() const;
+  Result<void> look_for_damage();
   Result<void> take_snapshot(const std::stop_token& stop);
   Result<void> put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop);
   Result<void> keep_log(const NodeConfig& node, const NodeStatus& status, std::int64_t now_ms);
@@ -57,7 +61,8 @@ class BackupKeeper {
   Index log_end_ = 0;
   LogOffset log_place_ = 0;
   ContentChain content_;
-  // The content was replaced, and the latest snapshot may lack a part of the file.
+  BackupWatch watch_;
+  // The latest snapshot is damaged, or may lack a part of a file that has replaced the content.
   bool needs_snapshot_ = false;
   // Not before that.
   std::int64_t next_snapshot_ms_ = 0;
@@ -68,6 +73,11 @@ class BackupKeeper {
   bool has_failed_ = false;
   // This process has seen files of the backup.
   bool has_begun_ = false;
+  // Guards the two flags below.
+  std::mutex mutex_;
+  std::condition_variable_any wake_;
+  bool is_finishing_ = false;
+  bool has_finished_ = false;
   // Ends before the rest goes.
   std::jthread thread_;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <ranges>
 #include <thread>
 
 #include "core/random_number.hpp"
@@ -57,26 +58,13 @@ class Restoring {
   Result<RestoredNode> run(const BackupMoment& moment, const NodeConfig& node) {
     LocalCopy copy{.node = node, .id = node.id};
     RestoredNode restored{.cluster_id = to_text(random_number())};
-    auto snapshot = catalog_.snapshots.rbegin();
-    while (true) {
-      snapshot = std::find_if(snapshot, catalog_.snapshots.rend(),
-                              [&](const auto& each) { return is_within(each, moment); });
-      if (snapshot == catalog_.snapshots.rend()) return fail(too_early());
-      const std::vector<BackupLog> logs = catalog_.logs_after(*snapshot);
-      total_ = done_ + snapshot->parts + logs.size();
-      restored.index = snapshot->index;
-      restored.digest = snapshot->digest;
-      copy.log = {};
-      const Result<bool> is_whole = read_log(logs, moment, copy.log, restored);
-      if (!is_whole) return fail(is_whole);
-      if (*is_whole) {
-        if (auto known = check_end(moment, *snapshot, logs, restored); !known) return fail(known);
-        break;
-      }
-      // This one was made while a client replaced the content.
-      ++snapshot;
+    if (auto read = read_moment(moment, copy, restored); !read) {
+      if (restored.damage.empty() || read.error().code != ErrorCode::not_found) return fail(read);
+      return fail(ErrorCode::corrupt,
+                  restored.damage +
+                      " No older snapshot can take its place. If the "
+                      "cluster still exists, restart its leader to get a new one.");
     }
-    if (auto content = put_content(*snapshot, node); !content) return fail(content);
     if (auto read = read_meta(copy); !read) return fail(read);
     if (auto begun = begin_recovery(copy, restored.cluster_id, false); !begun) return fail(begun);
     const std::vector<LocalCopy> none;
@@ -85,6 +73,27 @@ class Restoring {
   }
 
  private:
+  // Begins with the latest snapshot that can be used.
+  Result<void> read_moment(const BackupMoment& moment, LocalCopy& copy, RestoredNode& restored) {
+    for (const BackupSnapshot& snapshot : std::views::reverse(catalog_.snapshots)) {
+      if (!is_within(snapshot, moment)) continue;
+      const std::vector<BackupLog> logs = catalog_.logs_after(snapshot);
+      total_ = done_ + snapshot.parts + logs.size();
+      restored.index = snapshot.index;
+      restored.digest = snapshot.digest;
+      copy.log = {};
+      const Result<bool> is_whole = read_log(logs, moment, copy.log, restored);
+      if (!is_whole) return fail(is_whole);
+      // This one was made while a client replaced the content.
+      if (!*is_whole) continue;
+      if (auto known = check_end(moment, snapshot, logs, restored); !known) return known;
+      const Result<void> content = put_content(snapshot, copy.node);
+      if (content || !is_lost(content.error())) return content;
+      if (restored.damage.empty()) restored.damage = content.error().message;
+    }
+    return fail(too_early());
+  }
+
   Error too_early() const {
     if (catalog_.snapshots.empty())
       return {.code = ErrorCode::not_found, .message = "There is no snapshot."};
@@ -117,10 +126,8 @@ class Restoring {
   }
 
   Result<std::string> read(const std::string& name) {
-    const auto packed = store_.get(catalog_.cluster_id + "/" + name);
-    if (!packed) return fail(packed);
     if (on_read_) on_read_(++done_, total_);
-    return unpack(*packed);
+    return read_file(store_, catalog_, name);
   }
 
   Result<void> put_content(const BackupSnapshot& snapshot, const NodeConfig& node) {
@@ -153,7 +160,11 @@ class Restoring {
                         RescuedLog& log, RestoredNode& restored) {
     bool has_beginning = false;
     for (const BackupLog& part : logs) {
-      const Result<std::string> bytes = read(name_of(part));
+      if (moment.index == restored.index) break;
+      Result<std::string> bytes = read(name_of(part));
+      if (!bytes && is_lost(bytes.error()))
+        bytes.error().message +=
+            " --to " + std::to_string(restored.index) + " restores what came before it.";
       if (!bytes) return fail(bytes);
       Result<LogFrame> frame = decode_log_frame(0, *bytes);
       if (!frame) return fail(frame);

@@ -25,6 +25,8 @@ struct RestoredNode {
   std::string cluster_id;
   // The moment came after the last that was written, as far as the backup knows.
   bool is_after_end = false;
+  // What is wrong with a later snapshot that had to be passed over; usually empty.
+  std::string damage = {};
 };
 
 // Is told how many of how many files have been read.

@@ -1,12 +1,14 @@
 #include "server/backup/directory_store.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <fstream>
 #include <iterator>
 
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
+#include "server/cluster/file_access.hpp"
 
 namespace quorate {
 namespace {
@@ -47,7 +49,9 @@ Result<void> DirectoryStore::put(const std::string& name, std::string_view bytes
 
 Result<std::string> DirectoryStore::get(const std::string& name) {
   std::ifstream file(directory_ / name, std::ios::binary);
-  if (!file) return fail(ErrorCode::not_found, "There is no file " + (directory_ / name).string());
+  if (!file && errno != ENOENT) return file_error("read", directory_ / name);
+  if (!file)
+    return fail(ErrorCode::not_found, "There is no file " + (directory_ / name).string() + ".");
   std::string bytes(std::istreambuf_iterator<char>(file), {});
   if (!file.bad()) return bytes;
   return fail(ErrorCode::io_error, "cannot read " + (directory_ / name).string());
@@ -56,7 +60,8 @@ Result<std::string> DirectoryStore::get(const std::string& name) {
 Result<std::vector<std::string>> DirectoryStore::list(const std::string& prefix) {
   std::vector<std::string> names;
   std::error_code error;
-  if (!fs::exists(directory_, error)) return names;
+  if (!fs::exists(directory_, error) && !error) return names;
+  if (auto allowed = check_readable(directory_); !allowed) return fail(allowed);
   // Others may have directories there that only they can read, such as lost+found.
   constexpr auto kOptions = fs::directory_options::skip_permission_denied;
   fs::recursive_directory_iterator file(directory_, kOptions, error);

@@ -17,6 +17,7 @@
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "engines/registry.hpp"
+#include "server/cluster/file_access.hpp"
 #include "server/cluster/recovery.hpp"
 
 namespace quorate {
@@ -178,6 +179,7 @@ Result<void> open_database(const std::string& engine_name, const NodeConfig& nod
 }  // namespace
 
 Result<NodeFiles> open_node_files(const std::string& engine_name, const NodeConfig& node) {
+  if (auto allowed = check_writable(node); !allowed) return fail(allowed);
   NodeFiles files;
   // Refuse an unusable database before creating a log next to it.
   const bool is_first_use = !node.witness && fs::exists(node.database) && !fs::exists(node.log);

@@ -8,7 +8,8 @@ namespace quorate {
 
 void ClusterLog::note(const ClusterStatus& status) {
   if (status.leader.empty()) {
-    if (!last_.leader.empty()) spdlog::info("node {} is not the leader any more", last_.leader);
+    if (!last_.leader.empty())
+      spdlog::info("no leader is known here any more; it was node {}", last_.leader);
     last_.leader.clear();
     return;
   }

@@ -9,6 +9,7 @@
 #include "core/storage/file.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/cluster_files.hpp"
+#include "server/cluster/file_access.hpp"
 
 namespace quorate {
 namespace {
@@ -134,6 +135,11 @@ bool is_being_recovered(const NodeConfig& node) {
 }
 
 Result<void> check_none_is_being_recovered(const std::vector<NodeConfig>& nodes) {
+  for (const NodeConfig& node : nodes) {
+    std::error_code unknown;
+    if (fs::exists(recovered_log(node), unknown) || !unknown) continue;
+    if (auto allowed = check_writable(node); !allowed) return allowed;
+  }
   const auto found = std::ranges::find_if(nodes, is_being_recovered);
   if (found == nodes.end()) return {};
   return fail(ErrorCode::identity_mismatch,

@@ -159,8 +159,7 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(const HttpOptions& options
     auto opened = TlsContext::open({.certificate = files.certificate,
                                     .key = files.key,
                                     .authorities = files.client_authorities},
-                                   files.client_authorities.empty() ? TlsContext::Peer::needs_none
-                                                                    : TlsContext::Peer::offered);
+                                   TlsContext::Peer::offered);
     if (!opened) return fail(opened);
     tls = std::move(*opened);
   }
@@ -174,9 +173,11 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(const HttpOptions& options
         [server = impl.get()](const std::stop_token& stop) { server->supervise(stop); });
     return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
   } catch (const boost::system::system_error& error) {
-    return fail(ErrorCode::io_error, "Cannot listen on " + options.address + ":" +
-                                         std::to_string(options.port) + ": " +
-                                         error.code().message() + ".");
+    return fail(
+        ErrorCode::io_error,
+        "Cannot listen on " + options.address + ":" + std::to_string(options.port) + ": " +
+            error.code().message() +
+            ". Choose another address with --listen, or stop what uses this one (see ss -ltnp).");
   }
 }
 

@@ -90,8 +90,10 @@ Result<std::unique_ptr<PeerEndpoint>> PeerEndpoint::start(PeerOptions options,
     pthread_setname_np(impl->thread.native_handle(), "quorate-peers");
     return std::unique_ptr<PeerEndpoint>(new PeerEndpoint(std::move(impl)));
   } catch (const boost::system::system_error& error) {
-    return fail(ErrorCode::io_error,
-                "Cannot listen for peers on " + address + ": " + error.code().message() + ".");
+    return fail(ErrorCode::io_error, "Cannot listen for peers on " + address + ": " +
+                                         error.code().message() +
+                                         ". Choose another address with --peer-listen, or stop "
+                                         "what uses this one (see ss -ltnp).");
   }
 }
 

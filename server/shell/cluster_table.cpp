@@ -75,6 +75,7 @@ std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
                                 cluster.value("mode", "") + ", ");
   out += has_leader ? "led by " + cluster["leader"].get<std::string>() : "without a leader";
   out += ", index " + std::to_string(cluster.value("commit_index", std::uint64_t{0})) + "\n";
+  if (!has_leader) out += "That is all that this server knows. Ask the others, too, with --url.\n";
   TextTable table{.columns = {"node", "role", "state", "version", "behind", "free disk",
                               "heard from", "address", "detail"}};
   for (const JsonTree& node : cluster["nodes"]) {

@@ -8,6 +8,7 @@
 #include <array>
 #include <cstring>
 #include <ctime>
+#include <utility>
 
 namespace quorate {
 namespace {
@@ -25,6 +26,19 @@ std::unexpected<Error> unusable(const std::string& file) {
   return fail(ErrorCode::malformed_request, "The file " + file + " cannot be used: " + tls_error());
 }
 
+std::int64_t end_of(const X509* certificate) {
+  std::tm end{};
+  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1)
+    return 0;
+  return timegm(&end);
+}
+
+Result<void> check_expiry_of(const SSL_CTX* context, const std::string& file) {
+  if (end_of(SSL_CTX_get0_certificate(context)) >= std::time(nullptr)) return {};
+  return fail(ErrorCode::malformed_request,
+              "The certificate " + file + " has expired. Renew it; the server needs no restart.");
+}
+
 }  // namespace
 
 std::string tls_error() {
@@ -34,6 +48,12 @@ std::string tls_error() {
   if (ERR_SYSTEM_ERROR(code)) return std::strerror(ERR_GET_REASON(code));
   const char* reason = ERR_reason_error_string(code);
   return reason == nullptr ? "error " + std::to_string(code) : reason;
+}
+
+std::string handshake_error(const SSL* connection) {
+  const long verdict = SSL_get_verify_result(connection);
+  if (verdict == X509_V_OK) return tls_error();
+  return tls_error() + ": " + X509_verify_cert_error_string(verdict);
 }
 
 std::string certified_name(const SSL* connection) {
@@ -46,11 +66,15 @@ std::string certified_name(const SSL* connection) {
 }
 
 std::int64_t certificate_end_s(const SSL* connection) {
-  X509* const certificate = SSL_get0_peer_certificate(connection);
-  std::tm end{};
-  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1)
-    return 0;
-  return timegm(&end);
+  return end_of(SSL_get0_peer_certificate(connection));
+}
+
+std::int64_t certificate_end_s(const std::string& file) {
+  const std::unique_ptr<BIO, decltype(&BIO_free)> input(BIO_new_file(file.c_str(), "r"), BIO_free);
+  const std::unique_ptr<X509, decltype(&X509_free)> certificate(
+      input ? PEM_read_bio_X509(input.get(), nullptr, nullptr, nullptr) : nullptr, X509_free);
+  ERR_clear_error();
+  return end_of(certificate.get());
 }
 
 bool is_server_certificate(const SSL* connection) {
@@ -64,7 +88,13 @@ Result<std::unique_ptr<TlsContext>> TlsContext::open(TlsFiles files, Peer peer) 
   auto context = tls->load();
   if (!context) return fail(context);
   tls->context_ = std::move(*context);
+  if (auto valid = tls->check_expiry(); !valid) spdlog::error("{}", valid.error().message);
   return tls;
+}
+
+Result<void> TlsContext::check_expiry() {
+  const std::lock_guard lock(mutex_);
+  return check_expiry_of(context_.get(), files_.certificate);
 }
 
 Result<TlsContext::ContextPtr> TlsContext::load() const {
@@ -82,15 +112,10 @@ Result<TlsContext::ContextPtr> TlsContext::load() const {
   SSL_CTX_set_read_ahead(raw, 1);
   if (SSL_CTX_use_certificate_chain_file(raw, files_.certificate.c_str()) != 1)
     return unusable(files_.certificate);
-  const ASN1_TIME* const end = X509_get0_notAfter(SSL_CTX_get0_certificate(raw));
-  if (X509_cmp_current_time(end) < 0) {
-    spdlog::error("the certificate {} has expired, so nobody can connect: renew it",
-                  files_.certificate);
-  }
   if (SSL_CTX_use_PrivateKey_file(raw, files_.key.c_str(), SSL_FILETYPE_PEM) != 1 ||
       SSL_CTX_check_private_key(raw) != 1)
     return unusable(files_.key);
-  if (peer_ == Peer::needs_none) return context;
+  if (peer_ == Peer::offered && files_.authorities.empty()) return context;
   if (SSL_CTX_load_verify_locations(raw, files_.authorities.c_str(), nullptr) != 1)
     return unusable(files_.authorities);
   SSL_CTX_set_client_CA_list(raw, SSL_load_client_CA_file(files_.authorities.c_str()));
@@ -121,14 +146,19 @@ SslPtr TlsContext::connection(int socket) {
     checked_ = now;
     if (Changes current = changes(); current != loaded_) {
       // Renewed files may be written one after the other, so this is tried again.
-      if (auto context = load()) {
+      auto context = load();
+      const Result<void> usable =
+          context ? check_expiry_of(context->get(), files_.certificate) : fail(context);
+      if (usable) {
         context_ = std::move(*context);
         loaded_ = std::move(current);
         spdlog::info("the certificate {} was renewed", files_.certificate);
       } else {
-        spdlog::warn("the former certificate stays in use: {}", context.error().message);
+        spdlog::warn("the former certificate stays in use: {}", usable.error().message);
       }
     }
+    const Result<void> valid = check_expiry_of(context_.get(), files_.certificate);
+    if (!std::exchange(has_expired_, !valid) && !valid) spdlog::error("{}", valid.error().message);
   }
   SslPtr connection(SSL_new(context_.get()));
   SSL_set_fd(connection.get(), socket);

@@ -34,10 +34,13 @@ using SslPtr = std::unique_ptr<SSL, FreeSsl>;
 class TlsContext {
  public:
   // What the other side must have. `offered`: a certificate counts if there is one.
-  enum class Peer { needs_none, offered, needs_certificate };
+  enum class Peer { offered, needs_certificate };
 
   // Errors: malformed_request (a file cannot be used), with the reason.
   static Result<std::unique_ptr<TlsContext>> open(TlsFiles files, Peer peer);
+
+  // Error: malformed_request, if the certificate in use has expired.
+  Result<void> check_expiry();
 
   // Prepares a connection on this socket, which must not block.
   SslPtr connection(int socket);
@@ -58,6 +61,7 @@ class TlsContext {
   // When the files had last been changed when they were last read.
   Changes loaded_;
   std::chrono::steady_clock::time_point checked_;
+  bool has_expired_ = false;
 };
 
 // Returns the common name in the certificate that the other side has shown, or an empty string.
@@ -66,10 +70,15 @@ std::string certified_name(const SSL* connection);
 // Returns the Unix time at which that certificate expires; 0 if there is none.
 std::int64_t certificate_end_s(const SSL* connection);
 
+// The same for the first certificate in a file.
+std::int64_t certificate_end_s(const std::string& file);
+
 // Whether that certificate is for servers: nodes have such ones, and users do not.
 bool is_server_certificate(const SSL* connection);
 
 // Returns the reason why the last operation on this thread failed, and forgets it.
 std::string tls_error();
+// The same for a handshake, with what is wrong with the other side's certificate.
+std::string handshake_error(const SSL* connection);
 
 }  // namespace quorate

@@ -122,7 +122,7 @@ class TlsStream {
         received_.attach_to(connection_.get());
         co_return "";
       }
-      if (code != boost::asio::error::would_block) co_return tls_error();
+      if (code != boost::asio::error::would_block) co_return handshake_error(connection());
       if (const auto failed = co_await wait()) co_return failed.message();
     }
   }

@@ -109,7 +109,10 @@ def test_damage_is_noticed(make_server, tmp_path):
     content = bytearray(log.read_bytes())
     content[len(content) // 2] ^= 1
     log.write_bytes(content)
-    assert run("backup", "verify", "--from", tmp_path / "backups").returncode == 1
+    verified = run("backup", "verify", "--from", tmp_path / "backups")
+    before = int(log.name.split("-")[1]) - 1
+    assert verified.returncode == 1 and log.name in verified.stderr and f"--to {before} " in verified.stderr
+    assert run("backup", "verify", "--from", tmp_path / "backups", "--to", before).returncode == 0
     log.unlink()
     index = server.get("/v1/cluster").json()["commit_index"]
     refused = run("restore", "--from", tmp_path / "backups", "--to", index, "--db", tmp_path / "r.db")
@@ -287,3 +290,52 @@ def test_backups_in_a_bucket(make_server, tmp_path):
     verified = subprocess.run([BINARY, "backup", "verify", "--from", place], capture_output=True, text=True,
                               timeout=PATIENCE_S, env={**os.environ, **keys})
     assert verified.returncode == 0 and "equal" in verified.stdout, verified.stderr
+
+
+def wait_for_snapshots(target, count):
+    deadline = time.monotonic() + PATIENCE_S
+    while len(list(target.rglob("snapshot-*"))) < count:
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def test_a_server_that_stops_completes_its_backup(make_server, tmp_path):
+    target = tmp_path / "backups"
+    server = make_server("--backup-to", target, "--backup-every-ms", 600_000)
+    wait_for_snapshots(target, 1)
+    server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (7)")
+    assert server.stop() == 0
+    assert read_restored(target, tmp_path / "r.db") == "7"
+
+
+@pytest.mark.parametrize("harm", ["deleted", "cut short"])
+def test_a_snapshot_that_is_lost_is_replaced(make_server, tmp_path, harm):
+    target = tmp_path / "backups"
+    server = make_server("--backup-to", target, *EVERY)
+    server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (7)")
+    wait_for_backup(server)
+    part = next(target.rglob("part-*"))
+    if harm == "deleted":
+        part.unlink()
+        assert "files are missing" in run("backup", "list", "--from", target).stdout
+    else:
+        os.truncate(part, 100)
+        assert "restart its leader" in run("backup", "verify", "--from", target).stderr
+        assert server.restart()
+    wait_for_snapshots(target, 2)
+    assert metric(server, "quorate_backup_failures_total") > 0
+    assert read_restored(target, tmp_path / "r.db") == "7"
+
+
+def test_an_older_snapshot_takes_the_place_of_a_damaged_one(make_server, tmp_path):
+    target = tmp_path / "backups"
+    server = make_server("--backup-to", target, *EVERY, "--backup-snapshot-every-ms", 300)
+    wait_for_snapshots(target, 1)
+    server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (7)")
+    wait_for_snapshots(target, 2)
+    assert server.stop() == 0
+    part = max(target.rglob("part-*"))
+    os.truncate(part, 100)
+    assert read_restored(target, tmp_path / "r.db") == "7"
+    verified = run("backup", "verify", "--from", target)
+    assert verified.returncode == 1 and part.name in verified.stderr

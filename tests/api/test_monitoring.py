@@ -202,7 +202,8 @@ def test_all_metrics_exist(cluster, prometheus):
 
     def missing():
         # ALERTS is Prometheus's own, and a histogram has no samples of its bare name.
-        known = set(prometheus.get("label/__name__/values")) | {"ALERTS"}
+        # This cluster has no certificates; test_tls.py looks for their metric.
+        known = set(prometheus.get("label/__name__/values")) | {"ALERTS", "quorate_certificate_expiry_timestamp_seconds"}
         return {name for name in named if name not in known and name + "_bucket" not in known}
     wait_for(lambda: "quorate_statement_runs_total" in prometheus.get("label/__name__/values"))
     assert len(named) > 20 and not missing()

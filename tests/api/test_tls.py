@@ -227,3 +227,18 @@ def test_only_the_named_authority_counts(secure, certificates, tmp_path):
     assert shell().returncode == 0, "the system's authorities count if none is named"
     refused = shell("--ca", other / "ca.crt")
     assert refused.returncode != 0 and "not trusted" in refused.stderr
+
+
+def test_an_expired_certificate_is_reported_and_replaces_no_valid_one(tmp_path):
+    certificates = create(tmp_path / "certs", "n1")
+    check = [BINARY, "config", "check", "--tls-cert", certificates / "n1.crt", "--tls-key", certificates / "n1.key"]
+    assert subprocess.run(check, capture_output=True, check=False).returncode == 0
+    server = start(tmp_path, certificates)
+    end = short_lived(tmp_path, certificates, "n1", -60)
+    time.sleep(1.1)  # the files are looked at once a second
+    metrics = requests.get(server.url + "/metrics", verify=str(certificates / "ca.crt"), timeout=10).text
+    assert f'quorate_certificate_expiry_timestamp_seconds{{file="{certificates}/n1.crt"}} {end}' in metrics
+    assert server.stop() == 0
+    assert "has expired" in server.log() and "was renewed" not in server.log()
+    checked = subprocess.run(check, capture_output=True, text=True, check=False)
+    assert checked.returncode == 2 and "has expired" in checked.stderr

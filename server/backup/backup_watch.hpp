@@ -1,0 +1,23 @@
+// Notices when the latest moment of a backup cannot be restored any more. Reading from storage
+// services costs money, so it reads only a snapshot that another process has written, once, and
+// otherwise goes by the names of the files. Blocks.
+#pragma once
+
+#include "server/backup/backup_catalog.hpp"
+
+namespace quorate {
+
+class BackupWatch {
+ public:
+  // Does a small part of the work. `known` has a snapshot, and reaches up to `end`. Errors: corrupt
+  // and not_found, if a new snapshot is needed; io_error.
+  Result<void> look(BackupStore& store, const BackupCatalog& known, Index end);
+  void note_written(const BackupSnapshot& snapshot);
+
+ private:
+  std::string snapshot_;
+  std::uint64_t sound_parts_ = 0;
+  std::uint64_t looks_ = 0;
+};
+
+}  // namespace quorate

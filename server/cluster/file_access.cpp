@@ -1,0 +1,67 @@
+#include "server/cluster/file_access.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <vector>
+
+#include "core/storage/file.hpp"
+
+namespace quorate {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string remedy_for(int error) {
+  switch (error) {
+    case EROFS: return "Mount its disk read-write. If it was, see dmesg for errors of the disk.";
+    case EPERM: return "See whether it is immutable (lsattr).";
+    case EACCES:
+      return "Give user " + std::to_string(::geteuid()) +
+             ", as whom Quorate runs, access to it (chown, chmod).";
+    default: return "Check the path.";
+  }
+}
+
+Result<void> check(const fs::path& path, int mode) {
+  std::error_code ignored;
+  const int search = fs::is_directory(path, ignored) ? X_OK : 0;
+  if (::faccessat(AT_FDCWD, path.c_str(), mode | search, AT_EACCESS) == 0) return {};
+  const int error = errno;
+  return fail(ErrorCode::io_error, ((mode & W_OK) != 0 ? "Cannot write to " : "Cannot read ") +
+                                       path.string() + ": " + std::strerror(error) + ". " +
+                                       remedy_for(error));
+}
+
+}  // namespace
+
+Result<void> check_readable(const fs::path& path) {
+  return check(path, R_OK);
+}
+
+Result<void> check_writable(const fs::path& path) {
+  std::error_code ignored;
+  fs::path nearest = fs::absolute(path, ignored);
+  while (nearest.has_relative_path() && !fs::exists(nearest, ignored))
+    nearest = nearest.parent_path();
+  return check(nearest, R_OK | W_OK);
+}
+
+Result<void> check_writable(const NodeConfig& node) {
+  std::vector<fs::path> paths{node.log};
+  if (!node.witness) {
+    paths.insert(paths.end(), {directory_of(node.database), node.database, node.database + "-wal",
+                               node.database + "-shm"});
+  }
+  std::error_code absent;
+  for (const fs::directory_entry& file : fs::directory_iterator(node.log, absent))
+    paths.push_back(file.path());
+  for (const fs::path& path : paths) {
+    if (auto allowed = check_writable(path); !allowed) return allowed;
+  }
+  return {};
+}
+
+}  // namespace quorate

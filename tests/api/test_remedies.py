@@ -1,0 +1,66 @@
+"""When files or ports cannot be used, the message names the one that is to blame and says what to do."""
+
+import os
+import socket
+import subprocess
+
+import pytest
+
+from conftest import BINARY
+
+# Permissions do not hold for root, unless it gives up these capabilities.
+UNPRIVILEGED = ["setpriv", "--bounding-set", "-dac_override,-dac_read_search"] if os.geteuid() == 0 else []
+
+
+def run(*arguments, wrapper=UNPRIVILEGED, stdout=subprocess.PIPE):
+    return subprocess.run([*wrapper, BINARY, *arguments], stdout=stdout, stderr=subprocess.PIPE, text=True, timeout=60,
+                          check=False, env={"PATH": os.environ["PATH"]})
+
+
+@pytest.mark.parametrize("name, mode", [(".", 0), (".", 0o500), ("a.db", 0o400), ("a.db-log", 0), ("a.db-log/lock", 0)])
+def test_wrong_permissions(make_server, tmp_path, name, mode):
+    database = tmp_path / "data/a.db"
+    server = make_server("--db", database)
+    server.must_write("CREATE TABLE t AS SELECT 7")
+    assert server.stop() == 0
+    files = set(database.parent.rglob("*"))
+    path = database.parent / name
+    path.chmod(mode)
+    served = run("serve", "--listen", "127.0.0.1:0", "--db", database)
+    checked = run("config", "check", "--db", database)
+    path.chmod(0o700)
+    assert served.returncode == 1
+    for message in (served.stderr, checked.stderr):
+        assert f"Cannot write to {path}: Permission denied" in message and "chown" in message
+    assert set(database.parent.rglob("*")) == files
+    assert server.start().rows("SELECT * FROM t") == [[7]]
+
+
+def test_a_read_only_disk(tmp_path):
+    mounted = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs -o ro tmpfs "$0" && exec "$@"', tmp_path]
+    if run("--version", wrapper=mounted).returncode != 0:
+        pytest.skip("a file system cannot be mounted here")
+    served = run("serve", "--listen", "127.0.0.1:0", "--data-dir", tmp_path, wrapper=mounted)
+    assert served.returncode == 1 and "Read-only file system. Mount its disk read-write" in served.stderr
+
+
+def test_a_port_that_is_taken(tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        served = run("serve", "--listen", f"127.0.0.1:{taken.getsockname()[1]}", "--data-dir", tmp_path)
+    assert served.returncode == 1 and "in use. Choose another address with --listen" in served.stderr
+
+
+def test_a_backup_that_may_not_be_read_is_not_called_absent(tmp_path):
+    (tmp_path / "backups").mkdir(mode=0)
+    assert "Permission denied" in run("backup", "verify", "--from", tmp_path / "backups").stderr
+
+
+def test_a_missing_token_is_a_mistake(tmp_path):
+    checked = run("config", "check", "--admin-token-file", tmp_path / "token")
+    assert checked.returncode == 2 and "token: No such file" in checked.stderr
+
+
+def test_output_that_is_lost_fails_the_command(make_server):
+    with open("/dev/full", "w", encoding="utf-8") as full:
+        done = run("sql", "--url", make_server().url, "SELECT 1", stdout=full)
+    assert done.returncode == 1 and "could not be written" in done.stderr
