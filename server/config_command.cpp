@@ -6,6 +6,7 @@
 #include <ostream>
 #include <set>
 
+#include "server/backup/backup_store.hpp"
 #include "server/cluster/file_access.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/tls/tls_context.hpp"
@@ -45,12 +46,16 @@ void warn_of_paths(const ServeConfig& config, std::ostream& errors) {
   }
   if (!config.backup.to.empty() && !config.backup.to.contains("://"))
     note(check_writable(config.backup.to));
-  for (const std::string& warning : warnings) errors << "quorate: " << warning << "\n";
+  for (const std::string& warning : warnings)
+    errors << "quorate: If the server runs as this user: " << warning << "\n";
 }
 
 Result<void> check_credentials(const ServeConfig& config) {
   if (!config.admin_token_file.empty()) {
     if (auto allowed = check_readable(config.admin_token_file); !allowed) return allowed;
+  }
+  if (!config.backup.to.empty()) {
+    if (auto store = BackupStore::open(config.backup.to); !store) return fail(store);
   }
   const TlsOptions& own = config.http.tls;
   if (!own.certificate.empty()) {

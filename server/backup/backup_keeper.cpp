@@ -26,6 +26,9 @@ constexpr std::int64_t kRetryMs = 60'000;
 // How often a process looks whether it is its turn to keep the backup.
 constexpr std::chrono::milliseconds kLookTime{500};
 constexpr std::chrono::seconds kFinishTime{3};
+// Other processes that are stopping, too, may forward writes for a moment longer.
+constexpr std::chrono::milliseconds kQuietTime{50};
+constexpr int kLastRounds = 10;
 
 const NodeConfig* find_node(const ClusterConfig& config, const std::string& id) {
   const auto found = std::ranges::find(config.nodes, id, &NodeConfig::id);
@@ -54,18 +57,10 @@ BackupKeeper::~BackupKeeper() {
 }
 
 void BackupKeeper::finish() {
-  const ClusterStatus status = cluster_.database().known_status();
-  if (find_node(cluster_.config(), status.leader) == nullptr) return;
-  const auto deadline = std::chrono::steady_clock::now() + kFinishTime;
-  // Clients may have their responses before the leader has applied their writes.
-  while (cluster_.database().applied_index() < status.commit_index &&
-         std::chrono::steady_clock::now() < deadline)
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
   std::unique_lock lock(mutex_);
   is_finishing_ = true;
   wake_.notify_all();
-  wake_.wait_until(lock, deadline, [this] { return has_finished_; });
-  if (index < status.commit_index)
+  if (!wake_.wait_for(lock, kFinishTime, [this] { return has_finished_; }) || has_failed_)
     spdlog::warn("the backup lacks the latest writes until a node of this cluster leads again");
 }
 
@@ -75,31 +70,64 @@ void BackupKeeper::run(const std::stop_token& stop) {
   std::error_code ignored;
   // The previous process may have ended while it copied.
   for (const char* suffix : {"", ".partial"}) fs::remove(snapshot_file_ + suffix, ignored);
-  bool is_last = false;
-  while (!stop.stop_requested()) {
-    Result<void> done;
-    try {
-      done = keep_up(stop);
-    } catch (const std::exception& exception) {
-      done = fail(ErrorCode::internal, exception.what());
-    }
-    if (!done) {
-      ++failures;
-      // What is there may have changed, or only part of it was written.
-      catalog_.reset();
-      spdlog::log(has_failed_ ? spdlog::level::debug : spdlog::level::err,
-                  "the backup is not up to date: {}", done.error().message);
-    } else if (has_failed_) {
-      spdlog::info("the backup is up to date again");
-    }
-    has_failed_ = !done;
-    std::unique_lock lock(mutex_);
-    has_finished_ = is_last;
-    if (is_last) return wake_.notify_all();
+  for (bool is_finishing = false; !is_finishing;) {
+    attempt([&] { return keep_up(stop); });
     const auto pause =
         catalog_ || has_failed_ ? options_.every : std::min(options_.every, kLookTime);
-    is_last = wake_.wait_for(lock, stop, pause, [this] { return is_finishing_; });
+    std::unique_lock lock(mutex_);
+    is_finishing = wake_.wait_for(lock, stop, pause, [this] { return is_finishing_; });
+    if (stop.stop_requested()) return;
   }
+  attempt([this] { return keep_last_writes(); });
+  const std::lock_guard lock(mutex_);
+  has_finished_ = true;
+  wake_.notify_all();
+}
+
+void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
+  Result<void> done;
+  try {
+    done = work();
+  } catch (const std::exception& exception) {
+    done = fail(ErrorCode::internal, exception.what());
+  }
+  if (!done) {
+    ++failures;
+    // What is there may have changed, or only part of it was written.
+    catalog_.reset();
+    const bool is_news = !has_failed_ && done.error().code != ErrorCode::shutting_down;
+    spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
+                "the backup is not up to date: {}", done.error().message);
+  } else if (has_failed_) {
+    spdlog::info("the backup is up to date again");
+  }
+  has_failed_ = !done;
+}
+
+// Adds what a node of this process has applied. It need not be the leader for that.
+Result<void> BackupKeeper::keep_rest(const ClusterStatus& status) {
+  const NodeConfig* const node = find_node(cluster_.config(), status.source);
+  const auto own = std::ranges::find(status.nodes, status.source, &NodeStatus::id);
+  if (node == nullptr || own == status.nodes.end() || own->state != "running") return {};
+  if (!catalog_) {
+    if (auto opened = open_catalog(status.cluster_id); !opened) return opened;
+  }
+  if (catalog_->snapshots.empty()) return fail(ErrorCode::not_found, "It has no snapshot yet.");
+  return keep_log(*node, *own, unix_ms());
+}
+
+Result<void> BackupKeeper::keep_last_writes() {
+  for (int round = 0; round < kLastRounds; ++round) {
+    const ClusterStatus status = cluster_.database().known_status();
+    const bool is_others_turn = !status.leader.empty() && status.leader != status.source;
+    if (is_others_turn || find_node(cluster_.config(), status.source) == nullptr) return {};
+    if (round != 0 && log_end_ >= status.commit_index) return {};
+    const Result<void> kept = keep_rest(status);
+    // The end of the log may just be being written.
+    if (!kept && kept.error().code != ErrorCode::node_unavailable) return kept;
+    std::this_thread::sleep_for(kQuietTime);
+  }
+  return fail(ErrorCode::shutting_down, "Clients go on writing through other nodes.");
 }
 
 Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
@@ -107,8 +135,11 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   const ClusterStatus status = cluster_.database().known_status();
   const NodeConfig* const node = find_node(cluster_.config(), status.leader);
   if (node == nullptr || status.source != status.leader) {
+    // If the majority is lost, nobody else will add what this node has decided last.
+    const Result<void> kept =
+        catalog_ && status.leader.empty() ? keep_rest(status) : Result<void>();
     catalog_.reset();
-    return {};
+    return kept;
   }
   if (!catalog_) {
     if (auto opened = open_catalog(status.cluster_id); !opened) return opened;

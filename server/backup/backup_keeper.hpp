@@ -6,6 +6,7 @@
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -39,6 +40,9 @@ class BackupKeeper {
  private:
   void run(const std::stop_token& stop);
   Result<void> keep_up(const std::stop_token& stop);
+  void attempt(const std::function<Result<void>()>& work);
+  Result<void> keep_rest(const ClusterStatus& status);
+  Result<void> keep_last_writes();
   Result<void> open_catalog(const std::string& cluster_id);
   Result<void> begin_another(const std::string& cluster_id, const std::stop_token& stop);
   void go_on_from_snapshot();

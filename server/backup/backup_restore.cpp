@@ -21,6 +21,8 @@ namespace fs = std::filesystem;
 constexpr const char* kEngine = "sqlite";
 constexpr std::chrono::minutes kStartTime{60};
 constexpr std::chrono::milliseconds kPause{50};
+constexpr const char* kGetSnapshot =
+    " If the cluster still exists, restart its leader to get a new snapshot.";
 
 bool is_within(const BackupSnapshot& snapshot, const BackupMoment& moment) {
   return (!moment.index || snapshot.index <= *moment.index) &&
@@ -61,9 +63,7 @@ class Restoring {
     if (auto read = read_moment(moment, copy, restored); !read) {
       if (restored.damage.empty() || read.error().code != ErrorCode::not_found) return fail(read);
       return fail(ErrorCode::corrupt,
-                  restored.damage +
-                      " No older snapshot can take its place. If the "
-                      "cluster still exists, restart its leader to get a new one.");
+                  restored.damage + " No older snapshot can take its place." + kGetSnapshot);
     }
     if (auto read = read_meta(copy); !read) return fail(read);
     if (auto begun = begin_recovery(copy, restored.cluster_id, false); !begun) return fail(begun);
@@ -163,8 +163,8 @@ class Restoring {
       if (moment.index == restored.index) break;
       Result<std::string> bytes = read(name_of(part));
       if (!bytes && is_lost(bytes.error()))
-        bytes.error().message +=
-            " --to " + std::to_string(restored.index) + " restores what came before it.";
+        bytes.error().message += " --to " + std::to_string(restored.index) +
+                                 " restores what came before it." + kGetSnapshot;
       if (!bytes) return fail(bytes);
       Result<LogFrame> frame = decode_log_frame(0, *bytes);
       if (!frame) return fail(frame);

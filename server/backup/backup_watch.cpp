@@ -8,16 +8,24 @@ namespace {
 
 // Ten minutes with the usual settings.
 constexpr std::uint64_t kLooksPerListing = 60;
+// A look ends after this much. Each file counts as at least kFileBytes.
+constexpr std::size_t kLookBytes = 32UL * 1024 * 1024;
+constexpr std::size_t kFileBytes = 1024UL * 1024;
 
 }  // namespace
 
 Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, Index end) {
   const BackupSnapshot& latest = known.snapshots.back();
-  if (std::exchange(snapshot_, name_of(latest)) != name_of(latest)) sound_parts_ = 0;
-  if (sound_parts_ < latest.parts) {
-    const auto part = read_file(store, known, name_of_part(latest, sound_parts_ + 1));
-    if (!part) return fail(part);
-    ++sound_parts_;
+  if (std::exchange(snapshot_, name_of(latest)) != name_of(latest)) {
+    unread_.clear();
+    for (const BackupLog& log : known.logs_after(latest)) unread_.push_back(name_of(log));
+    for (std::uint64_t part = 1; part <= latest.parts; ++part)
+      unread_.push_back(name_of_part(latest, part));
+  }
+  for (std::size_t bytes = 0; bytes < kLookBytes && !unread_.empty(); unread_.pop_back()) {
+    const auto file = read_file(store, known, unread_.back());
+    if (!file) return fail(file);
+    bytes += std::max(file->size(), kFileBytes);
   }
   if (++looks_ % kLooksPerListing != 0) return {};
   const auto listed = read_catalogs(store);
@@ -34,7 +42,7 @@ Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, I
 
 void BackupWatch::note_written(const BackupSnapshot& snapshot) {
   snapshot_ = name_of(snapshot);
-  sound_parts_ = snapshot.parts;
+  unread_.clear();
 }
 
 }  // namespace quorate

@@ -1,6 +1,6 @@
 // Notices when the latest moment of a backup cannot be restored any more. Reading from storage
-// services costs money, so it reads only a snapshot that another process has written, once, and
-// otherwise goes by the names of the files. Blocks.
+// services costs money, so it reads only the files that it has taken over from another process,
+// once, and otherwise goes by the names of the files. Blocks.
 #pragma once
 
 #include "server/backup/backup_catalog.hpp"
@@ -16,7 +16,8 @@ class BackupWatch {
 
  private:
   std::string snapshot_;
-  std::uint64_t sound_parts_ = 0;
+  // Of that snapshot and the log after it.
+  std::vector<std::string> unread_;
   std::uint64_t looks_ = 0;
 };
 

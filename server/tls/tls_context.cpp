@@ -23,7 +23,9 @@ constexpr const char* kCiphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
 constexpr const char* kGroups = "X25519:P-256";
 
 std::unexpected<Error> unusable(const std::string& file) {
-  return fail(ErrorCode::malformed_request, "The file " + file + " cannot be used: " + tls_error());
+  return fail(ErrorCode::malformed_request, "The file " + file + " cannot be used: " + tls_error() +
+                                                ". Certificate and key must be PEM files that "
+                                                "belong together, and that this user may read.");
 }
 
 std::int64_t end_of(const X509* certificate) {
@@ -35,8 +37,10 @@ std::int64_t end_of(const X509* certificate) {
 
 Result<void> check_expiry_of(const SSL_CTX* context, const std::string& file) {
   if (end_of(SSL_CTX_get0_certificate(context)) >= std::time(nullptr)) return {};
-  return fail(ErrorCode::malformed_request,
-              "The certificate " + file + " has expired. Renew it; the server needs no restart.");
+  return fail(
+      ErrorCode::malformed_request,
+      "The certificate " + file +
+          " has expired. Renew it (see quorate certs --help); the server needs no restart.");
 }
 
 }  // namespace

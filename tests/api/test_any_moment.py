@@ -308,18 +308,19 @@ def test_a_server_that_stops_completes_its_backup(make_server, tmp_path):
     assert read_restored(target, tmp_path / "r.db") == "7"
 
 
-@pytest.mark.parametrize("harm", ["deleted", "cut short"])
-def test_a_snapshot_that_is_lost_is_replaced(make_server, tmp_path, harm):
+@pytest.mark.parametrize("harm, files", [("deleted", "part-*"), ("cut short", "part-*"), ("cut short", "log-*")])
+def test_a_snapshot_that_is_lost_is_replaced(make_server, tmp_path, harm, files):
     target = tmp_path / "backups"
     server = make_server("--backup-to", target, *EVERY)
+    wait_for_snapshots(target, 1)
     server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (7)")
     wait_for_backup(server)
-    part = next(target.rglob("part-*"))
+    part = next(target.rglob(files))
     if harm == "deleted":
         part.unlink()
         assert "files are missing" in run("backup", "list", "--from", target).stdout
     else:
-        os.truncate(part, 100)
+        os.truncate(part, 10)
         assert "restart its leader" in run("backup", "verify", "--from", target).stderr
         assert server.restart()
     wait_for_snapshots(target, 2)

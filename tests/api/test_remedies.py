@@ -60,7 +60,7 @@ def test_a_missing_token_is_a_mistake(tmp_path):
     assert checked.returncode == 2 and "token: No such file" in checked.stderr
 
 
-def test_output_that_is_lost_fails_the_command(make_server):
+def test_output_that_is_lost_fails_the_command():
     with open("/dev/full", "w", encoding="utf-8") as full:
-        done = run("sql", "--url", make_server().url, "SELECT 1", stdout=full)
+        done = run("man", stdout=full)
     assert done.returncode == 1 and "could not be written" in done.stderr
