@@ -20,7 +20,9 @@ bool is_conclusive(ErrorCode code) {
 // refusal does not prove that it was not.
 Result<WriteReceipt> doubted(Result<WriteReceipt> result) {
   const bool is_open = !result && result.error().outcome == Outcome::not_applied;
-  if (is_open && !is_conclusive(result.error().code)) result.error().outcome = Outcome::unknown;
+  if (!is_open || is_conclusive(result.error().code)) return result;
+  result.error().outcome = Outcome::unknown;
+  result.error().message += " If there was an earlier attempt, it may have been applied.";
   return result;
 }
 

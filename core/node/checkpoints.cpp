@@ -7,9 +7,9 @@
 namespace quorate {
 namespace {
 
-// On a full disk, the log is kept only for so long for a node that is away. It may take the room
-// that the others need to go on.
-constexpr std::int64_t kAwayUs = 20'000'000;
+// On a full disk, the log is kept only for so long for a node that is away, hangs or is full
+// itself. It may take the room that the others need to go on.
+constexpr std::int64_t kStuckUs = 20'000'000;
 
 }  // namespace
 
@@ -41,11 +41,23 @@ void Checkpoints::trim_now(Drops drops) {
   compact_if_due(drops);
 }
 
+void Checkpoints::note_progress() {
+  for (const Member& member : node_.membership.members) {
+    const auto report = node_.reports.find(member.id);
+    const Index applied = report == node_.reports.end() ? 0 : report->second.applied.index;
+    Progress& known = progress_[member.id];
+    if (applied != known.applied || applied >= node_.applied.index ||
+        known.at_us < node_.leadership_since_us)
+      known = {.applied = applied, .at_us = node_.now_us()};
+  }
+}
+
 Index Checkpoints::first_needed(Drops drops) const {
   Index needed = node_.durable;
   for (const Member& member : node_.membership.members) {
     if (member.id == node_.id() || member.witness) continue;
-    if (drops == Drops::all_possible && node_.silence_us(member.id) > kAwayUs) continue;
+    if (drops == Drops::all_possible && node_.now_us() - progress_.at(member.id).at_us > kStuckUs)
+      continue;
     const auto found = node_.reports.find(member.id);
     if (found == node_.reports.end()) return 0;
     const AppliedReport& report = found->second;
@@ -60,6 +72,7 @@ Index Checkpoints::first_needed(Drops drops) const {
 // lost, that one gets the rest from the witness. A backup needs the log, too.
 void Checkpoints::compact_if_due(Drops drops) {
   if (!node_.leads) return;
+  note_progress();
   const Index needed = first_needed(drops);
   const Index surplus = surplus_below(node_.driver->view(), node_.options.limits.log_retain_bytes);
   Index floor = std::max(needed, std::min(surplus, node_.durable));

@@ -22,7 +22,7 @@ class Checkpoints {
     durable,
     // Those that all nodes have applied. Each keeps its own until they are durable.
     applied,
-    // Also those that only a backup needs, or a node that has been away for a while.
+    // Also those that only a backup needs, or a node that has made no progress for a while.
     all_possible,
   };
   // As leader: compacts the log on all nodes, if there is anything to compact.
@@ -33,6 +33,7 @@ class Checkpoints {
   void handle(const NodeId& from, const CompactBelow& compact) const;
 
  private:
+  void note_progress();
   Index first_needed(Drops drops) const;
 
   NodeContext& node_;
@@ -42,6 +43,12 @@ class Checkpoints {
   // As leader: the indexes last announced to the other members.
   Index compacted_below_ = 0;
   Index needed_from_ = 0;
+  // As leader: when each member last applied something, or lacked nothing.
+  struct Progress {
+    Index applied = 0;
+    std::int64_t at_us = 0;
+  };
+  std::map<NodeId, Progress> progress_;
 };
 
 }  // namespace quorate

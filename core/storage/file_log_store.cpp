@@ -109,9 +109,10 @@ Result<void> FileLogStore::compact(Position base, const Membership& membership) 
   move_base({.position = base, .membership = membership});
   // The next write stores the new base, and only then are files removed.
   base_is_stored_ = false;
-  if (!segments_->leave_if_needless(first_needed())) return {};
-  // If this frees much space, the base is written at once, because there may be no next write.
-  return put_down({});
+  // If this frees much space, or space that writes are waiting for, there may be no next write.
+  Result<void> done = segments_->leave_if_needless(first_needed()) ? put_down({}) : Result<void>();
+  while (done && segments_->is_removal_urgent(first_needed())) done = put_down({});
+  return done;
 }
 
 Result<void> FileLogStore::install(Position base, const Membership& membership) {

@@ -260,6 +260,11 @@ Result<void> LogSegments::remove_before(LogOffset frame) {
   return disk().sync_directory(directory_);
 }
 
+bool LogSegments::is_removal_urgent(LogOffset frame) const {
+  return starts_.size() >= 2 && starts_[1] <= frame && options_.space != nullptr &&
+         options_.space->is_low();
+}
+
 fs::path LogSegments::path_of(LogOffset start) const {
   std::array<char, kNameDigits + 1> name{};
   std::snprintf(name.data(), name.size(), "%016" PRIx64, start);

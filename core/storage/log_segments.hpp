@@ -95,6 +95,8 @@ class LogSegments {
   // Frames before `frame` are no longer needed. Removes at most one segment, so that the call is
   // short. Errors: io_error.
   Result<void> remove_before(LogOffset frame);
+  // Whether that would remove a segment from a disk that is low on space.
+  bool is_removal_urgent(LogOffset frame) const;
 
   LogOffset end() const { return end_; }
 

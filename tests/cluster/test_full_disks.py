@@ -154,10 +154,14 @@ def test_a_change_that_the_followers_have_no_room_for_is_refused(make_small_clus
     cluster.check_equal()
 
 
-def test_full_disks_do_not_keep_the_log_for_a_node_that_is_away(make_small_cluster):
+@pytest.mark.parametrize("responds", [False, True], ids=["down", "waiting for a snapshot"])
+def test_full_disks_do_not_keep_the_log_for_a_node_that_is_away(make_small_cluster, responds):
     cluster = make_small_cluster()
     assert wait_until(lambda: cluster["n1"].write(INSERT).status_code == 507, PATIENCE_S)
     cluster["n3"].kill()
+    if responds:
+        cluster["n3"].volume.wipe()
+        cluster.start_node(cluster["n3"])
     deadline = time.monotonic() + 2 * PATIENCE_S
     changed = 0
     while changed < 300:  # 30 MB, which is more than there is room for
@@ -203,19 +207,23 @@ def test_a_snapshot_that_does_not_fit_is_not_begun(make_small_cluster):
     cluster.check_equal()
 
 
+def leave_little_room(*nodes):
+    """Shrinks their disks, also by what they free in response."""
+    for _ in range(3):
+        for node in nodes:
+            disk = os.statvfs(node.volume.path)
+            size = (disk.f_blocks - disk.f_bavail) * disk.f_frsize + 2 * LEFT_BYTES
+            subprocess.run(["mount", "-o", f"remount,size={size}", node.volume.path], check=True)
+        time.sleep(1)
+
+
 def load_small_rows(cluster, *then_full):
-    """Writes 40 MB, and then leaves little room on these nodes' disks, also once they have freed what they can."""
+    """Writes 40 MB."""
     enlarge(*cluster)
     for _ in range(80):
         cluster["n1"].must_write(SMALL_ROWS)
     cluster.wait_settled()
-    for _ in range(3):
-        for name in then_full:
-            path = cluster[name].volume.path
-            disk = os.statvfs(path)
-            size = (disk.f_blocks - disk.f_bavail) * disk.f_frsize + 2 * LEFT_BYTES
-            subprocess.run(["mount", "-o", f"remount,size={size}", path], check=True)
-        time.sleep(1)
+    leave_little_room(*(cluster[name] for name in then_full))
 
 
 @pytest.mark.parametrize("full, mode", [(["n2", "n3"], "quorum"), (["n3"], "dual_write")])
@@ -279,3 +287,16 @@ def test_a_witness_with_room_keeps_the_log_when_the_leader_has_none(make_small_c
     cluster["n1"].kill()
     cluster.start_node(cluster["n2"])
     cluster.wait_writable(cluster["n2"], "DELETE FROM t WHERE v = 'kept'")
+
+
+def test_a_log_that_nobody_needs_any_more_goes_without_another_write(make_small_cluster):
+    cluster = make_small_cluster()
+    cluster["n3"].kill()
+
+    def segments():
+        return sorted((cluster["n1"].volume.path / "data.db-log").glob("0*"))
+    while len(segments()) < 2:
+        cluster["n1"].must_write(("UPDATE t SET v = randomblob(?) WHERE id = 1", [ROW_BYTES]))
+    first = segments()[0]
+    leave_little_room(cluster["n2"], cluster["n1"])
+    assert wait_until(lambda: not first.exists(), PATIENCE_S)
