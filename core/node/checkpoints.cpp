@@ -77,8 +77,9 @@ void Checkpoints::compact_if_due(Drops drops) {
   const Index surplus = surplus_below(node_.driver->view(), node_.options.limits.log_retain_bytes);
   Index floor = std::max(needed, std::min(surplus, node_.durable));
   // The receiver of the snapshot continues from there in the log. Without these entries it would
-  // have to start over, again and again.
-  if (const auto lent = snapshots_.log_needed_from()) floor = std::min(floor, *lent);
+  // have to start over, again and again. But it may have no room to receive it, and keep asking.
+  const auto lent = snapshots_.log_needed_from();
+  if (lent && drops != Drops::all_possible) floor = std::min(floor, *lent);
   // A node that lacks space is told again, because it may not have been able to follow last time.
   if (drops == Drops::durable && floor <= compacted_below_ && needed <= needed_from_) return;
   compacted_below_ = std::max(compacted_below_, floor);

@@ -162,12 +162,28 @@ def test_full_disks_do_not_keep_the_log_for_a_node_that_is_away(make_small_clust
     if responds:
         cluster["n3"].volume.wipe()
         cluster.start_node(cluster["n3"])
+    change_rows(cluster, 300)  # 30 MB, which is more than there is room for
+
+
+def test_full_disks_do_not_keep_the_log_for_a_snapshot_that_cannot_be_received(make_small_cluster):
+    cluster = make_small_cluster("--log-retain-bytes", "1048576")
+    cluster["n3"].kill()
+    change_rows(cluster, 30)
+    leave_little_room(cluster["n3"])
+    enlarge(cluster["n1"])
+    cluster.start_node(cluster["n3"])
+    assert wait_until(lambda: "no room for so much more" in state_of(cluster, "n3").get("detail", ""), PATIENCE_S)
+    # Writes wait for n2 while its disk is full, until the leader gives up on n3.
+    change_rows(cluster, 600, refusals=(503, 507))
+
+
+def change_rows(cluster, times, refusals=(507,)):
     deadline = time.monotonic() + 2 * PATIENCE_S
     changed = 0
-    while changed < 300:  # 30 MB, which is more than there is room for
+    while changed < times:
         update = ("UPDATE t SET v = randomblob(?) WHERE id = ?", [ROW_BYTES, 1 + changed % 20])
         response = cluster["n1"].write(update)
-        assert response.status_code in (200, 507), response.text
+        assert response.status_code in (200, *refusals), response.text
         changed += response.status_code == 200
         assert time.monotonic() < deadline, f"only {changed} changes"
 
