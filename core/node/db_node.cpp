@@ -210,8 +210,7 @@ void DbNode::check_database(std::int64_t now) {
 
 void DbNode::make_room() {
   const SpaceKeeper::Need need = space_.look();
-  const bool lacks_entries = space_.awaits_space() || node_.driver->view().refuses_entries;
-  node_.explain(NodeContext::Topic::space, lacks_entries ? kNoRoomForEntries : "");
+  node_.explain(NodeContext::Topic::space, space_.is_behind() ? kNoRoomForEntries : "");
   if (space_.awaits_space()) members_.yield_leadership(0);
   // Nodes may share a disk.
   if (space_.stays_short()) members_.yield_leadership(space_.free_bytes() + kMuchMoreRoomBytes);

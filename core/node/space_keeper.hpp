@@ -34,6 +34,8 @@ class SpaceKeeper {
   }
   // Whether a committed entry waits for space on this node's disk.
   bool awaits_space() const { return awaits_space_; }
+  // Whether an entry does, to be applied or to be logged.
+  bool is_behind() const { return is_behind_; }
   Error no_room(ConsistencyMode mode) const;
 
   // What to do now. look() is called periodically.
@@ -83,7 +85,10 @@ class SpaceKeeper {
   const NodeContext& node_;
   bool is_short_ = false;
   bool is_low_ = false;
+  bool is_behind_ = false;
   NodeId full_node_;
+  // As of the last look.
+  std::map<NodeId, Raft::PeerView> peers_;
   // The next entry could not be applied for lack of space.
   bool awaits_space_ = false;
   std::int64_t writes_wait_until_us_ = 0;
