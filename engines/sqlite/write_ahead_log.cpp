@@ -22,7 +22,7 @@ constexpr int kCheckpointPages = 2'000;
 constexpr int kLittlePages = 256;
 // 64 MiB.
 constexpr int kRestartPages = 16'000;
-constexpr std::uint64_t kWritebackBytes = 256UL * 1024;
+constexpr std::uint64_t kWritebackBytes = 64UL * 1024;
 constexpr std::uint64_t kFrameHeadBytes = 24;
 // The database file grows by this much at a time.
 constexpr int kGrowthBytes = 1024 * 1024;
