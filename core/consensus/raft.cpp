@@ -102,6 +102,8 @@ void Raft::on(const Proposal& event) {
   if (refusal == Refusal::none) {
     append(event.kind, event.payload);
     if (event.is_awaited || event.kind != EntryKind::batch) awaited_ = log_.last_index();
+    // This entry carries the commit index to those who get it now.
+    if (commit_ + 1 == log_.last_index()) notice_deadline_ = 0;
   }
   effects_.proposals.push_back({.id = event.id,
                                 .refusal = refusal,

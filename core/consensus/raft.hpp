@@ -31,6 +31,10 @@ struct RaftConfig {
   // How long followers may not know that entries are committed. Under load the next entries tell
   // them, which saves half of all messages.
   TimeUs commit_notice_us = 1'000;
+  // While entries follow each other faster than this, a follower that the majority does not
+  // need gets them together, at this interval. It gets them after commit_notice_us if no more come,
+  // so a follower that fails delays a commit by that much.
+  TimeUs spare_interval_us = 5'000;
   // Size of the entries in one AppendRequest.
   std::size_t max_append_bytes = 1024UL * 1024;
   // Limits on what is sent to one follower and not acknowledged yet.
@@ -191,6 +195,10 @@ class Raft {
     TimeUs last_contact = 0;
     bool heartbeat_due = false;
     Index told_commit = 0;
+    // Enough others were faster to acknowledge the entries that it has acknowledged last.
+    bool is_spare = false;
+    // When it was last sent all entries that there were; 0 if some had to be left for later.
+    TimeUs supplied_at = 0;
     bool answered = false;
     // How often it was asked to take over from a leader that is not fit to lead.
     std::uint64_t asked_to_lead = 0;
@@ -265,6 +273,7 @@ class Raft {
   bool hears_leader(const NodeId& from, Term term);
   void on_rejection(Progress& peer, const AppendReply& answer);
   void send_appends();
+  bool can_wait(const Progress& peer) const;
   bool send_append(const NodeId& to, Progress& peer, bool force);
   void commit_by_counting();
   void tell_commit(bool at_once);
@@ -302,7 +311,8 @@ class Raft {
   std::map<NodeId, Progress> peers_;
   Index term_start_ = 0;
   TimeUs heartbeat_deadline_ = 0;
-  // The latest time to tell the followers the commit index; 0 if they know it.
+  // The latest time to send followers the commit index, and entries that were held back; 0 if they
+  // have both.
   TimeUs notice_deadline_ = 0;
   // The followers are told at once when entries up to this one are committed.
   Index awaited_ = 0;

@@ -106,6 +106,7 @@ void Raft::handle(const NodeId& from, const AppendReply& answer) {
   // A reply to an earlier request says nothing about the probe.
   if (peer.probing && answer.match + 1 >= peer.next) peer.probing = peer.probe_sent = false;
   if (match > peer.match) {
+    peer.is_spare = reached_by_majority(log_.last_index(), &Progress::match) >= match;
     peer.match = match;
     peer.next = std::max(peer.next, match + 1);
     commit_by_counting();
@@ -140,9 +141,17 @@ void Raft::send_appends() {
     bool force = std::exchange(peer.heartbeat_due, false);
     // A lost probe is repeated with the next heartbeat.
     if (force) peer.probe_sent = false;
+    if (!force && can_wait(peer)) continue;
     while (send_append(id, peer, force)) force = false;
   }
   tell_commit(false);
+}
+
+// Each message with entries costs a follower a flush. Where nodes share a disk or cores, that slows
+// down the flushes that the client waits for.
+bool Raft::can_wait(const Progress& peer) const {
+  return peer.is_spare && !peer.probing && !handover_ && awaited_ < peer.next &&
+         peer.supplied_at != 0 && now_ < peer.supplied_at + config_.spare_interval_us;
 }
 
 // Makes sure that every follower learns the commit index: now, or after the time during which the
@@ -150,7 +159,8 @@ void Raft::send_appends() {
 void Raft::tell_commit(bool at_once) {
   bool all_know = true;
   for (auto& [id, peer] : peers_) {
-    if (peer.told_commit >= commit_) continue;
+    const bool is_held_back = peer.next <= log_.last_index() && can_wait(peer);
+    if (peer.told_commit >= commit_ && !is_held_back) continue;
     all_know = false;
     peer.heartbeat_due |= at_once;
   }
@@ -197,6 +207,7 @@ bool Raft::send_append(const NodeId& to, Progress& peer, bool force) {
     peer.next += request.entries.size();
     peer.in_flight.emplace_back(peer.next - 1, bytes);
     peer.in_flight_bytes += bytes;
+    peer.supplied_at = peer.next > log_.last_index() ? now_ : 0;
   }
   if (peer.probing) peer.probe_sent = true;
   peer.told_commit = commit_;

@@ -59,6 +59,62 @@ TEST_CASE("control: without conflict hints it costs thousands") {
   CHECK(cost_of_stale_tail(Rule::conflict_hint) > 5'000);
 }
 
+TEST_CASE("the follower that the majority does not need gets entries together, but soon") {
+  const std::vector<NodeId> voters{"a", "b", "c"};
+  const RaftConfig times;
+  Participant a({.id = "a"}, log_with(voters));
+  Participant b({.id = "b"}, log_with(voters));
+  Participant c({.id = "c"}, log_with(voters));
+  bool b_hangs = false;
+  // Messages arrive in order, so b always answers first.
+  const auto tell_leader = [&](Event event) {
+    std::vector<RaftMessage> messages = a.step(std::move(event));
+    for (std::size_t i = 0; i < messages.size(); ++i) {
+      Participant& to = messages[i].to == "a" ? a : messages[i].to == "b" ? b : c;
+      if (&to == &b && b_hangs) continue;
+      std::ranges::move(to.step(Received{messages[i]}), std::back_inserter(messages));
+    }
+  };
+  const auto propose = [&](bool is_awaited = false) {
+    tell_leader(Proposal{.term = a.raft.term(), .payload = nothing(), .is_awaited = is_awaited});
+  };
+  const auto lag = [&] { return a.raft.log().last_index() - c.raft.log().last_index(); };
+  for (Participant* const follower : {&b, &c}) follower->step(Tick{.now = 1, .random = 1});
+  tell_leader(Tick{.now = 1, .random = 1});
+  const TimeUs start = 2 * times.spare_interval_us;
+  tell_leader(Tick{.now = start});
+  propose();
+  REQUIRE(lag() == 0);
+  propose();
+  propose();
+  REQUIRE(lag() == 2);
+  REQUIRE(a.committed == a.raft.log().last_index());
+
+  SUBCASE("when no more come") {
+    tell_leader(Tick{.now = start + times.commit_notice_us});
+  }
+  SUBCASE("when somebody waits for all nodes") {
+    propose(true);
+  }
+  SUBCASE("when more keep coming") {
+    for (TimeUs passed = 0; passed <= times.spare_interval_us;
+         passed += times.commit_notice_us / 2) {
+      CHECK(lag() != 0);
+      tell_leader(Tick{.now = start + passed});
+      if (lag() != 0) propose();
+    }
+  }
+  SUBCASE("when the other one hangs, and at once from then on") {
+    b_hangs = true;
+    propose();
+    REQUIRE(a.raft.next_deadline() == start + times.commit_notice_us);
+    tell_leader(Tick{.now = a.raft.next_deadline()});
+    propose();
+  }
+  CHECK(lag() == 0);
+  CHECK(a.committed == a.raft.log().last_index());
+}
+
 TEST_CASE("a single voter elects itself and commits alone") {
   Participant alone({.id = "a"}, log_with({"a"}));
   alone.step(Tick{.now = 1, .random = 1});
