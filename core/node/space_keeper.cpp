@@ -44,8 +44,11 @@ SpaceKeeper::Need SpaceKeeper::look() {
   if (node_.options.space == nullptr) return {};
   const std::int64_t now = node_.now_us();
   const bool was_full = is_full();
-  ConsensusDriver::View view = node_.driver->view();
-  peers_ = std::move(view.peers);
+  const ConsensusDriver::View view = node_.driver->view();
+  sidelined_.clear();
+  for (const auto& [member, peer] : view.peers) {
+    if (peer.needs_snapshot || node_.silence_us(member) > kSilentUs) sidelined_.insert(member);
+  }
   is_behind_ = awaits_space_ || (view.refuses_entries && !node_.leads);
   is_short_ = node_.options.space->is_short() || is_behind_;
   is_low_ = is_short_ || node_.options.space->is_low();
@@ -67,10 +70,7 @@ SpaceKeeper::Need SpaceKeeper::look() {
 // The room on a node that is down, hangs or waits for a snapshot helps nobody.
 bool SpaceKeeper::takes_part(const Member& member) const {
   if (!member.voter || member.id == node_.id()) return member.voter;
-  const bool is_silent = !member.witness && node_.silence_us(member.id) > kSilentUs;
-  const auto peer = peers_.find(member.id);
-  const bool needs_snapshot = peer != peers_.end() && peer->second.needs_snapshot;
-  return !is_silent && !needs_snapshot && node_.reaches(member.id);
+  return !sidelined_.contains(member.id) && node_.reaches(member.id);
 }
 
 bool SpaceKeeper::is_any_copy_full() const {

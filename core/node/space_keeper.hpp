@@ -7,6 +7,7 @@
 // Threads: the writer thread.
 #pragma once
 
+#include <set>
 #include <utility>
 
 #include "core/node/node_context.hpp"
@@ -87,8 +88,9 @@ class SpaceKeeper {
   bool is_low_ = false;
   bool is_behind_ = false;
   NodeId full_node_;
-  // As of the last look.
-  std::map<NodeId, Raft::PeerView> peers_;
+  // Members that hung or needed a snapshot at the last look. Between two looks, their reports may
+  // be waiting behind a long transaction.
+  std::set<NodeId> sidelined_;
   // The next entry could not be applied for lack of space.
   bool awaits_space_ = false;
   std::int64_t writes_wait_until_us_ = 0;
