@@ -282,6 +282,8 @@ void World::crash(Host& host, bool restarts) {
   trace(host.config.id + " crashes");
   ++summary_.crashes;
   close(host);
+  // A refusal may be under way that rests on a version which no database has after this.
+  for (const auto& [id, known] : register_versions_) register_version(id);
   host.disk->crash(scheduler_.random.next() % 200);
   host.files.cut_power();
   if (restarts) start_later(host);
