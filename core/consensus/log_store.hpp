@@ -55,9 +55,10 @@ class LogStore {
 
   virtual Result<void> write(const LogWrite& change) = 0;
 
-  // Returns true if the disk has room for this many more bytes in the log, and for applying them. A
-  // failed log write stops the participant, so a follower does not accept entries that do not fit.
-  virtual bool has_room_for(std::size_t) { return true; }
+  // Takes the disk space for a next write with this many bytes of entries. A failed write stops the
+  // participant, so a follower accepts entries only after this has succeeded. Errors: disk_full,
+  // also if there is no room to apply the entries; the store stays usable. io_error.
+  virtual Result<void> allocate(std::size_t) { return {}; }
 
   // Returns the entries from `first` to `last`, inclusive: at least one, then as many as fit into
   // `max_bytes`. They must have been written and not compacted. Errors: io_error, corrupt.

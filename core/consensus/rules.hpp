@@ -124,6 +124,8 @@ enum class Rule {
   rewrite_last_frame,
   // A node that has lost durable log entries does not vote with what is left.
   notice_lost_end,
+  // A follower takes the disk space for entries before it accepts them.
+  allocate_before_accepting,
 };
 
 inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>({
@@ -186,6 +188,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::restore_only_whole_files, "restore_only_whole_files"},
     {Rule::rewrite_last_frame, "rewrite_last_frame"},
     {Rule::notice_lost_end, "notice_lost_end"},
+    {Rule::allocate_before_accepting, "allocate_before_accepting"},
 });
 
 }  // namespace quorate

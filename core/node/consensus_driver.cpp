@@ -152,7 +152,7 @@ void ConsensusDriver::run() {
                   std::make_move_iterator(events_.end()));
     events_.clear();
   }
-  keep_within_disk(events);
+  if (auto kept = keep_within_disk(events); !kept) return fail_log(kept.error());
   step(events);
   if (!stopped_) arm_timer();
 }
@@ -171,7 +171,7 @@ void ConsensusDriver::step(std::span<const Event> events) {
 // replies as if to a heartbeat that compares only committed entries. This closes the leader's
 // window, and nothing is sent again until there is room: only then does the leader hear that
 // entries are missing.
-void ConsensusDriver::keep_within_disk(std::vector<Event>& events) {
+Result<void> ConsensusDriver::keep_within_disk(std::vector<Event>& events) {
   std::size_t taken = 0;
   for (Event& event : events) {
     auto* const received = std::get_if<Received>(&event);
@@ -183,16 +183,19 @@ void ConsensusDriver::keep_within_disk(std::vector<Event>& events) {
     if (refused_bytes_ != 0 && request->previous.index > raft_.log().last_index())
       bytes = std::max(bytes, refused_bytes_);
     if (bytes == 0) continue;
-    if (options_.log.has_room_for(taken + bytes)) {
+    Result<void> allocated = options_.log.allocate(taken + bytes);
+    if (allocated) {
       taken += bytes;
       refused_bytes_ = 0;
       continue;
     }
+    if (allocated.error().code != ErrorCode::disk_full) return allocated;
     refused_bytes_ = bytes;
     const Index committed = raft_.commit_index();
     request->previous = {.index = committed, .term = raft_.log().term_at(committed)};
     request->entries.clear();
   }
+  return {};
 }
 
 void ConsensusDriver::fail_log(Error error) {

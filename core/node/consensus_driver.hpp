@@ -146,7 +146,7 @@ class ConsensusDriver {
   void carry_out(Effects effects);
   void send(std::vector<RaftMessage>& messages);
   void answer(Effects& effects);
-  void keep_within_disk(std::vector<Event>& events);
+  Result<void> keep_within_disk(std::vector<Event>& events);
   void deliver();
   void publish();
   void arm_timer();

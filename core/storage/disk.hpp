@@ -32,6 +32,9 @@ class DiskFile {
     return write(at, std::span(&bytes, 1));
   }
   virtual Result<void> resize(std::uint64_t size) = 0;
+  // Takes the disk space for this range, so that writing there cannot fail for lack of it. Content
+  // and size stay as they are. Does nothing on a file system that cannot do this.
+  virtual Result<void> allocate(std::uint64_t at, std::uint64_t size) = 0;
   // Makes content and size durable. After a failure, the state of the disk is unknown: the system
   // may drop unwritten data while it still shows it to readers. Only writing the data again, and
   // syncing that, makes it durable.

@@ -105,6 +105,11 @@ Result<void> FileLogStore::write(const LogWrite& change) {
                    .entries = change.append});
 }
 
+Result<void> FileLogStore::allocate(std::size_t bytes) {
+  const Result<void> done = segments_->allocate(bytes);
+  return done ? done : because("the log cannot be written", done.error());
+}
+
 Result<void> FileLogStore::compact(Position base, const Membership& membership) {
   move_base({.position = base, .membership = membership});
   // The next write stores the new base, and only then are files removed.

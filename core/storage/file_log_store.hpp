@@ -56,7 +56,7 @@ class FileLogStore final : public LogStore {
 
   Result<StoredLog> load() override;
   Result<void> write(const LogWrite& change) override;
-  bool has_room_for(std::size_t bytes) override { return segments_->has_room_for(bytes); }
+  Result<void> allocate(std::size_t bytes) override;
   Result<std::vector<Entry>> read(Index first, Index last, std::size_t max_bytes) override;
   Result<void> compact(Position base, const Membership& membership) override;
   Result<void> install(Position base, const Membership& membership) override;

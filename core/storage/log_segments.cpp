@@ -117,10 +117,10 @@ Result<void> LogSegments::begin_again() {
 // the system shows the frame but never writes it. Only the last frame can be affected, because
 // nothing is appended to a frame that is not durable.
 Result<void> LogSegments::settle_end(std::string_view bytes, const Scanned& scanned) {
-  allocated_ = bytes.size();
+  file_bytes_ = bytes.size();
   if (bytes.find_first_not_of('\0', scanned.used) != std::string_view::npos) {
     if (auto cut = last_->resize(scanned.used); !cut) return cut;
-    allocated_ = scanned.used;
+    file_bytes_ = scanned.used;
   }
   if (options_.broken != Rule::rewrite_last_frame) {
     const std::string_view frame =
@@ -164,6 +164,32 @@ bool LogSegments::leave_if_needless(LogOffset frame) {
   return leaves_;
 }
 
+// Returns the size to which the last segment grows with the next frame and its seal.
+std::size_t LogSegments::size_after(std::size_t content_bytes) const {
+  const std::size_t needed = end_ - starts_.back() + 2 * sizeof(Head) + content_bytes;
+  return (needed / options_.growth_bytes + 1) * options_.growth_bytes;
+}
+
+Result<void> LogSegments::allocate(std::size_t bytes) {
+  if (!has_room_for(bytes)) return fail(ErrorCode::disk_full, "the disk is nearly full");
+  return options_.broken == Rule::allocate_before_accepting ? Result<void>() : take_space(bytes);
+}
+
+// While there is no room for another file, the last segment grows beyond its size limit.
+Result<void> LogSegments::take_space(std::size_t content_bytes) {
+  if (next_begins_segment() && end_ != starts_.back() && has_room_for(0)) {
+    const Result<void> begun = begin_segment();
+    // Once the file exists, nothing must be appended to the segment before it.
+    if (!begun && (begun.error().code != ErrorCode::disk_full || disk().size_of(path_of(end_))))
+      return fail(ErrorCode::io_error, begun.error().message);
+  }
+  const std::size_t size = size_after(content_bytes) + options_.growth_bytes;
+  if (size <= allocated_bytes_) return {};
+  Result<void> done = last_->allocate(allocated_bytes_, size - allocated_bytes_);
+  if (done) allocated_bytes_ = size;
+  return done;
+}
+
 // Retries while the disk is full, which may pass in a moment, for example when a database's
 // write-ahead log is being copied. A failed write would stop the node.
 Result<void> LogSegments::write_with_room(auto write) {
@@ -182,19 +208,13 @@ Result<LogOffset> LogSegments::append(std::string_view content) {
   if (has_lost_end_) return fail(ErrorCode::io_error, "the log has lost its end");
   if (std::exchange(failed_, true))
     return fail(ErrorCode::io_error, "an earlier write to the log failed");
-  if (next_begins_segment() && end_ != starts_.back()) {
-    // While no file can be created, the last segment grows beyond its size limit.
-    const Result<void> begun = begin_segment();
-    const bool is_created = begun || disk().size_of(path_of(end_));
-    if (!begun && (is_created || begun.error().code != ErrorCode::disk_full)) return fail(begun);
-  }
+  // On a full disk, the frame may still fit into the space that was taken in advance.
+  const Result<void> taken = take_space(content.size());
+  if (!taken && taken.error().code != ErrorCode::disk_full) return fail(taken);
   const Head head = head_of(end_, content);
   const std::size_t at = end_ - starts_.back();
   const std::size_t after = at + sizeof(head) + content.size();
-  // Includes the seal.
-  const std::size_t needed = after + sizeof(Head);
-  const std::size_t size =
-      needed <= allocated_ ? after : (needed / options_.growth_bytes + 1) * options_.growth_bytes;
+  const std::size_t size = after + sizeof(Head) <= file_bytes_ ? after : size_after(content.size());
   const std::array parts{bytes_of(head), content, std::string_view(zeros_).substr(0, size - after)};
   const Result<void> written = write_with_room([&] { return last_->write(at, parts); });
   if (!written) return fail(written);
@@ -202,7 +222,7 @@ Result<LogOffset> LogSegments::append(std::string_view content) {
   if (auto synced = last_->sync(); !synced) return fail(synced);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   write_histograms().log_syncs.add(took.count());
-  allocated_ = std::max(allocated_, size);
+  file_bytes_ = std::max(file_bytes_, size);
   failed_ = false;
   const LogOffset place = std::exchange(end_, end_ + sizeof(head) + content.size());
   seal();
@@ -215,7 +235,7 @@ void LogSegments::seal() {
   const std::size_t at = end_ - starts_.back();
   const Head head = head_of(end_, {});
   // A missing seal does no harm.
-  if (last_->write(at, bytes_of(head))) allocated_ = std::max(allocated_, at + sizeof(head));
+  if (last_->write(at, bytes_of(head))) file_bytes_ = std::max(file_bytes_, at + sizeof(head));
 }
 
 // The file's name must be durable before a frame is written to the file.
@@ -225,7 +245,8 @@ Result<void> LogSegments::begin_segment() {
   if (auto synced = disk().sync_directory(directory_); !synced) return synced;
   last_ = std::move(*file);
   starts_.push_back(end_);
-  allocated_ = 0;
+  file_bytes_ = 0;
+  allocated_bytes_ = 0;
   leaves_ = false;
   return {};
 }

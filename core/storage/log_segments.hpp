@@ -8,7 +8,8 @@
 // header of 32 bytes (magic, its own position, the length of its content, and a checksum of all of
 // these and the content) followed by its content. A segment grows in steps of zeros, which frames
 // then overwrite. So most writes do not change the file's metadata, and fdatasync costs a single
-// write of data.
+// write of data. The disk space for one more step is taken in advance, so that small frames, such
+// as votes, can still be written when the disk is full.
 //
 // A crash may leave a partial frame at the end. It was never reported as durable, so it is dropped
 // when the log is opened. An intact frame after damaged bytes means that durable data was lost,
@@ -80,9 +81,10 @@ class LogSegments {
   // first frame that is still needed. Returns whether it will.
   bool leave_if_needless(LogOffset frame);
 
-  bool has_room_for(std::size_t bytes) const {
-    return options_.space == nullptr || options_.space->has_room_for(bytes);
-  }
+  // Takes the disk space for a next frame of about this size, so that nothing else can. Errors:
+  // disk_full, also if the node has no room to apply so much; frames that fit can still be
+  // appended. io_error.
+  Result<void> allocate(std::size_t bytes);
 
   // Durable on return. After an error, nothing more can be appended: a disk that has failed is not
   // trusted again. Errors: disk_full, io_error.
@@ -135,6 +137,11 @@ class LogSegments {
   Result<void> begin_again();
   Result<void> settle_end(std::string_view bytes, const Scanned& scanned);
   Result<void> begin_segment();
+  bool has_room_for(std::size_t bytes) const {
+    return options_.space == nullptr || options_.space->has_room_for(bytes);
+  }
+  std::size_t size_after(std::size_t content_bytes) const;
+  Result<void> take_space(std::size_t content_bytes);
   Result<void> write_with_room(auto write);
   void seal();
   std::filesystem::path path_of(LogOffset start) const;
@@ -151,7 +158,9 @@ class LogSegments {
   // The next frame begins a new segment.
   bool leaves_ = false;
   // Size of the last segment's file, including zeros.
-  std::size_t allocated_ = 0;
+  std::size_t file_bytes_ = 0;
+  // How far its disk space is known to be taken.
+  std::size_t allocated_bytes_ = 0;
   LogOffset end_ = 0;
   bool failed_ = false;
   bool has_lost_end_ = false;

@@ -74,6 +74,15 @@ class SystemFile final : public DiskFile {
     return {};
   }
 
+  Result<void> allocate(std::uint64_t at, std::uint64_t size) override {
+    while (::fallocate(file_.descriptor(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(at),
+                       static_cast<off_t>(size)) != 0) {
+      if (errno == EOPNOTSUPP || errno == ENOSYS) break;
+      if (errno != EINTR) return file_error("extend", path_);
+    }
+    return {};
+  }
+
   Result<void> sync() override {
     if (::fdatasync(file_.descriptor()) != 0) return file_error("sync", path_);
     return {};

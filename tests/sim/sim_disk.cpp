@@ -46,6 +46,7 @@ class SimDisk::File final : public DiskFile {
   Result<void> write(std::uint64_t at, std::span<const std::string_view> parts) override {
     for (const std::string_view part : parts) {
       if (part.empty()) continue;
+      if (auto taken = allocate(at, part.size()); !taken) return taken;
       if (content_->shown.size() < at + part.size()) content_->shown.resize(at + part.size());
       content_->shown.replace(at, part.size(), part);
       content_->touch(at, at + part.size());
@@ -58,6 +59,15 @@ class SimDisk::File final : public DiskFile {
     const std::size_t before = std::min<std::size_t>(size, content_->shown.size());
     content_->shown.resize(size);
     content_->touch(before, size);
+    content_->allocated = size;
+    return {};
+  }
+
+  Result<void> allocate(std::uint64_t at, std::uint64_t size) override {
+    if (at + size <= content_->allocated) return {};
+    if (disk_.is_full)
+      return fail(ErrorCode::disk_full, "simulated: no space left for " + path_.string());
+    content_->allocated = at + size;
     return {};
   }
 
@@ -82,7 +92,7 @@ Result<std::unique_ptr<DiskFile>> SimDisk::open(const fs::path& path, Access acc
   if (content == nullptr) {
     if (access == Access::read)
       return fail(ErrorCode::io_error, "simulated: no file " + path.string());
-    if (!has_free_inodes)
+    if (!has_free_inodes || is_full)
       return fail(ErrorCode::disk_full, "simulated: no free inode for " + path.string());
     content = std::make_shared<Content>();
     change_name({.path = path, .content = content});

@@ -43,6 +43,8 @@ class SimDisk final : public Disk {
   bool next_sync_fails = false;
   bool all_syncs_fail = false;
   bool has_free_inodes = true;
+  // No file can be created, or take more space than it has.
+  bool is_full = false;
   // Called for each read, with its path and size. Returns whether a bit is read wrong this time.
   std::function<bool(const std::filesystem::path&, std::size_t)> misreads =
       [](const auto&, std::size_t) { return false; };
@@ -53,6 +55,8 @@ class SimDisk final : public Disk {
     std::string shown;
     // What remains after a power failure.
     std::string stored;
+    // The disk space that was taken in advance.
+    std::size_t allocated = 0;
     // The range that has not been written yet.
     std::size_t dirty_from = 0;
     std::size_t dirty_to = 0;

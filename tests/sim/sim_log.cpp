@@ -71,14 +71,25 @@ Result<void> SimLogStore::write(const LogWrite& change) {
   const auto fault = std::exchange(expected_.next_write, ExpectedLog::Fault::none);
   disk_.next_sync_fails = fault == ExpectedLog::Fault::fail_to_sync;
   expected_.apply(change);
+  std::size_t bytes = 0;
+  for (const Entry& entry : change.append) bytes += entry.bytes();
+  disk_.is_full = bytes <= std::exchange(allocated_, 0) && bytes != 0;
   Result<void> written = log_->write(change);
+  disk_.is_full = false;
   if (written && fault == ExpectedLog::Fault::fail_after_sync)
     return fail(ErrorCode::io_error, "simulated: it is written, and fails");
   expected_.is_certain = written.has_value();
   return written;
 }
 
+Result<void> SimLogStore::allocate(std::size_t bytes) {
+  if (expected_.is_full) return fail(ErrorCode::disk_full, "simulated: the disk is nearly full");
+  allocated_ = bytes;
+  return log_->allocate(bytes);
+}
+
 Result<void> SimLogStore::compact(Position base, const Membership& membership) {
+  allocated_ = 0;
   const auto count = static_cast<std::ptrdiff_t>(base.index - expected_.base.index);
   expected_.entries.erase(expected_.entries.begin(), expected_.entries.begin() + count);
   expected_.base = base;

@@ -1,5 +1,6 @@
 // A node's log in the simulator: the real one, on a simulated disk, next to a record of what it
 // should contain. A write can be slow, or fail with all, some or none of it on the disk.
+// Whenever a follower has accepted entries, something else fills the disk before they are written.
 #pragma once
 
 #include <functional>
@@ -49,7 +50,7 @@ class SimLogStore final : public LogStore {
 
   Result<StoredLog> load() override { return log_->load(); }
   Result<void> write(const LogWrite& change) override;
-  bool has_room_for(std::size_t) override { return !expected_.is_full; }
+  Result<void> allocate(std::size_t bytes) override;
   Result<std::vector<Entry>> read(Index first, Index last, std::size_t max_bytes) override {
     return log_->read(first, last, max_bytes);
   }
@@ -65,6 +66,8 @@ class SimLogStore final : public LogStore {
   SimDisk& disk_;
   ExpectedLog& expected_;
   std::unique_ptr<FileLogStore> log_;
+  // How many bytes of entries the next write has been promised room for.
+  std::size_t allocated_ = 0;
 };
 
 // Damages the frame that was written last.

@@ -209,6 +209,8 @@ void World::on_down(const NodeId& id, NodeState state, const Error& why) {
     const bool is_calm = !disturbs_ && scheduler_.now_us() - calm_since_us_ > kSecond / 10;
     if (is_calm && state == NodeState::failed)
       throw Violation(id + " fails although all is calm: " + why.message);
+    if (why.code == ErrorCode::disk_full && why.message.starts_with("the log"))
+      throw Violation(id + " has accepted entries that it has no room for: " + why.message);
     const Member* member = committed_membership()->find(id);
     if (state == NodeState::removed && member != nullptr && member->instance == host.log.instance &&
         !is_being_removed(id))

@@ -103,6 +103,26 @@ TEST_CASE("a log goes on in its last segment while no file can be created") {
   CHECK(bad.open_log()->load()->last_index == last);
 }
 
+TEST_CASE("a log writes what it has allocated space for, and votes, while the disk is full") {
+  BadDisk bad(1);
+  auto log = bad.open_log();
+  for (Index index = 1; index <= 20; ++index) {
+    const Entry next = entry(index, 1, std::string(150 * index, 'x'));
+    bad.disk.is_full = false;
+    REQUIRE(log->allocate(next.bytes()));
+    bad.disk.is_full = true;
+    REQUIRE(log->write({.append = {next}}));
+    const Result<void> refused = log->allocate(2'000);
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error().code == ErrorCode::disk_full);
+    REQUIRE(log->write({.hard_state = HardState{.term = index, .voted_for = "n2"}}));
+  }
+  const std::string written = content_of(*log);
+  log.reset();
+  bad.disk.cut_power();
+  CHECK(content_of(*bad.open_log()) == written);
+}
+
 TEST_CASE("a log that has lost its last durable frame says so, and takes no more") {
   for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
