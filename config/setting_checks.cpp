@@ -61,6 +61,11 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
         "--peer-key and --peer-ca (`quorate certs` creates all of them), or --insecure to let "
         "everybody in who can connect.");
   }
+  const bool shares_host = member.listen_host == config.http.address ||
+                           is_any_address(member.listen_host) ||
+                           is_any_address(config.http.address);
+  if (shares_host && member.listen_port != 0 && member.listen_port == config.http.port)
+    errors.push_back("--listen and --peer-listen need different ports.");
   if (is_member && config.databases.size() > 1)
     errors.push_back("With --node-id there is one --db: every other node is a process of its own.");
   const bool is_witness = is_member && config.cluster.nodes.front().witness;

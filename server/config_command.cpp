@@ -46,6 +46,7 @@ void warn_of_paths(const ServeConfig& config, std::ostream& errors) {
   }
   if (!config.backup.to.empty() && !config.backup.to.contains("://"))
     note(check_writable(config.backup.to));
+  if (!config.audit_log.empty()) note(check_writable(config.audit_log));
   for (const std::string& warning : warnings)
     errors << "quorate: If the server runs as this user: " << warning << "\n";
 }
@@ -70,7 +71,9 @@ Result<void> check_credentials(const ServeConfig& config) {
   const auto opened = TlsContext::open(
       {.certificate = member.certificate, .key = member.key, .authorities = member.authority},
       TlsContext::Peer::needs_certificate);
-  return opened ? (*opened)->check_expiry() : fail(opened);
+  if (!opened) return fail(opened);
+  if (auto valid = (*opened)->check_expiry(); !valid) return valid;
+  return member.id.empty() ? Result<void>() : (*opened)->check_node(member.id);
 }
 
 }  // namespace

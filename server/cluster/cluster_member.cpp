@@ -214,6 +214,8 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config)
         {.certificate = member.certificate, .key = member.key, .authorities = member.authority},
         TlsContext::Peer::needs_certificate);
     if (!tls) return fail(tls);
+    // The files can be replaced while the node runs.
+    if (auto own = (*tls)->check_node(node.id); !own) spdlog::error("{}", own.error().message);
     options.tls = std::move(*tls);
   }
   auto endpoint = PeerEndpoint::start(options, *impl);

@@ -35,6 +35,14 @@ std::int64_t end_of(const X509* certificate) {
   return timegm(&end);
 }
 
+std::string name_of(const X509* certificate) {
+  if (certificate == nullptr) return {};
+  std::array<char, 256> name{};
+  const int size = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName,
+                                             name.data(), name.size());
+  return size > 0 ? std::string(name.data(), static_cast<std::size_t>(size)) : std::string();
+}
+
 Result<void> check_expiry_of(const SSL_CTX* context, const std::string& file) {
   if (end_of(SSL_CTX_get0_certificate(context)) >= std::time(nullptr)) return {};
   return fail(
@@ -61,12 +69,7 @@ std::string handshake_error(const SSL* connection) {
 }
 
 std::string certified_name(const SSL* connection) {
-  X509* const certificate = SSL_get0_peer_certificate(connection);
-  if (certificate == nullptr) return {};
-  std::array<char, 256> name{};
-  const int size = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName,
-                                             name.data(), name.size());
-  return size > 0 ? std::string(name.data(), static_cast<std::size_t>(size)) : std::string();
+  return name_of(SSL_get0_peer_certificate(connection));
 }
 
 std::int64_t certificate_end_s(const SSL* connection) {
@@ -99,6 +102,30 @@ Result<std::unique_ptr<TlsContext>> TlsContext::open(TlsFiles files, Peer peer) 
 Result<void> TlsContext::check_expiry() {
   const std::lock_guard lock(mutex_);
   return check_expiry_of(context_.get(), files_.certificate);
+}
+
+Result<void> TlsContext::check_node(const std::string& node) {
+  const std::lock_guard lock(mutex_);
+  X509* const certificate = SSL_CTX_get0_certificate(context_.get());
+  const auto wrong = [&](const std::string& why) {
+    return fail(ErrorCode::malformed_request,
+                "The other nodes will refuse the certificate " + files_.certificate + why);
+  };
+  if (const std::string name = name_of(certificate); name != node)
+    return wrong(": it is that of " + name + ", not of " + node + ". Check --peer-cert.");
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(context_.get(), &chain);
+  const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> check(X509_STORE_CTX_new(),
+                                                                              X509_STORE_CTX_free);
+  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context_.get()), certificate, chain);
+  X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
+  // check_expiry() says that more clearly.
+  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
+  if (X509_verify_cert(check.get()) == 1) return {};
+  ERR_clear_error();
+  return wrong(" if they trust " + files_.authorities + ": " +
+               X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())) +
+               ". Check --peer-cert and --peer-ca.");
 }
 
 Result<TlsContext::ContextPtr> TlsContext::load() const {

@@ -42,6 +42,10 @@ class TlsContext {
   // Error: malformed_request, if the certificate in use has expired.
   Result<void> check_expiry();
 
+  // Checks that nodes with the same authorities accept the certificate in use as that of this node.
+  // Error: malformed_request, with the reason.
+  Result<void> check_node(const std::string& node);
+
   // Prepares a connection on this socket, which must not block.
   SslPtr connection(int socket);
 

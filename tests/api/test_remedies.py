@@ -60,6 +60,30 @@ def test_a_missing_token_is_a_mistake(tmp_path):
     assert checked.returncode == 2 and "token: No such file" in checked.stderr
 
 
+@pytest.mark.parametrize("certificate, authority, reason", [
+    ("ours/n1", "ours", None), ("ours/n2", "ours", "it is that of n2, not of n1"), ("ours/n1", "theirs", "Check --peer-cert and --peer-ca"),
+    ("users/n1", "users", "certificate purpose")])
+def test_a_certificate_that_the_other_nodes_will_refuse(tmp_path, certificate, authority, reason):
+    for folder, *names in (["ours", "n1", "n2"], ["theirs", "n1"], ["users", "--user", "n1"]):
+        assert run("certs", "--out", tmp_path / folder, *names).returncode == 0
+    checked = run("config", "check", "--node-id", "n1", "--peer-listen", "127.0.0.1:9001", "--cluster", "n1=127.0.0.1:9001",
+                  "--peer-cert", tmp_path / f"{certificate}.crt", "--peer-key", tmp_path / f"{certificate}.key",
+                  "--peer-ca", tmp_path / authority / "ca.crt")
+    assert checked.returncode == (2 if reason else 0), checked.stderr
+    assert (reason or "") in checked.stderr
+
+
+def test_one_port_for_clients_and_nodes():
+    checked = run("config", "check", "--node-id", "n1", "--listen", "127.0.0.1:9001", "--peer-listen", "127.0.0.1:9001",
+                  "--cluster", "n1=127.0.0.1:9001")
+    assert checked.returncode == 2 and "need different ports" in checked.stderr
+
+
+def test_an_audit_log_that_cannot_be_written(tmp_path):
+    (tmp_path / "audit.log").touch(mode=0o400)
+    assert f"Cannot write to {tmp_path}/audit.log" in run("config", "check", "--audit-log", tmp_path / "audit.log").stderr
+
+
 def test_output_that_is_lost_fails_the_command():
     with open("/dev/full", "w", encoding="utf-8") as full:
         done = run("man", stdout=full)
