@@ -160,7 +160,8 @@ paths:
         fails does not end the stream. Lines that are sent together are committed together, so this is many times faster
         than a request for each. They run in about that order; to be sure that one transaction comes after another, wait
         for the first one's line. The stream ends with `{"end":true,"applied":3,"failed":0}`. Without this line it was cut,
-        perhaps after an `error` that says why. Each transaction can have its own key, in a field `idempotency_key`.
+        perhaps after an `error` that says why, such as a line that is longer than an ordinary body may be. This error
+        belongs to no transaction, and so has no `line`. Each transaction can have its own key, in a field `idempotency_key`.
         Otherwise, a key in the header (at most 234 characters) stands for all, followed by `#` and the number of the
         transaction: then you can send the same stream again, and what was applied is not repeated. Send an empty line
         now and then if you pause for more than 30 seconds. Read the response while you send: a client that does not can

@@ -133,6 +133,7 @@ void TransactionStream::begin(std::string_view line) {
     pending.outcome = fail(request);
     return;
   }
+  pending.has_key = request->transaction.key.has_value();
   pending.deadline = deadline_after(request->timeout);
   services_.database.write(
       std::move(request->transaction), {.deadline = pending.deadline, .context = request_.context},
@@ -169,7 +170,10 @@ void TransactionStream::append_outcomes(std::string& out) {
     } else {
       std::string members = ",\"line\":";
       append_json_integer(members, pending.line);
-      const Error& error = pending.outcome->error();
+      Error error = pending.outcome->error();
+      // It may have been sent, and applied, before.
+      if (pending.has_key && error.outcome == Outcome::not_applied && is_retryable(error.code))
+        error.outcome = Outcome::unknown;
       out += "{\"error\":";
       out += problem_response(error, request_.context.id, members).body;
       out += '}';
@@ -210,8 +214,11 @@ boost::asio::awaitable<void> TransactionStream::wait() {
 BodyStream::Progress TransactionStream::end(std::string& out) const {
   const std::uint64_t all = first_ - 1;
   if (!failure_.message.empty()) {
+    // It stands where the next transaction's outcome would, and that one may have a key.
+    Error error = failure_;
+    error.outcome = Outcome::unknown;
     out += "{\"error\":";
-    out += problem_response(failure_, request_.context.id).body;
+    out += problem_response(error, request_.context.id).body;
     out += "}\n";
     return Progress::cut;
   }

@@ -35,6 +35,7 @@ class TransactionStream final : public BodyStream {
     std::uint64_t line = 0;
     std::size_t bytes = 0;
     Deadline deadline;
+    bool has_key = false;
     std::optional<Result<WriteReceipt>> outcome = {};
   };
   struct Arrivals;

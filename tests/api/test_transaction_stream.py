@@ -129,6 +129,14 @@ def test_a_line_can_have_a_key(server, table):
     assert "idempotency_key" in stream(server, line("SELECT 1", idempotency_key=7))[0]["error"]["detail"]
 
 
+def test_a_line_with_a_key_that_may_be_repeated_is_never_called_not_applied(make_server):
+    server = make_server()
+    endless = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n"
+    plain, keyed, _ = stream(server, line(endless, timeout_ms=100) + line(endless, timeout_ms=100, idempotency_key="k"))
+    assert (plain["error"]["retryable"], plain["error"]["outcome"]) == (True, "not_applied")
+    assert (keyed["error"]["retryable"], keyed["error"]["outcome"]) == (True, "unknown")
+
+
 def test_a_cut_stream_says_why_and_is_repeated(make_server):
     server = make_server()
     server.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY, value TEXT)")
@@ -136,7 +144,8 @@ def test_a_cut_stream_says_why_and_is_repeated(make_server):
     client.send(inserts("t", [1]))
     assert "results" in client.outcome()
     assert server.stop() == 0
-    assert client.outcome()["error"]["code"] == "shutting_down"
+    error = client.outcome()["error"]
+    assert (error["code"], error["outcome"], "line" in error) == ("shutting_down", "unknown", False)
     assert client.outcome() is None
     server.start()
     assert server.rows("SELECT id FROM t") == [[1]]
