@@ -1,6 +1,8 @@
 #include "server/shell/csv_import.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
+#include <boost/algorithm/string/trim.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <filesystem>
@@ -39,6 +41,26 @@ Result<std::vector<std::string>> find_columns(ApiClient& server, const std::stri
     if (!column.value("generated", false)) columns.push_back(column.value("name", ""));
   }
   return columns;
+}
+
+// Returns the columns that the first line names, in any case and with any spaces around them; none
+// if it is a row. If it names some and not others, it is probably a header with a mistake.
+Result<std::vector<std::string>> read_header(const CsvRecord& first,
+                                             const std::vector<std::string>& columns) {
+  std::vector<std::string> named;
+  std::vector<std::string> unknown;
+  for (const CsvField& field : first) {
+    const auto is_named = [&field](const std::string& column) {
+      return boost::iequals(column, boost::trim_copy(field.text));
+    };
+    auto found = std::ranges::find(columns, field.text);
+    if (found == columns.end()) found = std::ranges::find_if(columns, is_named);
+    found == columns.end() ? unknown.push_back(quoted(field.text)) : named.push_back(*found);
+  }
+  if (named.empty() || unknown.empty()) return named;
+  return fail(ErrorCode::malformed_request,
+              "Line 1 looks like a header, but the table has no column " + join(unknown) +
+                  ". Correct it, or add a header that names the columns: " + join(columns) + ".");
 }
 
 class Importer {
@@ -102,6 +124,8 @@ Result<std::size_t> import_csv(ApiClient& server, const std::string& file,
   std::ifstream input(file);
   std::error_code unknown_size;
   const std::uintmax_t size = std::filesystem::file_size(file, unknown_size);
+  // A directory can be opened, but not read.
+  input.peek();
   if (!input) return fail(ErrorCode::io_error, "Cannot read the file " + file + ".");
   CsvReader reader(input);
   std::optional<CsvRecord> record = reader.next();
@@ -109,12 +133,13 @@ Result<std::size_t> import_csv(ApiClient& server, const std::string& file,
   Result<std::vector<std::string>> columns = find_columns(server, table);
   if (!columns) return fail(columns);
   const bool is_new = columns->empty();
-  const bool names_columns = std::ranges::all_of(*record, [&](const CsvField& field) {
-    return is_new || std::ranges::find(*columns, field.text) != columns->end();
-  });
-  if (names_columns) {
-    columns->clear();
+  if (is_new) {
     for (const CsvField& field : *record) columns->push_back(field.text);
+  }
+  Result<std::vector<std::string>> header = read_header(*record, *columns);
+  if (!header) return fail(header);
+  if (!header->empty()) {
+    *columns = std::move(*header);
     record = reader.next();
   }
   if (is_new) {

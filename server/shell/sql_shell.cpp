@@ -67,7 +67,7 @@ const std::vector<SqlShell::Command>& SqlShell::commands() {
        [](SqlShell& shell, const Arguments& given) {
          return shell.show_schema(given.empty() ? "" : given[0]);
        }},
-      {".import", "FILE TABLE", "Insert the rows of a CSV file; creates the table if necessary",
+      {".import", "FILE TABLE", "Insert a CSV file, with or without a header; may create the table",
        [](SqlShell& shell, const Arguments& given) {
          if (given.size() != 2) return shell.fail_with("Usage: .import FILE TABLE");
          const Result<std::size_t> rows = import_csv(shell.server_, given[0], given[1]);
@@ -347,8 +347,11 @@ bool SqlShell::show_schema(const std::string& table) {
 bool SqlShell::read_file(const std::string& path) {
   if (transaction_) return fail_with("End the transaction first.");
   std::ifstream file(path);
+  file.peek();
   if (!file) return fail_with("Cannot read the file " + path + ".");
+  if (depth_ == kMaxDepth) return fail_with("Too many files read one another.");
   SqlShell reader(server_, dialect_, out_, errors_, false);
+  reader.depth_ = depth_ + 1;
   reader.printer.format = printer.format;
   reader.printer.width = printer.width;
   for (std::string line; std::getline(file, line) && !reader.has_ended_;) {

@@ -65,6 +65,9 @@ class SqlShell {
   const bool is_interactive_;
   // Lines that do not form a whole statement yet.
   std::string text_;
+  // How many .read commands this shell runs inside.
+  static constexpr int kMaxDepth = 20;
+  int depth_ = 0;
   // Number of the last line that was taken.
   std::size_t line_ = 0;
 

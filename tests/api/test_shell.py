@@ -71,6 +71,28 @@ def test_a_csv_file_is_imported(server, sql, tmp_path):
     server.must_write("DROP TABLE diary")
 
 
+def test_a_header_never_becomes_a_row(server, sql, tmp_path):
+    path = tmp_path / "header.csv"
+    server.must_write("CREATE TABLE loose (id, name)")
+    path.write_text("ID,Nmae\n1,a\n")
+    result = sql(f".import {path} loose")
+    assert result.returncode == 1 and 'no column "Nmae"' in result.stderr
+    path.write_text("NAME, id\nb,2\n")
+    assert sql(f".import {path} loose").stdout == "imported 1 row\n"
+    assert server.rows("SELECT * FROM loose") == [["2", "b"]]
+    server.must_write("DROP TABLE loose")
+
+
+def test_files_that_cannot_be_read_to_an_end(sql, tmp_path):
+    (tmp_path / "itself.sql").write_text(f".read {tmp_path}/itself.sql\n")
+    (tmp_path / "empty").touch()
+    for command, message in ((f".read {tmp_path}/itself.sql", "read one another"), (f".read {tmp_path}", "Cannot read"),
+                             (f".import {tmp_path} person", "Cannot read")):
+        result = sql(command)
+        assert result.returncode == 1 and message in result.stderr
+    assert sql(f".read {tmp_path}/empty").returncode == sql(f".import {tmp_path}/empty person").returncode == 0
+
+
 def test_a_file_that_is_not_utf_8_is_refused(server, sql, tmp_path):
     path = tmp_path / "latin.csv"
     path.write_bytes("id,name\n71,André\n".encode("latin-1"))
