@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/storage/backed_up.hpp"
 #include "core/version.hpp"
 
 namespace quorate {
@@ -73,6 +74,10 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   node.state = !leads && !is_viewer      ? "unknown"
                : !is_known && in_contact ? "starting"
                                          : state_of(report, node.lag, in_contact);
+  if (const auto failure = is_viewer ? backup_failure().load() : nullptr) {
+    if (!node.detail.empty()) node.detail += ' ';
+    node.detail += "The backup is not up to date: " + *failure;
+  }
   return node;
 }
 

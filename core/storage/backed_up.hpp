@@ -3,6 +3,8 @@
 
 #include <atomic>
 #include <limits>
+#include <memory>
+#include <string>
 
 #include "core/consensus/types.hpp"
 
@@ -13,6 +15,12 @@ namespace quorate {
 inline std::atomic<Index>& backed_up_to() {
   static std::atomic<Index> index = std::numeric_limits<Index>::max();
   return index;
+}
+
+// Why the backup that this process keeps is not up to date; null if it is, or if there is none.
+inline std::atomic<std::shared_ptr<const std::string>>& backup_failure() {
+  static std::atomic<std::shared_ptr<const std::string>> failure;
+  return failure;
 }
 
 }  // namespace quorate

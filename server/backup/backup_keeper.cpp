@@ -102,6 +102,7 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
     spdlog::info("the backup is up to date again");
   }
   has_failed_ = !done;
+  backup_failure() = done ? nullptr : std::make_shared<const std::string>(done.error().message);
 }
 
 // Adds what a node of this process has applied. It need not be the leader for that.

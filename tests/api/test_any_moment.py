@@ -144,9 +144,11 @@ def test_a_target_that_fails_does_not_stop_writes(make_server, tmp_path):
     while metric(server, "quorate_backup_failures_total") == 0 and time.monotonic() < deadline:
         time.sleep(0.05)
     assert "the backup is not up to date" in server.log()
+    assert "The backup is not up to date" in run("status", "--url", server.url).stdout
     (tmp_path / "file").unlink()
     wait_for_backup(server)
     assert run("backup", "verify", "--from", tmp_path / "file/x").returncode == 0
+    assert "backup" not in run("status", "--url", server.url).stdout
 
 
 def read_restored(target, database, moment=None, sql="SELECT group_concat(a) FROM (SELECT a FROM t ORDER BY a)"):
