@@ -216,7 +216,9 @@ void add_moment(CLI::App& command, Flags& flags) {
       .add_option("--to", flags.to,
                   "The last moment to include: an index, or a time in UTC such as "
                   "2026-05-01T12:30:00Z. By default, everything.")
-      ->type_name("TIME|INDEX");
+      ->type_name("TIME|INDEX")
+      // Perhaps from a variable that is not set.
+      ->check([](const std::string& text) { return text.empty() ? "It is empty." : ""; });
   command
       .add_option("--cluster-id", flags.cluster_id, "The cluster, if there are backups of several.")
       ->type_name("ID");

@@ -55,6 +55,10 @@ def test_a_backup_that_may_not_be_read_is_not_called_absent(tmp_path):
     assert "Permission denied" in run("backup", "verify", "--from", tmp_path / "backups").stderr
 
 
+def test_an_empty_moment_does_not_mean_the_latest(tmp_path):
+    assert "--to: It is empty" in run("restore", "--from", tmp_path, "--to", "", "--db", tmp_path / "a.db").stderr
+
+
 def test_a_missing_token_is_a_mistake(tmp_path):
     checked = run("config", "check", "--admin-token-file", tmp_path / "token")
     assert checked.returncode == 2 and "token: No such file" in checked.stderr
