@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <regex>
 #include <sstream>
 #include <utility>
 
@@ -157,6 +158,17 @@ void make_nodes(ServeConfig& config) {
   for (const std::string& database : config.databases) add(database);
 }
 
+// A contradiction names settings as options. This tells where those are that were given otherwise.
+std::string with_places(const std::string& error, const GivenSettings& given) {
+  std::string places;
+  for (const auto& [name, setting] : given) {
+    const bool is_named = std::regex_search(error, std::regex("--" + name + "(?![a-z-])"));
+    if (is_named && !setting.place.starts_with("--"))
+      places += (places.empty() ? " See " : "; ") + setting.place;
+  }
+  return places.empty() ? error : error + places + ".";
+}
+
 }  // namespace
 
 std::expected<LoadedConfig, ConfigErrors> load_config(const ConfigSources& sources) {
@@ -174,7 +186,8 @@ std::expected<LoadedConfig, ConfigErrors> load_config(const ConfigSources& sourc
   }
   join_uri(config);
   sources.witness ? make_witness(config) : make_nodes(config);
-  std::ranges::move(find_contradictions(config, sources.witness), std::back_inserter(errors));
+  for (const std::string& error : find_contradictions(config, sources.witness))
+    errors.push_back(with_places(error, loaded.given));
   if (!errors.empty()) return std::unexpected(std::move(errors));
   loaded.warnings = find_ignored(config, loaded.given);
   std::ranges::move(find_unknown(sources.environment, settings),

@@ -210,7 +210,7 @@ void add_basic_settings(std::vector<Setting>& settings) {
   settings.push_back(std::move(engine));
   settings.push_back(threads(
       "io-threads", group, [](ServeConfig& c) -> auto& { return c.http.io_threads; },
-      "Threads that serve HTTP, at least 2."));
+      "Threads that serve HTTP; 1 counts as 2."));
   settings.push_back(threads(
       "reader-threads", group, [](ServeConfig& c) -> auto& { return c.cluster.reader_threads; },
       "Threads that run queries, each with a read connection of its own to each node."));

@@ -6,6 +6,7 @@
 #include <ostream>
 #include <set>
 
+#include "core/storage/file.hpp"
 #include "server/backup/backup_store.hpp"
 #include "server/cluster/file_access.hpp"
 #include "server/json/json_writer.hpp"
@@ -45,35 +46,41 @@ void warn_of_paths(const ServeConfig& config, std::ostream& errors) {
     if (!node.log.empty()) note(check_writable(node));
   }
   if (!config.backup.to.empty() && !config.backup.to.contains("://"))
-    note(check_writable(config.backup.to));
-  if (!config.audit_log.empty()) note(check_writable(config.audit_log));
+    note(check_writable(std::filesystem::path(config.backup.to) / "file"));
+  if (!config.audit_log.empty()) {
+    // Its directory is not created.
+    const std::filesystem::path directory = directory_of(config.audit_log);
+    std::error_code ignored;
+    const bool is_missing = !std::filesystem::exists(directory, ignored);
+    note(is_missing ? check_readable(directory) : check_writable(config.audit_log));
+  }
   for (const std::string& warning : warnings)
     errors << "quorate: If the server runs as this user: " << warning << "\n";
 }
 
-Result<void> check_credentials(const ServeConfig& config) {
-  if (!config.admin_token_file.empty()) {
-    if (auto allowed = check_readable(config.admin_token_file); !allowed) return allowed;
-  }
-  if (!config.backup.to.empty()) {
-    if (auto store = BackupStore::open(config.backup.to); !store) return fail(store);
-  }
-  const TlsOptions& own = config.http.tls;
-  if (!own.certificate.empty()) {
+// Returns what is wrong with the tokens, keys and certificates that the settings name.
+std::vector<std::string> check_credentials(const ServeConfig& config) {
+  std::vector<std::string> mistakes;
+  const auto passes = [&mistakes](const auto& result) {
+    if (!result) mistakes.push_back(result.error().message);
+    return result.has_value();
+  };
+  if (!config.admin_token_file.empty()) passes(check_readable(config.admin_token_file));
+  if (!config.backup.to.empty()) passes(BackupStore::open(config.backup.to));
+  if (const TlsOptions& own = config.http.tls; !own.certificate.empty()) {
     const auto opened = TlsContext::open(
         {.certificate = own.certificate, .key = own.key, .authorities = own.client_authorities},
         TlsContext::Peer::offered);
-    if (!opened) return fail(opened);
-    if (auto valid = (*opened)->check_expiry(); !valid) return valid;
+    if (passes(opened)) passes((*opened)->check_expiry());
   }
-  const MemberConfig& member = config.cluster.member;
-  if (member.certificate.empty()) return {};
-  const auto opened = TlsContext::open(
-      {.certificate = member.certificate, .key = member.key, .authorities = member.authority},
-      TlsContext::Peer::needs_certificate);
-  if (!opened) return fail(opened);
-  if (auto valid = (*opened)->check_expiry(); !valid) return valid;
-  return member.id.empty() ? Result<void>() : (*opened)->check_node(member.id);
+  if (const MemberConfig& member = config.cluster.member; !member.certificate.empty()) {
+    const auto opened = TlsContext::open(
+        {.certificate = member.certificate, .key = member.key, .authorities = member.authority},
+        TlsContext::Peer::needs_certificate);
+    if (passes(opened)) passes((*opened)->check_expiry());
+    if (opened && !member.id.empty()) passes((*opened)->check_node(member.id));
+  }
+  return mistakes;
 }
 
 }  // namespace
@@ -90,10 +97,9 @@ int check_config(const LoadedConfig& loaded, std::ostream& out, std::ostream& er
   warn_of_paths(loaded.config, errors);
   // The log would repeat what is reported here.
   spdlog::set_level(spdlog::level::off);
-  const Result<void> credentials = check_credentials(loaded.config);
-  if (credentials) return EXIT_SUCCESS;
-  errors << "quorate: " << credentials.error().message << "\n";
-  return kConfigurationMistake;
+  const std::vector<std::string> mistakes = check_credentials(loaded.config);
+  for (const std::string& mistake : mistakes) errors << "quorate: " << mistake << "\n";
+  return mistakes.empty() ? EXIT_SUCCESS : kConfigurationMistake;
 }
 
 }  // namespace quorate

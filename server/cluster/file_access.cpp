@@ -43,10 +43,12 @@ Result<void> check_readable(const fs::path& path) {
 
 Result<void> check_writable(const fs::path& path) {
   std::error_code ignored;
-  fs::path nearest = fs::absolute(path, ignored);
+  const fs::path whole = fs::absolute(path, ignored);
+  fs::path nearest = whole;
   while (nearest.has_relative_path() && !fs::exists(nearest, ignored))
     nearest = nearest.parent_path();
-  return check(nearest, R_OK | W_OK);
+  // Nothing can be created inside a file, and the system says so.
+  return check(fs::is_directory(nearest, ignored) ? nearest : whole, R_OK | W_OK);
 }
 
 Result<void> check_writable(const NodeConfig& node) {

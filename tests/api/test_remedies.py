@@ -88,6 +88,21 @@ def test_an_audit_log_that_cannot_be_written(tmp_path):
     assert f"Cannot write to {tmp_path}/audit.log" in run("config", "check", "--audit-log", tmp_path / "audit.log").stderr
 
 
+def test_mistakes_are_reported_together(tmp_path):
+    (tmp_path / "file").touch()
+    checked = run("config", "check", "--admin-token-file", tmp_path / "token", "--tls-cert", tmp_path / "no.crt", "--tls-key", "no.key",
+                  "--backup-to", tmp_path / "file", "--audit-log", tmp_path / "absent/audit.log")
+    for part in ("token: No such file", "no.crt cannot be used", "Not a directory", "absent: No such file"):
+        assert part in checked.stderr
+
+
+def test_settings_that_contradict_each_other_are_named_with_their_places(tmp_path):
+    config = tmp_path / "q.toml"
+    config.write_text("heartbeat-ms = 900\nelection-timeout-ms = 1000\n")
+    checked = run("config", "check", "--config", config)
+    assert checked.returncode == 2 and f"{config}:1:1" in checked.stderr and f"{config}:2:1" in checked.stderr
+
+
 def test_output_that_is_lost_fails_the_command():
     with open("/dev/full", "w", encoding="utf-8") as full:
         done = run("man", stdout=full)
