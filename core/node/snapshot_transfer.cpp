@@ -39,8 +39,10 @@ Result<void> SnapshotTransfer::install(NodeOptions& options) {
     // The file was verified, so it will never be usable. When reopened, the node fetches another
     // one.
     if (auto removed = options.snapshots->remove_completed(); !removed) return removed;
-    return fail(ErrorCode::corrupt,
-                "the snapshot that it fetched cannot be used: " + restored.error().message);
+    return fail(ErrorCode::corrupt, "the snapshot " + file->string() +
+                                        " is damaged and was deleted; the node fetches another one "
+                                        "when it starts again, if it needs one: " +
+                                        restored.error().message);
   }
   const auto meta = options.engine->read_meta();
   if (!meta) return fail(meta);
