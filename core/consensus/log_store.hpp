@@ -57,8 +57,11 @@ class LogStore {
 
   // Takes the disk space for a next write with this many bytes of entries. A failed write stops the
   // participant, so a follower accepts entries only after this has succeeded. Errors: disk_full,
-  // also if there is no room to apply the entries; the store stays usable. io_error.
-  virtual Result<void> allocate(std::size_t) { return {}; }
+  // also if there is no room to apply the entries after the earlier ones that still have to be; the
+  // store stays usable. io_error.
+  virtual Result<void> allocate(std::size_t /*bytes*/, std::size_t /*unapplied_bytes*/) {
+    return {};
+  }
 
   // Returns the entries from `first` to `last`, inclusive: at least one, then as many as fit into
   // `max_bytes`. They must have been written and not compacted. Errors: io_error, corrupt.

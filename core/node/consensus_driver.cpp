@@ -9,6 +9,9 @@ namespace {
 
 // With this many events queued, messages from other nodes are dropped.
 constexpr std::size_t kMaxWaiting = 100'000;
+// So few entries are accepted even if those before them may not find room to be applied. They may
+// begin a term, or delete rows.
+constexpr std::size_t kFewBytes = 64UL * 1024;
 
 }  // namespace
 
@@ -183,7 +186,10 @@ Result<void> ConsensusDriver::keep_within_disk(std::vector<Event>& events) {
     if (refused_bytes_ != 0 && request->previous.index > raft_.log().last_index())
       bytes = std::max(bytes, refused_bytes_);
     if (bytes == 0) continue;
-    Result<void> allocated = options_.log.allocate(taken + bytes);
+    // Logging is faster than applying, and would take the room that applying needs.
+    forget_applied();
+    const std::size_t unapplied = bytes <= kFewBytes ? 0 : outstanding_bytes_;
+    Result<void> allocated = options_.log.allocate(taken + bytes, unapplied);
     if (allocated) {
       taken += bytes;
       refused_bytes_ = 0;
@@ -258,13 +264,19 @@ void ConsensusDriver::answer(Effects& effects) {
   if (effects.is_contradicted) options_.listener.on_log_conflict();
 }
 
-void ConsensusDriver::deliver() {
-  if (!options_.delivers) return;
+// Returns the index up to which entries are applied.
+Index ConsensusDriver::forget_applied() {
   const Index applied = applied_;
   while (!outstanding_.empty() && outstanding_.front().first <= applied) {
     outstanding_bytes_ -= outstanding_.front().second;
     outstanding_.pop_front();
   }
+  return applied;
+}
+
+void ConsensusDriver::deliver() {
+  if (!options_.delivers) return;
+  const Index applied = forget_applied();
   while (delivered_ < commit_) {
     if (outstanding_bytes_ >= options_.delivery_bytes) {
       delivery_stalled_ = true;

@@ -147,6 +147,7 @@ class ConsensusDriver {
   void send(std::vector<RaftMessage>& messages);
   void answer(Effects& effects);
   Result<void> keep_within_disk(std::vector<Event>& events);
+  Index forget_applied();
   void deliver();
   void publish();
   void arm_timer();

@@ -31,7 +31,6 @@ class DiskFile {
   Result<void> write(std::uint64_t at, std::string_view bytes) {
     return write(at, std::span(&bytes, 1));
   }
-  virtual Result<void> resize(std::uint64_t size) = 0;
   // Takes the disk space for this range, so that writing there cannot fail for lack of it. Content
   // and size stay as they are. Does nothing on a file system that cannot do this.
   virtual Result<void> allocate(std::uint64_t at, std::uint64_t size) = 0;

@@ -105,8 +105,8 @@ Result<void> FileLogStore::write(const LogWrite& change) {
                    .entries = change.append});
 }
 
-Result<void> FileLogStore::allocate(std::size_t bytes) {
-  const Result<void> done = segments_->allocate(bytes);
+Result<void> FileLogStore::allocate(std::size_t bytes, std::size_t unapplied_bytes) {
+  const Result<void> done = segments_->allocate(bytes, unapplied_bytes);
   return done ? done : because("the log cannot be written", done.error());
 }
 

@@ -56,7 +56,7 @@ class FileLogStore final : public LogStore {
 
   Result<StoredLog> load() override;
   Result<void> write(const LogWrite& change) override;
-  Result<void> allocate(std::size_t bytes) override;
+  Result<void> allocate(std::size_t bytes, std::size_t unapplied_bytes) override;
   Result<std::vector<Entry>> read(Index first, Index last, std::size_t max_bytes) override;
   Result<void> compact(Position base, const Membership& membership) override;
   Result<void> install(Position base, const Membership& membership) override;

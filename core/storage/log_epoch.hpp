@@ -46,7 +46,9 @@ class EpochLogStore final : public LogStore {
 
   Result<StoredLog> load() override { return log_->load(); }
   Result<void> write(const LogWrite& change) override { return log_->write(change); }
-  Result<void> allocate(std::size_t bytes) override { return log_->allocate(bytes); }
+  Result<void> allocate(std::size_t bytes, std::size_t unapplied_bytes) override {
+    return log_->allocate(bytes, unapplied_bytes);
+  }
   Result<std::vector<Entry>> read(Index first, Index last, std::size_t max_bytes) override {
     return log_->read(first, last, max_bytes);
   }

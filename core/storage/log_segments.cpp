@@ -109,6 +109,8 @@ Result<void> LogSegments::begin_again() {
     starts_.pop_back();
   }
   if (auto begun = begin_segment(); !begun) return begun;
+  if (auto taken = take_space(0); !taken && taken.error().code != ErrorCode::disk_full)
+    return taken;
   return starts_.size() > 1 ? Result<void>{} : disk().sync_directory(directory_of(directory_));
 }
 
@@ -117,11 +119,10 @@ Result<void> LogSegments::begin_again() {
 // the system shows the frame but never writes it. Only the last frame can be affected, because
 // nothing is appended to a frame that is not durable.
 Result<void> LogSegments::settle_end(std::string_view bytes, const Scanned& scanned) {
-  file_bytes_ = bytes.size();
-  if (bytes.find_first_not_of('\0', scanned.used) != std::string_view::npos) {
-    if (auto cut = last_->resize(scanned.used); !cut) return cut;
-    file_bytes_ = scanned.used;
-  }
+  file_bytes_ = allocated_bytes_ = bytes.size();
+  // Cutting the file off instead would give up the space that it has taken in advance.
+  const std::size_t rest = bytes.substr(scanned.used).find_last_not_of('\0') + 1;
+  if (auto cleared = last_->write(scanned.used, std::string(rest, '\0')); !cleared) return cleared;
   if (options_.broken != Rule::rewrite_last_frame) {
     const std::string_view frame =
         bytes.substr(scanned.last_frame, scanned.used - scanned.last_frame);
@@ -170,14 +171,15 @@ std::size_t LogSegments::size_after(std::size_t content_bytes) const {
   return (needed / options_.growth_bytes + 1) * options_.growth_bytes;
 }
 
-Result<void> LogSegments::allocate(std::size_t bytes) {
-  if (!has_room_for(bytes)) return fail(ErrorCode::disk_full, "the disk is nearly full");
+Result<void> LogSegments::allocate(std::size_t bytes, std::size_t unapplied_bytes) {
+  if (!has_room_for(bytes, unapplied_bytes))
+    return fail(ErrorCode::disk_full, "the disk is nearly full");
   return options_.broken == Rule::allocate_before_accepting ? Result<void>() : take_space(bytes);
 }
 
 // While there is no room for another file, the last segment grows beyond its size limit.
 Result<void> LogSegments::take_space(std::size_t content_bytes) {
-  if (next_begins_segment() && end_ != starts_.back() && has_room_for(0)) {
+  if (next_begins_segment() && end_ != starts_.back() && has_room_for(0, 0)) {
     const Result<void> begun = begin_segment();
     // Once the file exists, nothing must be appended to the segment before it.
     if (!begun && (begun.error().code != ErrorCode::disk_full || disk().size_of(path_of(end_))))

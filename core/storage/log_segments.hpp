@@ -82,9 +82,9 @@ class LogSegments {
   bool leave_if_needless(LogOffset frame);
 
   // Takes the disk space for a next frame of about this size, so that nothing else can. Errors:
-  // disk_full, also if the node has no room to apply so much; frames that fit can still be
-  // appended. io_error.
-  Result<void> allocate(std::size_t bytes);
+  // disk_full, also if the node has no room to apply so much after `unapplied_bytes` of earlier
+  // frames; frames that fit can still be appended. io_error.
+  Result<void> allocate(std::size_t bytes, std::size_t unapplied_bytes);
 
   // Durable on return. After an error, nothing more can be appended: a disk that has failed is not
   // trusted again. Errors: disk_full, io_error.
@@ -137,8 +137,8 @@ class LogSegments {
   Result<void> begin_again();
   Result<void> settle_end(std::string_view bytes, const Scanned& scanned);
   Result<void> begin_segment();
-  bool has_room_for(std::size_t bytes) const {
-    return options_.space == nullptr || options_.space->has_room_for(bytes);
+  bool has_room_for(std::size_t bytes, std::size_t unapplied_bytes) const {
+    return options_.space == nullptr || options_.space->has_room_for(bytes, unapplied_bytes);
   }
   std::size_t size_after(std::size_t content_bytes) const;
   Result<void> take_space(std::size_t content_bytes);

@@ -68,12 +68,6 @@ class SystemFile final : public DiskFile {
     }
   }
 
-  Result<void> resize(std::uint64_t size) override {
-    if (::ftruncate(file_.descriptor(), static_cast<off_t>(size)) != 0)
-      return file_error("resize", path_);
-    return {};
-  }
-
   Result<void> allocate(std::uint64_t at, std::uint64_t size) override {
     while (::fallocate(file_.descriptor(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(at),
                        static_cast<off_t>(size)) != 0) {

@@ -11,6 +11,7 @@
 #include <memory>
 #include <utility>
 
+#include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
 
 namespace quorate {
@@ -78,18 +79,20 @@ WriteAheadLog::WriteAheadLog(Connection& connection)
 }
 
 // Allocates what the database file needs to take the log over. Otherwise other data could fill the
-// disk, and then the log could never be emptied. Returns false if there is no room.
-bool WriteAheadLog::make_room() const {
+// disk, and then the log could never be emptied.
+WriteAheadLog::Room WriteAheadLog::make_room() const {
   // The field nPage, the size of the database.
   auto size = static_cast<sqlite3_int64>(index_word(5) * (frame_bytes_ - kFrameHeadBytes));
   std::error_code ignored;
   const auto allocated = static_cast<sqlite3_int64>(std::filesystem::file_size(database_, ignored));
-  if (size <= allocated) return true;
+  if (size <= allocated) return Room::enough;
   // An allocation that fails may first take the rest of the disk.
   const std::uintmax_t needed = size - allocated + 2 * kGrowthBytes;
-  return std::filesystem::space(database_, ignored).available >= needed &&
-         sqlite3_file_control(connection_.handle(), "main", SQLITE_FCNTL_SIZE_HINT, &size) ==
-             SQLITE_OK;
+  const std::uintmax_t free = std::filesystem::space(database_, ignored).available;
+  if (free < needed || sqlite3_file_control(connection_.handle(), "main", SQLITE_FCNTL_SIZE_HINT,
+                                            &size) != SQLITE_OK)
+    return Room::none;
+  return free - needed < SpaceReserve::kPlentyBytes ? Room::running_out : Room::enough;
 }
 
 int WriteAheadLog::on_commit(void* self, sqlite3*, const char*, int pages) {
@@ -206,7 +209,7 @@ Result<void> WriteAheadLog::start_over_if_readers_allow() {
 
 Result<void> WriteAheadLog::copy_here(int mode) {
   checkpoint_at_ = pages_ + kCheckpointPages;
-  if (!make_room()) return {};
+  if (make_room() == Room::none) return {};
   const Result<Copied> copied = checkpoint_if_possible(connection_.handle(), mode);
   if (!copied) return fail(copied);
   // No other connection commits or copies now, so the two numbers belong together.
@@ -230,7 +233,10 @@ Result<void> WriteAheadLog::start_writing() {
 
 Result<void> WriteAheadLog::maintain() {
   if (auto started = start_writing(); !started) return disable_checkpoint_on_close(started);
-  if (!make_room()) return {};
+  const Room room = make_room();
+  if (room == Room::none) return {};
+  // A few commits later, the log might be stuck with all the space that it has now.
+  if (room == Room::running_out) return shrink();
   return disable_checkpoint_on_close(copy_if_due());
 }
 

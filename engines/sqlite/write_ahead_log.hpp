@@ -41,7 +41,8 @@ class WriteAheadLog {
   // again if they have added a lot in the meantime. The writer then copies the small rest, so that
   // the log can be restarted. A long-running reader prevents that. Past a limit, this therefore
   // waits briefly for readers, once each time the log has grown by a certain amount. It also waits
-  // for the copying if the disk is slower than the commits.
+  // for the copying if the disk is slower than the commits. On a disk that is filling up, it
+  // empties the log instead.
   Result<void> maintain();
 
   // Copies the whole log into the database file and truncates it, unless a reader is in the way or
@@ -68,7 +69,9 @@ class WriteAheadLog {
  private:
   // Reads the header of the log's index, which all connections share. Throws SQLite::Exception.
   std::uint32_t index_word(std::size_t position) const;
-  bool make_room() const;
+  // `running_out`: the database file has just grown, and cannot do so much more often.
+  enum class Room : std::uint8_t { enough, running_out, none };
+  Room make_room() const;
   Result<void> start_writing();
   Result<void> copy_if_due();
   Result<void> disable_checkpoint_on_close(Result<void> failure);

@@ -110,6 +110,18 @@ def test_the_others_go_on_without_a_follower_whose_disk_is_full(make_small_clust
     cluster.check_equal()
 
 
+def test_a_follower_that_catches_up_has_room_for_what_fits(make_small_cluster):
+    """Three copies of it do not fit: in the log, in SQLite's write-ahead log and in the database."""
+    cluster = make_small_cluster()
+    enlarge(cluster["n1"], cluster["n2"])
+    subprocess.run(["mount", "-o", "remount,size=64m", cluster["n3"].volume.path], check=True)
+    cluster["n3"].kill()
+    for _ in range(460):
+        cluster["n1"].must_write(INSERT)
+    cluster.start_node(cluster["n3"])
+    cluster.check_equal()
+
+
 def test_a_leader_whose_disk_is_full_makes_way(make_small_cluster):
     cluster = make_small_cluster()
     fill(cluster["n1"])

@@ -55,14 +55,6 @@ class SimDisk::File final : public DiskFile {
     return {};
   }
 
-  Result<void> resize(std::uint64_t size) override {
-    const std::size_t before = std::min<std::size_t>(size, content_->shown.size());
-    content_->shown.resize(size);
-    content_->touch(before, size);
-    content_->allocated = size;
-    return {};
-  }
-
   Result<void> allocate(std::uint64_t at, std::uint64_t size) override {
     if (at + size <= content_->allocated) return {};
     if (disk_.is_full)
@@ -97,11 +89,12 @@ Result<std::unique_ptr<DiskFile>> SimDisk::open(const fs::path& path, Access acc
     content = std::make_shared<Content>();
     change_name({.path = path, .content = content});
   }
-  auto file = std::make_unique<File>(*this, path, std::move(content));
   if (access == Access::start_over) {
-    if (auto emptied = file->resize(0); !emptied) return fail(emptied);
+    content->shown.clear();
+    content->touch(0, 0);
+    content->allocated = 0;
   }
-  return file;
+  return std::make_unique<File>(*this, path, std::move(content));
 }
 
 std::optional<std::uint64_t> SimDisk::size_of(const fs::path& path) {

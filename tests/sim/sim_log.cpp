@@ -82,10 +82,10 @@ Result<void> SimLogStore::write(const LogWrite& change) {
   return written;
 }
 
-Result<void> SimLogStore::allocate(std::size_t bytes) {
+Result<void> SimLogStore::allocate(std::size_t bytes, std::size_t unapplied_bytes) {
   if (expected_.is_full) return fail(ErrorCode::disk_full, "simulated: the disk is nearly full");
   allocated_ = bytes;
-  return log_->allocate(bytes);
+  return log_->allocate(bytes, unapplied_bytes);
 }
 
 Result<void> SimLogStore::compact(Position base, const Membership& membership) {

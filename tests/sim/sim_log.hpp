@@ -50,7 +50,7 @@ class SimLogStore final : public LogStore {
 
   Result<StoredLog> load() override { return log_->load(); }
   Result<void> write(const LogWrite& change) override;
-  Result<void> allocate(std::size_t bytes) override;
+  Result<void> allocate(std::size_t bytes, std::size_t unapplied_bytes) override;
   Result<std::vector<Entry>> read(Index first, Index last, std::size_t max_bytes) override {
     return log_->read(first, last, max_bytes);
   }

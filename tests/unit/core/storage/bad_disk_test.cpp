@@ -109,12 +109,16 @@ TEST_CASE("a log writes what it has allocated space for, and votes, while the di
   for (Index index = 1; index <= 20; ++index) {
     const Entry next = entry(index, 1, std::string(150 * index, 'x'));
     bad.disk.is_full = false;
-    REQUIRE(log->allocate(next.bytes()));
+    REQUIRE(log->allocate(next.bytes(), 0));
     bad.disk.is_full = true;
     REQUIRE(log->write({.append = {next}}));
-    const Result<void> refused = log->allocate(2'000);
+    const Result<void> refused = log->allocate(2'000, 0);
     REQUIRE_FALSE(refused);
     CHECK(refused.error().code == ErrorCode::disk_full);
+    if (index % 2 == 0) {
+      log.reset();
+      log = bad.open_log();
+    }
     REQUIRE(log->write({.hard_state = HardState{.term = index, .voted_for = "n2"}}));
   }
   const std::string written = content_of(*log);
