@@ -121,8 +121,7 @@ HttpResponse method_not_allowed(const HttpRequest& request) {
 
 // A write with an Idempotency-Key may have been sent, and applied, before.
 HttpResponse refusal(const HttpRequest& request, Error error) {
-  if (error.outcome == Outcome::not_applied && is_retryable(error.code))
-    error.outcome = outcome_unseen(request);
+  if (outcome_unseen(request) == Outcome::unknown) doubt_if_retryable(error);
   return problem_response(error, request.context.id);
 }
 
@@ -222,7 +221,10 @@ std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Foun
 
 HttpResponse Api::reject(HttpRequest& request, const Error& error) const {
   begin(request);
-  HttpResponse response = refusal(request, error);
+  // A request that was cut off may have arrived whole before.
+  Error unseen = error;
+  unseen.outcome = outcome_unseen(request);
+  HttpResponse response = problem_response(unseen, request.context.id);
   complete(response, request);
   response.close = true;
   return response;

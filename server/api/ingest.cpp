@@ -6,6 +6,7 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency.hpp"
 #include "server/api/pending_result.hpp"
+#include "server/http/problem.hpp"
 
 namespace quorate {
 namespace {
@@ -37,12 +38,16 @@ boost::asio::awaitable<Result<std::optional<WriteReceipt>>> Ingest::step() {
   while (!look()) co_await read();
   if (failure_) {
     failed_line_ = failure_->line;
-    co_return std::unexpected(failure_->error);
+    Error error = failure_->error;
+    // The upload was cut off, but may have got further before.
+    if (!failure_->line) error.outcome = outcome_unseen(request_);
+    co_return fail(std::move(error));
   }
   if (!chunk_) co_return std::nullopt;
   Result<WriteReceipt> receipt = co_await decide(std::move(*std::exchange(chunk_, std::nullopt)));
-  if (!receipt) co_return fail(receipt);
-  co_return std::move(*receipt);
+  if (receipt) co_return std::move(*receipt);
+  if (!key_.empty()) doubt_if_retryable(receipt.error());
+  co_return fail(receipt);
 }
 
 // Takes the next chunk from the input read so far. Returns true if the next step is known: a chunk,
@@ -64,8 +69,10 @@ boost::asio::awaitable<void> Ingest::read() {
 }
 
 boost::asio::awaitable<Result<WriteReceipt>> Ingest::decide(IngestChunk chunk) {
-  if (auto permitted = co_await check_still_permitted(services_, request_); !permitted)
+  if (auto permitted = co_await check_still_permitted(services_, request_); !permitted) {
+    permitted.error().outcome = outcome_unseen(request_);
     co_return fail(permitted);
+  }
   const std::size_t rows = chunk.rows.count();
   Transaction transaction = transaction_of(std::move(chunk.rows));
   const Deadline deadline = deadline_after(options_.timeout);

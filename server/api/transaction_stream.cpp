@@ -171,9 +171,7 @@ void TransactionStream::append_outcomes(std::string& out) {
       std::string members = ",\"line\":";
       append_json_integer(members, pending.line);
       Error error = pending.outcome->error();
-      // It may have been sent, and applied, before.
-      if (pending.has_key && error.outcome == Outcome::not_applied && is_retryable(error.code))
-        error.outcome = Outcome::unknown;
+      if (pending.has_key) doubt_if_retryable(error);
       out += "{\"error\":";
       out += problem_response(error, request_.context.id, members).body;
       out += '}';

@@ -1,5 +1,6 @@
 #include "server/http/problem.hpp"
 
+#include "server/http/accepted_media.hpp"
 #include "server/json/json_writer.hpp"
 
 namespace quorate {
@@ -68,9 +69,19 @@ HttpResponse problem_response(const Error& error, std::string_view request_id,
 }
 
 Outcome outcome_unseen(const HttpRequest& request) {
-  const bool is_about_another = request.headers.count("Idempotency-Key") != 0 ||
+  // The lines of a stream may have keys of their own.
+  const bool is_stream =
+      request.path == "/v1/stream" ||
+      (request.path == "/v1/transactions" &&
+       is_media_type("application/x-ndjson", request.headers.find("Content-Type")));
+  const bool is_about_another = is_stream || request.headers.count("Idempotency-Key") != 0 ||
                                 request.path.starts_with("/v1/transactions/");
   return is_about_another ? Outcome::unknown : Outcome::not_applied;
+}
+
+void doubt_if_retryable(Error& error) {
+  if (error.outcome == Outcome::not_applied && is_retryable(error.code))
+    error.outcome = Outcome::unknown;
 }
 
 HttpResponse problem_response(HttpProblem problem, std::string_view detail,

@@ -61,4 +61,8 @@ HttpResponse problem_response(HttpProblem problem, std::string_view detail,
 // looked up: with an Idempotency-Key, it may have been sent, and applied, before.
 Outcome outcome_unseen(const HttpRequest& request);
 
+// For a transaction that may have been sent before: an error that only says "not now" does not tell
+// that it was never applied.
+void doubt_if_retryable(Error& error);
+
 }  // namespace quorate

@@ -161,6 +161,17 @@ def test_the_same_upload_again_changes_nothing_and_goes_on(server, table):
     assert_problem(other, 422, "idempotency_key_reused", rows=0)
 
 
+@pytest.mark.parametrize("rows", [1, 3], ids=["before the first transaction", "after it"])
+def test_an_upload_with_a_key_that_is_cut_off_may_have_been_applied_before(server, table, rows):
+    data = lines_of([[i, i] for i in range(6)])
+    answer_of(ingest(server, table, data, key=table, rows_per_transaction=2))
+    with Connection(server) as connection:
+        begin(connection, server, table, f"Content-Length: {len(data)}\r\nIdempotency-Key: {table}", rows_per_transaction=2)
+        connection.send(lines_of([[i, i] for i in range(rows)]))
+        connection.end_sending()
+        read_until(connection, b'"outcome":"unknown"')
+
+
 def test_progress_comes_while_the_upload_goes_on(server, table):
     """A client may wait for the line of what it has sent before it sends more."""
     with Connection(server) as connection:
@@ -225,6 +236,9 @@ def test_nobody_gets_all_uploads(make_server):
 
     uploads = [upload("127.0.0.2", number) for number in range(10)] + [upload("127.0.0.3", 99)]
     assert [status for _, status in uploads] == [200] * 9 + [429, 200]
+    with Connection(server, source="127.0.0.2") as stream:  # whose lines may have keys, and have been sent before
+        stream.send("POST /v1/transactions HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-ndjson\r\nContent-Length: 9\r\n\r\n")
+        read_until(stream, b'"outcome":"unknown"')
     for connection, _ in uploads:
         connection.socket.close()
 
