@@ -43,24 +43,26 @@ Result<std::vector<std::string>> find_columns(ApiClient& server, const std::stri
   return columns;
 }
 
-// Returns the columns that the first line names, in any case and with any spaces around them; none
-// if it is a row. If it names some and not others, it is probably a header with a mistake.
-Result<std::vector<std::string>> read_header(const CsvRecord& first,
+// Returns the columns that a header names, in any case and with any spaces around them.
+Result<std::vector<std::string>> read_header(const CsvRecord& header,
                                              const std::vector<std::string>& columns) {
   std::vector<std::string> named;
-  std::vector<std::string> unknown;
-  for (const CsvField& field : first) {
+  for (const CsvField& field : header) {
     const auto is_named = [&field](const std::string& column) {
       return boost::iequals(column, boost::trim_copy(field.text));
     };
     auto found = std::ranges::find(columns, field.text);
     if (found == columns.end()) found = std::ranges::find_if(columns, is_named);
-    found == columns.end() ? unknown.push_back(quoted(field.text)) : named.push_back(*found);
+    if (found == columns.end()) {
+      return fail(ErrorCode::malformed_request,
+                  "The table has no column " + quoted(field.text) + ", but " + join(columns) +
+                      ". If line 1 is a row and not a header, use .import --no-header.");
+    }
+    if (std::ranges::find(named, *found) != named.end())
+      return fail(ErrorCode::malformed_request, "Line 1 names " + quoted(*found) + " twice.");
+    named.push_back(*found);
   }
-  if (named.empty() || unknown.empty()) return named;
-  return fail(ErrorCode::malformed_request,
-              "Line 1 looks like a header, but the table has no column " + join(unknown) +
-                  ". Correct it, or add a header that names the columns: " + join(columns) + ".");
+  return named;
 }
 
 class Importer {
@@ -119,8 +121,8 @@ class Importer {
 
 }  // namespace
 
-Result<std::size_t> import_csv(ApiClient& server, const std::string& file,
-                               const std::string& table) {
+Result<std::size_t> import_csv(ApiClient& server, const std::string& file, const std::string& table,
+                               bool has_header) {
   std::ifstream input(file);
   std::error_code unknown_size;
   const std::uintmax_t size = std::filesystem::file_size(file, unknown_size);
@@ -133,13 +135,14 @@ Result<std::size_t> import_csv(ApiClient& server, const std::string& file,
   Result<std::vector<std::string>> columns = find_columns(server, table);
   if (!columns) return fail(columns);
   const bool is_new = columns->empty();
+  if (is_new && !has_header)
+    return fail(ErrorCode::not_found, "There is no table " + table + ". Create it first.");
   if (is_new) {
     for (const CsvField& field : *record) columns->push_back(field.text);
   }
-  Result<std::vector<std::string>> header = read_header(*record, *columns);
-  if (!header) return fail(header);
-  if (!header->empty()) {
-    *columns = std::move(*header);
+  if (has_header) {
+    columns = read_header(*record, *columns);
+    if (!columns) return fail(columns);
     record = reader.next();
   }
   if (is_new) {
@@ -163,6 +166,8 @@ Result<std::size_t> import_csv(ApiClient& server, const std::string& file,
     progress.show(static_cast<std::uint64_t>(input.tellg()),
                   std::to_string(importer.inserted()) + " rows");
   }
+  if (done && input.bad())
+    done = fail(ErrorCode::io_error, "Cannot read the rest of " + file + ".");
   if (done) done = importer.send();
   if (done) return importer.inserted();
   done.error().message +=

@@ -65,6 +65,7 @@ int run_script(SqlShell& shell, std::istream& input) {
   for (std::string line; std::getline(input, line) && !shell.has_ended();) {
     if (!shell.take_line(line)) return EXIT_FAILURE;
   }
+  if (input.bad()) return report_failure("The rest of the input cannot be read.");
   if (!shell.finish()) return EXIT_FAILURE;
   if (std::cout.flush()) return EXIT_SUCCESS;
   return report_failure("The result cannot be written.");

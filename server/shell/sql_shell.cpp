@@ -67,10 +67,11 @@ const std::vector<SqlShell::Command>& SqlShell::commands() {
        [](SqlShell& shell, const Arguments& given) {
          return shell.show_schema(given.empty() ? "" : given[0]);
        }},
-      {".import", "FILE TABLE", "Insert a CSV file, with or without a header; may create the table",
-       [](SqlShell& shell, const Arguments& given) {
-         if (given.size() != 2) return shell.fail_with("Usage: .import FILE TABLE");
-         const Result<std::size_t> rows = import_csv(shell.server_, given[0], given[1]);
+      {".import", "FILE TABLE", "Insert a CSV file whose first line names the columns",
+       [](SqlShell& shell, Arguments given) {
+         const bool has_header = std::erase(given, "--no-header") == 0;
+         if (given.size() != 2) return shell.fail_with("Usage: .import [--no-header] FILE TABLE");
+         const auto rows = import_csv(shell.server_, given[0], given[1], has_header);
          if (!rows) return shell.fail_with(rows.error().message);
          shell.out_ << "imported " << rows_text(*rows) << "\n";
          shell.names_.clear();
@@ -347,8 +348,6 @@ bool SqlShell::show_schema(const std::string& table) {
 bool SqlShell::read_file(const std::string& path) {
   if (transaction_) return fail_with("End the transaction first.");
   std::ifstream file(path);
-  file.peek();
-  if (!file) return fail_with("Cannot read the file " + path + ".");
   if (depth_ == kMaxDepth) return fail_with("Too many files read one another.");
   SqlShell reader(server_, dialect_, out_, errors_, false);
   reader.depth_ = depth_ + 1;
@@ -357,6 +356,7 @@ bool SqlShell::read_file(const std::string& path) {
   for (std::string line; std::getline(file, line) && !reader.has_ended_;) {
     if (!reader.take_line(line)) return false;
   }
+  if (!file.eof() && !reader.has_ended_) return fail_with("Cannot read the file " + path + ".");
   return reader.finish();
 }
 

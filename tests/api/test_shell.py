@@ -63,7 +63,7 @@ def test_a_csv_file_is_imported(server, sql, tmp_path):
     assert sql(f'.import "{path}" person').stdout == "imported 12345 rows\n"
     assert server.rows("SELECT count(*), max(id), min(typeof(id)), min(name) FROM person") == [[12_345, 12_344, "integer", '"0"\n,é']]
     path.write_text('4000000,a,\n5,"b",\n')
-    result = sql(f".import {path} person")
+    result = sql(f".import --no-header {path} person")
     assert result.returncode == 1 and "UNIQUE" in result.stderr and "0 rows before that" in result.stderr
     path.write_text('when,what\n1,""\n2,\n')
     assert sql(f".import {path} diary").returncode == 0
@@ -74,9 +74,10 @@ def test_a_csv_file_is_imported(server, sql, tmp_path):
 def test_a_header_never_becomes_a_row(server, sql, tmp_path):
     path = tmp_path / "header.csv"
     server.must_write("CREATE TABLE loose (id, name)")
-    path.write_text("ID,Nmae\n1,a\n")
-    result = sql(f".import {path} loose")
-    assert result.returncode == 1 and 'no column "Nmae"' in result.stderr
+    for header, message in (("ID,Nmae", 'no column "Nmae"'), ("Number,Full Name", "--no-header"), ("name,name", "twice")):
+        path.write_text(header + "\n1,a\n")
+        result = sql(f".import {path} loose")
+        assert result.returncode == 1 and message in result.stderr
     path.write_text("NAME, id\nb,2\n")
     assert sql(f".import {path} loose").stdout == "imported 1 row\n"
     assert server.rows("SELECT * FROM loose") == [["2", "b"]]
