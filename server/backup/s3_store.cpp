@@ -8,6 +8,7 @@ namespace quorate {
 namespace {
 
 constexpr std::chrono::seconds kTime{300};
+constexpr std::chrono::seconds kSilence{20};
 constexpr std::size_t kMostBytes = 1024UL * 1024 * 1024;
 
 std::string variable(const char* name, const std::string& otherwise = {}) {
@@ -72,6 +73,7 @@ Result<std::string> S3Store::send(const std::string& method, const std::string& 
                                .body = std::string(body),
                                .uses_proxy = true,
                                .time = kTime,
+                               .silence = kSilence,
                                .max_bytes = kMostBytes,
                                .is_repeatable = true,
                                .is_cancelled = &is_cancelled,

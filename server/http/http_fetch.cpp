@@ -85,6 +85,11 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
     set(CURLOPT_XFERINFODATA, request.is_cancelled);
   }
   set(CURLOPT_TIMEOUT, static_cast<long>(request.time.count()));
+  if (const auto silence = static_cast<long>(request.silence.count()); silence != 0) {
+    set(CURLOPT_CONNECTTIMEOUT, silence);
+    set(CURLOPT_LOW_SPEED_LIMIT, 1L);
+    set(CURLOPT_LOW_SPEED_TIME, silence);
+  }
   set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_ERRORBUFFER, why.data());
   set(CURLOPT_WRITEFUNCTION, receive);

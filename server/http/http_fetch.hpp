@@ -32,6 +32,8 @@ struct FetchRequest {
   // Whether to go through the proxy that https_proxy and its like name.
   bool uses_proxy = false;
   std::chrono::seconds time{60};
+  // If not 0, the request also fails once nothing has been sent or received for so long.
+  std::chrono::seconds silence{0};
   std::size_t max_bytes = 64UL * 1024 * 1024;
   // Whether it may be sent twice. Then it goes over the connection of this thread's last request,
   // if that is still there. If the server has closed it, the request is sent again over another

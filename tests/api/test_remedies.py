@@ -55,6 +55,13 @@ def test_a_backup_that_may_not_be_read_is_not_called_absent(tmp_path):
     assert "Permission denied" in run("backup", "verify", "--from", tmp_path / "backups").stderr
 
 
+def test_a_bucket_that_never_responds():
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        login = ["env", "AWS_ACCESS_KEY_ID=a", "AWS_SECRET_ACCESS_KEY=b", f"AWS_ENDPOINT_URL=http://127.0.0.1:{silent.getsockname()[1]}"]
+        listed = run("backup", "list", "--from", "s3://bucket/prefix", wrapper=login)
+    assert listed.returncode == 1 and "too slow" in listed.stderr
+
+
 def test_an_empty_moment_does_not_mean_the_latest(tmp_path):
     assert "--to: It is empty" in run("restore", "--from", tmp_path, "--to", "", "--db", tmp_path / "a.db").stderr
 
