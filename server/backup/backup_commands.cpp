@@ -70,7 +70,9 @@ Result<BackupMoment> parse_moment(const std::string& text) {
   if (!rest.empty())
     return fail(ErrorCode::malformed_request,
                 text + " is no time in UTC like 2026-05-01T12:30:00Z.");
+  const int day = time.tm_mday;
   moment.time_ms = static_cast<std::int64_t>(::timegm(&time)) * 1'000 + ms;
+  if (time.tm_mday != day) return fail(ErrorCode::malformed_request, text + " is no valid date.");
   return moment;
 }
 
@@ -175,7 +177,7 @@ int restore(const Flags& flags) {
                         .preferred_leader = true,
                         .database = flags.database,
                         .log = flags.database + "-log"};
-  for (const std::string& file : {node.database, node.log}) {
+  for (const std::string& file : {node.database, node.database + "-wal", node.log}) {
     if (fs::exists(file)) return report(file + " exists. Give a path where there is nothing yet.");
   }
   spdlog::set_level(spdlog::level::off);

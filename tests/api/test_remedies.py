@@ -66,6 +66,13 @@ def test_an_empty_moment_does_not_mean_the_latest(tmp_path):
     assert "--to: It is empty" in run("restore", "--from", tmp_path, "--to", "", "--db", tmp_path / "a.db").stderr
 
 
+def test_a_restore_changes_nothing_that_is_there_and_invents_no_date(tmp_path):
+    restore = ["restore", "--from", tmp_path, "--db", tmp_path / "a.db"]
+    assert "no valid date" in run(*restore, "--to", "2027-02-30T00:00:00Z").stderr
+    (tmp_path / "a.db-wal").touch()
+    assert "a.db-wal exists" in run(*restore).stderr
+
+
 def test_a_missing_token_is_a_mistake(tmp_path):
     checked = run("config", "check", "--admin-token-file", tmp_path / "token")
     assert checked.returncode == 2 and "token: No such file" in checked.stderr
