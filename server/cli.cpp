@@ -136,6 +136,7 @@ CLI::App& add_config_check(CLI::App& app, ServeFlags& flags) {
   config.require_subcommand(1);
   CLI::App& check = *config.add_subcommand(
       "check", "Show which settings are given, and where, and find mistakes without starting");
+  check.add_flag("--witness", flags.witness, "Check the options of `quorate witness` instead.");
   add_settings(check, serve_settings(), flags);
   for (const Setting& setting : serve_settings()) check.get_option("--" + setting.name)->group("");
   check.footer(std::string(kConfigFooter));

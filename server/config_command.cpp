@@ -72,6 +72,7 @@ std::vector<std::string> check_credentials(const ServeConfig& config) {
         {.certificate = own.certificate, .key = own.key, .authorities = own.client_authorities},
         TlsContext::Peer::offered);
     if (passes(opened)) passes((*opened)->check_expiry());
+    if (opened) passes((*opened)->check_server());
   }
   if (const MemberConfig& member = config.cluster.member; !member.certificate.empty()) {
     const auto opened = TlsContext::open(

@@ -104,6 +104,15 @@ Result<void> TlsContext::check_expiry() {
   return check_expiry_of(context_.get(), files_.certificate);
 }
 
+Result<void> TlsContext::check_server() {
+  const std::lock_guard lock(mutex_);
+  X509* const certificate = SSL_CTX_get0_certificate(context_.get());
+  if (X509_check_purpose(certificate, X509_PURPOSE_SSL_SERVER, 0) == 1) return {};
+  return fail(ErrorCode::malformed_request, "Clients will refuse the certificate " +
+                                                files_.certificate +
+                                                ": it is not for servers. Check --tls-cert.");
+}
+
 Result<void> TlsContext::check_node(const std::string& node) {
   const std::lock_guard lock(mutex_);
   X509* const certificate = SSL_CTX_get0_certificate(context_.get());
@@ -117,11 +126,16 @@ Result<void> TlsContext::check_node(const std::string& node) {
   SSL_CTX_get0_chain_certs(context_.get(), &chain);
   const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> check(X509_STORE_CTX_new(),
                                                                               X509_STORE_CTX_free);
-  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context_.get()), certificate, chain);
-  X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
-  // check_expiry() says that more clearly.
-  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
-  if (X509_verify_cert(check.get()) == 1) return {};
+  const auto is_valid_for = [&](int purpose) {
+    X509_STORE_CTX_cleanup(check.get());
+    X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context_.get()), certificate, chain);
+    X509_STORE_CTX_set_purpose(check.get(), purpose);
+    // check_expiry() says that more clearly.
+    X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
+    return X509_verify_cert(check.get()) == 1;
+  };
+  // A node both accepts connections and opens them.
+  if (is_valid_for(X509_PURPOSE_SSL_SERVER) && is_valid_for(X509_PURPOSE_SSL_CLIENT)) return {};
   ERR_clear_error();
   return wrong(" if they trust " + files_.authorities + ": " +
                X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())) +

@@ -42,6 +42,8 @@ class TlsContext {
   // Error: malformed_request, if the certificate in use has expired.
   Result<void> check_expiry();
 
+  // Error: malformed_request, if the certificate in use is not for servers.
+  Result<void> check_server();
   // Checks that nodes with the same authorities accept the certificate in use as that of this node.
   // Error: malformed_request, with the reason.
   Result<void> check_node(const std::string& node);

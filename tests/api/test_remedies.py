@@ -91,6 +91,21 @@ def test_a_certificate_that_the_other_nodes_will_refuse(tmp_path, certificate, a
     assert (reason or "") in checked.stderr
 
 
+@pytest.mark.parametrize("usage, reason", [("serverAuth", "other nodes will refuse"), ("clientAuth", "Clients will refuse")])
+def test_a_certificate_for_one_direction_only(tmp_path, usage, reason):
+    certificate, key = tmp_path / "n1.crt", tmp_path / "n1.key"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=n1", "-out", certificate, "-keyout", key,
+                    "-addext", f"extendedKeyUsage={usage}"], check=True, capture_output=True)
+    checked = run("config", "check", "--node-id", "n1", "--peer-listen", "127.0.0.1:9001", "--cluster", "n1=127.0.0.1:9001",
+                  "--peer-cert", certificate, "--peer-key", key, "--peer-ca", certificate, "--tls-cert", certificate, "--tls-key", key)
+    assert checked.returncode == 2 and reason in checked.stderr
+
+
+def test_the_configuration_of_a_witness():
+    assert run("config", "check", "--witness", "--peer-listen", "127.0.0.1:9003", "--join", "127.0.0.1:9001").returncode == 0
+    assert "needs --peer-listen" in run("config", "check", "--witness", "--join", "127.0.0.1:9001").stderr
+
+
 def test_one_port_for_clients_and_nodes():
     checked = run("config", "check", "--node-id", "n1", "--listen", "127.0.0.1:9001", "--peer-listen", "127.0.0.1:9001",
                   "--cluster", "n1=127.0.0.1:9001")
