@@ -132,8 +132,8 @@ class ReplicatedEngine : public StorageEngine {
 
   // Commits what is held, and with it the position, the digest, the clock and the contents of
   // `change`. Storing outcomes also removes some that have expired. Precondition: after prepare(),
-  // changes() has returned the last part. On failure, nothing is held and the node must stop: the
-  // log entry remains committed, and the log replays it.
+  // changes() has returned the last part. On failure, nothing is held. The log entry remains
+  // committed: after disk_full it may be applied again, otherwise the node must stop.
   //
   // Returns false if the engine changed rows by itself after changes() was called, or cannot commit
   // what it ran although the database is sound. Nothing is committed or held then, and the changes

@@ -27,6 +27,8 @@ constexpr std::uint64_t kWritebackBytes = 64UL * 1024;
 constexpr std::uint64_t kFrameHeadBytes = 24;
 // The database file grows by this much at a time.
 constexpr int kGrowthBytes = 1024 * 1024;
+// The field nPage in the header of the log's index.
+constexpr std::size_t kDatabasePages = 5;
 constexpr int kRestartBusyTimeoutMs = 100;
 constexpr int kBusyTimeoutMs = 2'000;
 
@@ -73,26 +75,32 @@ WriteAheadLog::WriteAheadLog(Connection& connection)
       writeback_(kWritebackBytes),
       checkpoint_at_(kCheckpointPages),
       restart_at_(kRestartPages) {
+  const auto file_bytes = system_disk().size_of(with_suffix(database_, "-wal"));
+  most_pages_ = static_cast<int>(file_bytes.value_or(0) / frame_bytes_);
   sqlite3_wal_hook(connection.handle(), &WriteAheadLog::on_commit, this);
   int growth = kGrowthBytes;
   sqlite3_file_control(connection.handle(), "main", SQLITE_FCNTL_CHUNK_SIZE, &growth);
 }
 
-// Allocates what the database file needs to take the log over. Otherwise other data could fill the
-// disk, and then the log could never be emptied.
-WriteAheadLog::Room WriteAheadLog::make_room() const {
-  // The field nPage, the size of the database.
-  auto size = static_cast<sqlite3_int64>(index_word(5) * (frame_bytes_ - kFrameHeadBytes));
-  std::error_code ignored;
-  const auto allocated = static_cast<sqlite3_int64>(std::filesystem::file_size(database_, ignored));
-  if (size <= allocated) return Room::enough;
+bool WriteAheadLog::make_room(std::int64_t database_pages) const {
+  auto size = static_cast<sqlite3_int64>(database_pages * (frame_bytes_ - kFrameHeadBytes));
+  std::error_code unknown;
+  const std::uintmax_t found = std::filesystem::file_size(database_, unknown);
+  const std::int64_t allocated = unknown ? 0 : static_cast<std::int64_t>(found);
+  if (size <= allocated) return true;
   // An allocation that fails may first take the rest of the disk.
   const std::uintmax_t needed = size - allocated + 2 * kGrowthBytes;
-  const std::uintmax_t free = std::filesystem::space(database_, ignored).available;
-  if (free < needed || sqlite3_file_control(connection_.handle(), "main", SQLITE_FCNTL_SIZE_HINT,
-                                            &size) != SQLITE_OK)
-    return Room::none;
-  return free - needed < SpaceReserve::kPlentyBytes ? Room::running_out : Room::enough;
+  return free_bytes() >= needed && sqlite3_file_control(connection_.handle(), "main",
+                                                        SQLITE_FCNTL_SIZE_HINT, &size) == SQLITE_OK;
+}
+
+std::uint64_t WriteAheadLog::free_bytes() const {
+  std::error_code ignored;
+  return std::filesystem::space(database_, ignored).available;
+}
+
+bool WriteAheadLog::is_large() const {
+  return most_pages_ >= kLittlePages;
 }
 
 int WriteAheadLog::on_commit(void* self, sqlite3*, const char*, int pages) {
@@ -104,6 +112,8 @@ int WriteAheadLog::on_commit(void* self, sqlite3*, const char*, int pages) {
     log.restart_at_ = kRestartPages;
   }
   log.pages_ = pages;
+  log.has_grown_ = pages / kLittlePages > log.most_pages_ / kLittlePages;
+  log.most_pages_ = std::max(log.most_pages_, pages);
   ++log.commits_;
   return SQLITE_OK;
 }
@@ -188,6 +198,7 @@ Result<void> WriteAheadLog::empty() {
 }
 
 Result<void> WriteAheadLog::shrink() {
+  most_pages_ = 0;
   if (auto copied = wait_for_copying(); !copied) return disable_checkpoint_on_close(fail(copied));
   sqlite3_busy_timeout(connection_.handle(), 0);
   const Result<void> done = copy_here(SQLITE_CHECKPOINT_TRUNCATE);
@@ -209,7 +220,7 @@ Result<void> WriteAheadLog::start_over_if_readers_allow() {
 
 Result<void> WriteAheadLog::copy_here(int mode) {
   checkpoint_at_ = pages_ + kCheckpointPages;
-  if (make_room() == Room::none) return {};
+  if (!make_room(index_word(kDatabasePages))) return {};
   const Result<Copied> copied = checkpoint_if_possible(connection_.handle(), mode);
   if (!copied) return fail(copied);
   // No other connection commits or copies now, so the two numbers belong together.
@@ -233,10 +244,10 @@ Result<void> WriteAheadLog::start_writing() {
 
 Result<void> WriteAheadLog::maintain() {
   if (auto started = start_writing(); !started) return disable_checkpoint_on_close(started);
-  const Room room = make_room();
-  if (room == Room::none) return {};
-  // A few commits later, the log might be stuck with all the space that it has now.
-  if (room == Room::running_out) return shrink();
+  const bool takes_too_much = std::exchange(has_grown_, false) &&
+                              free_bytes() < std::max<std::uint64_t>(SpaceReserve::kPlentyBytes,
+                                                                     most_pages_ * frame_bytes_);
+  if (takes_too_much) return shrink();
   return disable_checkpoint_on_close(copy_if_due());
 }
 
@@ -261,6 +272,7 @@ Result<void> WriteAheadLog::copy_if_due() {
   } else if (pages_ < checkpoint_at_) {
     return {};
   }
+  if (!make_room(index_word(kDatabasePages))) return {};
   copying_ = std::async(std::launch::async, copy_log, database_);
   return {};
 }

@@ -35,14 +35,21 @@ class WriteAheadLog {
   // Copies the log into the database file as far as readers allow, without waiting for them.
   Result<void> checkpoint();
 
+  // Must be called before each commit. Allocates what the database file needs to take the log over,
+  // with this many pages. Otherwise other data could fill the disk, and then the log could never be
+  // emptied. Returns false if there is no room.
+  bool make_room(std::int64_t database_pages) const;
+  // Whether shrink() may free much space. False from then until the next commit.
+  bool is_large() const;
+
   // Must be called after each commit. Writes new commits to the disk bit by bit, so that the fsync
   // of a checkpoint, which would delay those of others, finds little to do. Once the log is long
   // enough, another thread copies it into the database file while commits continue, and does so
   // again if they have added a lot in the meantime. The writer then copies the small rest, so that
   // the log can be restarted. A long-running reader prevents that. Past a limit, this therefore
   // waits briefly for readers, once each time the log has grown by a certain amount. It also waits
-  // for the copying if the disk is slower than the commits. On a disk that is filling up, it
-  // empties the log instead.
+  // for the copying if the disk is slower than the commits. A log that grows beyond the free
+  // space that is left, or on a disk that is low, is emptied instead.
   Result<void> maintain();
 
   // Copies the whole log into the database file and truncates it, unless a reader is in the way or
@@ -69,9 +76,7 @@ class WriteAheadLog {
  private:
   // Reads the header of the log's index, which all connections share. Throws SQLite::Exception.
   std::uint32_t index_word(std::size_t position) const;
-  // `running_out`: the database file has just grown, and cannot do so much more often.
-  enum class Room : std::uint8_t { enough, running_out, none };
-  Room make_room() const;
+  std::uint64_t free_bytes() const;
   Result<void> start_writing();
   Result<void> copy_if_due();
   Result<void> disable_checkpoint_on_close(Result<void> failure);
@@ -88,6 +93,10 @@ class WriteAheadLog {
   std::uint32_t commits_ = 0;
   // Pages in the log as of the last commit.
   int pages_ = 0;
+  // The most that it has had since shrink(), which is about the size of its file.
+  int most_pages_ = 0;
+  // The last commit has taken that beyond another MiB.
+  bool has_grown_ = false;
   // Identifies the current run of the log.
   std::uint32_t salt_ = 0;
   // Pages in the log that other threads have copied.

@@ -149,6 +149,10 @@ Result<BatchOutcome> Writer::prepare(const Batch& batch, const PrepareLimits& li
   has_all_changes_ = batch.empty();
   if (held_) return outcome;
   rollback();
+  // The next attempt may fit into the space that the log has.
+  if (outcome.error().code == ErrorCode::disk_full && log_.is_large()) {
+    if (auto shrunk = guarded([this] { return log_.shrink(); }); !shrunk) return fail(shrunk);
+  }
   const bool overwrites = secure_delete_ != 0 && !saves_space_until_;
   if (!writes_too_much || !overwrites) return outcome;
   // A deletion may fit if the pages that it frees are left as they are.
@@ -333,6 +337,12 @@ Result<bool> Writer::commit(Position position, const MetaChange& change) {
     if (change.accounts) store_accounts(connection_.database(), *change.accounts);
     for (const KeyedOutcome& outcome : change.outcomes) keys_->keep(outcome, next.elapsed_us);
     if (!change.outcomes.empty()) keys_->remove_expired(next.elapsed_us, change.outcomes.size());
+    if (!log_.make_room(most_pages_ - pages_left()) && log_.is_large()) {
+      // After this commit, the log could not be emptied any more, and would keep its space.
+      rollback();
+      if (auto shrunk = log_.shrink(); !shrunk) return shrunk;
+      return fail(ErrorCode::disk_full, "The database has no room to grow.");
+    }
     run_once(commit_);
     if (log_.take_restart()) log_base_ = meta_->applied.index;
     meta_ = std::move(next);

@@ -110,14 +110,23 @@ def test_the_others_go_on_without_a_follower_whose_disk_is_full(make_small_clust
     cluster.check_equal()
 
 
-def test_a_follower_that_catches_up_has_room_for_what_fits(make_small_cluster):
+INDEXES = [f"CREATE INDEX i{number} ON t ({columns})" for number, columns in enumerate(["v", "v DESC", "v, id DESC"])]
+SCATTERED_ROWS = ("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 100) "
+                  "INSERT INTO t (v) SELECT randomblob(400) FROM n")
+
+
+@pytest.mark.parametrize("indexes, insert, times", [([], INSERT, 460), (INDEXES, SCATTERED_ROWS, 220)],
+                         ids=["large rows", "small changes to many pages"])
+def test_a_follower_that_catches_up_has_room_for_what_fits(make_small_cluster, indexes, insert, times):
     """Three copies of it do not fit: in the log, in SQLite's write-ahead log and in the database."""
     cluster = make_small_cluster()
     enlarge(cluster["n1"], cluster["n2"])
     subprocess.run(["mount", "-o", "remount,size=64m", cluster["n3"].volume.path], check=True)
+    if indexes:
+        cluster["n1"].must_write("DELETE FROM t", *indexes)
     cluster["n3"].kill()
-    for _ in range(460):
-        cluster["n1"].must_write(INSERT)
+    for _ in range(times):
+        cluster["n1"].must_write(insert)
     cluster.start_node(cluster["n3"])
     cluster.check_equal()
 
