@@ -91,8 +91,13 @@ struct Transfer {
 // Requests a campaign at once, unless a leader has been heard from. The sender knows that no other
 // node is about to campaign.
 struct Campaign {};
+// Makes the leader of this term step down, and let the others campaign first. If they elect one of
+// themselves, the entries that only it has are dropped.
+struct Resign {
+  Term term = 0;
+};
 using Event = std::variant<Tick, Received, Proposal, Persisted, ReadRequest, Compacted, PeerLost,
-                           Transfer, Campaign>;
+                           Transfer, Campaign, Resign>;
 
 // --- effects ---
 enum class Refusal {
@@ -229,6 +234,7 @@ class Raft {
   void on(const PeerLost& event);
   void on(const Transfer& event);
   void on(const Campaign& event);
+  void on(const Resign& event);
   void become_follower(Term term, NodeId leader);
   void set_hard_state(HardState hard);
   void append(EntryKind kind, std::shared_ptr<const std::string> payload);

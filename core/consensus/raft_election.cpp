@@ -48,6 +48,12 @@ void Raft::on(const Campaign&) {
   if (role_ == Role::follower && is_fit_to_lead() && !hears_from_leader()) start_pre_vote();
 }
 
+void Raft::on(const Resign& event) {
+  if (role_ != Role::leader || event.term != hard_.term) return;
+  become_follower(hard_.term, {});
+  election_deadline_ += 4 * config_.election_timeout_us;
+}
+
 void Raft::start_election(bool transfer) {
   reset_campaign_timer();
   set_hard_state({.term = hard_.term + 1, .voted_for = config_.id});

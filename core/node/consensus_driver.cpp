@@ -94,6 +94,10 @@ void ConsensusDriver::campaign() {
   enqueue(Campaign{});
 }
 
+void ConsensusDriver::resign(Term term) {
+  enqueue(Resign{term});
+}
+
 void ConsensusDriver::applied(Index index) {
   applied_ = index;
   if (delivery_stalled_.exchange(false)) options_.executor.post([this] { run(); });

@@ -101,6 +101,8 @@ class ConsensusDriver {
   void transfer(NodeId to);
   // [any] Starts an election at once, unless there is an active leader.
   void campaign();
+  // [any] Steps down, if this node still leads in that term, and lets the others campaign first.
+  void resign(Term term);
   // [any] Reports that the listener has applied everything up to this index.
   void applied(Index index);
   // [any] Compacts the log up to this index, which must be applied and durable in the database.

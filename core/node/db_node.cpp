@@ -214,6 +214,7 @@ void DbNode::make_room() {
   if (space_.awaits_space()) members_.yield_leadership(0);
   // Nodes may share a disk.
   if (space_.stays_short()) members_.yield_leadership(space_.free_bytes() + kMuchMoreRoomBytes);
+  if (need.resign) node_.driver->resign(node_.leadership.term);
   if (need.refuse_writes) writes_.refuse_queued(space_.no_room(node_.mode));
   if (need.compact_log) checkpoints_.trim_now(Checkpoints::Drops::applied);
   if (!need.free_space) return;

@@ -12,6 +12,8 @@ constexpr std::int64_t kFreeingIntervalUs = 200'000;
 // How long writes wait for space that is being freed.
 constexpr std::int64_t kFreeingTimeUs = 1'000'000;
 constexpr std::int64_t kOneAtATimeUs = 1'000'000;
+// How long the others get to free space for an entry before their leader makes way.
+constexpr std::int64_t kBlockedUs = 2'000'000;
 constexpr std::int64_t kSilentUs = 2'000'000;
 // An entry that deletes rows is smaller than this.
 constexpr std::size_t kLargeBytes = 1024UL * 1024;
@@ -59,12 +61,30 @@ SpaceKeeper::Need SpaceKeeper::look() {
   const bool frees = begins || (is_due && (is_full() || is_low_));
   const bool compacts = !frees && is_due && is_other_low();
   if (frees || compacts) freed_us_ = now;
+  if (!blocks_others(view)) unblocked_us_ = now;
   // Even the first entry of a new leader may not fit.
   const bool cannot_begin = node_.leads && node_.applied.index < node_.leadership.term_start &&
                             now >= writes_wait_until_us_;
   return {.refuse_writes = is_full() && (awaits_space_ || cannot_begin),
           .free_space = frees,
-          .compact_log = compacts};
+          .compact_log = compacts,
+          .resign = now - unblocked_us_ > kBlockedUs};
+}
+
+// Whether a majority refuses this leader's last entry, but could go on without it. Their disks may
+// have filled up since they had last reported.
+bool SpaceKeeper::blocks_others(const ConsensusDriver::View& view) const {
+  if (!node_.leads || view.last_index == view.commit) return false;
+  const auto refuses = [&](const Member& member) {
+    const auto report = node_.reports.find(member.id);
+    const auto peer = view.peers.find(member.id);
+    return takes_part(member) && report != node_.reports.end() && peer != view.peers.end() &&
+           peer->second.match == view.commit && report->second.free_bytes >= kMarginBytes &&
+           (member.witness || report->second.applied.index == view.commit) &&
+           report->second.detail.contains(kNoRoomForEntries);
+  };
+  const auto refusing = std::ranges::count_if(node_.membership.members, refuses);
+  return std::cmp_greater_equal(refusing, node_.membership.majority());
 }
 
 // The room on a node that is down, hangs or waits for a snapshot helps nobody.

@@ -47,6 +47,9 @@ class SpaceKeeper {
     bool free_space = false;
     // As leader: another node is low on space, so compact the log as far as all have applied it.
     bool compact_log = false;
+    // As leader: step down, because the others have no room for an entry that is not committed.
+    // Nothing can follow it, and only another leader can drop it.
+    bool resign = false;
   };
   Need look();
   void on_leadership_change() { full_node_.clear(); }
@@ -79,6 +82,7 @@ class SpaceKeeper {
   NodeId find_full_node() const;
   bool is_any_copy_full() const;
   bool is_other_low() const;
+  bool blocks_others(const ConsensusDriver::View& view) const;
   // Witnesses store only the log.
   enum class Stored : std::uint8_t { log, content };
   std::pair<std::uint64_t, NodeId> free_where_needed(ConsistencyMode mode, Stored stored) const;
@@ -96,6 +100,8 @@ class SpaceKeeper {
   std::int64_t writes_wait_until_us_ = 0;
   std::int64_t one_at_a_time_until_us_ = 0;
   std::int64_t freed_us_ = 0;
+  // When this node was last seen not to block the others.
+  std::int64_t unblocked_us_ = 0;
 };
 
 }  // namespace quorate

@@ -3,6 +3,7 @@ rows can be deleted."""
 
 import os
 import subprocess
+import threading
 import time
 
 import pytest
@@ -173,6 +174,23 @@ def test_a_change_that_the_followers_have_no_room_for_is_refused(make_small_clus
     for name in down:
         cluster.start_node(cluster[name])
     cluster.check_equal()
+
+
+@pytest.mark.parametrize("witness", [False, True], ids=["three nodes", "with a witness"])
+def test_an_entry_that_the_others_turn_out_to_have_no_room_for_blocks_nothing(make_small_cluster, witness):
+    cluster = make_small_cluster(witness=witness)
+    others = [*cluster.others(cluster["n1"]), *cluster.strangers]
+    enlarge(cluster["n1"])
+    for node in others:
+        node.pause()  # so that the leader does not hear of it in time
+        fill(node)
+    threading.Timer(0.5, lambda: [node.resume() for node in others]).start()
+    response = cluster["n1"].write(("INSERT INTO t (v) VALUES (randomblob(?))", [12_000_000]))
+    assert response.status_code in (503, 507), response.text
+    cluster.wait_writable(cluster["n1"], DELETE_ONE)
+    assert cluster["n1"].rows("SELECT max(length(v)) FROM t") == [[ROW_BYTES]]
+    enlarge(*others)
+    assert wait_until(lambda: cluster["n1"].request("POST", "/v1/cluster/verify").json().get("equal"), PATIENCE_S)
 
 
 @pytest.mark.parametrize("responds", [False, True], ids=["down", "waiting for a snapshot"])

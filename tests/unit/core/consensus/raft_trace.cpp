@@ -110,6 +110,8 @@ void RaftTrace::run(const std::string& command, std::istringstream& arguments) {
     start(node);
   } else if (command == "campaign") {
     step(id, Campaign{});
+  } else if (command == "resign") {
+    step(id, Resign{nodes_.at(id).raft->term()});
   } else if (command == "transfer") {
     step(id, Transfer{other});
   } else if (command == "read") {

@@ -9,6 +9,7 @@
 //   read a            a receives a linearizable read
 //   add a d           a proposes d as a learner; promote: as a voter; remove: as no member
 //   transfer a b      a transfers leadership to b
+//   resign a          a steps down, and lets the others campaign first
 //   deliver           delivers messages until there are none left
 //   lose              drops the messages in flight
 //   cut a; heal a     disconnects a from all others; reconnects it
