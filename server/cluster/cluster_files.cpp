@@ -29,6 +29,10 @@ fs::path quarantine_marker(const NodeConfig& node) {
   return node.database + ".quarantined";
 }
 
+// Closing a database frees this much, and opening it takes it again: the index of SQLite's log.
+// The record keeps that space in between.
+constexpr std::size_t kOpeningBytes = 32UL * 1024;
+
 fs::path closed_record(const NodeConfig& node) {
   return node.database + ".closed";
 }
@@ -49,7 +53,8 @@ std::string outside_of(const NodeConfig& node) {
 // Returns whether the database has changed since note_closed().
 bool is_altered(const NodeConfig& node) {
   std::ifstream file(closed_record(node), std::ios::binary);
-  const std::string recorded{std::istreambuf_iterator<char>(file), {}};
+  std::string recorded;
+  std::getline(file, recorded, '\0');
   return !recorded.empty() && recorded != outside_of(node);
 }
 
@@ -203,6 +208,7 @@ Result<NodeFiles> open_node_files(const std::string& engine_name, const NodeConf
   }
   files.snapshots = open_snapshot_files(node.log);
   files.is_altered = is_altered(node);
+  if (!files.is_altered && files.space->is_low()) forget_closed(node);
   if (auto opened = open_database(engine_name, node, files, is_first_use); !opened)
     return fail(opened);
   files.quarantined = fs::exists(quarantine_marker(node));
@@ -301,7 +307,8 @@ void remove_quarantine_marker(const NodeConfig& node) {
 
 void note_closed(const NodeConfig& node) {
   if (const std::string now = outside_of(node); !now.empty())
-    std::ofstream(closed_record(node), std::ios::binary) << now;
+    std::ofstream(closed_record(node), std::ios::binary)
+        << now << std::string(kOpeningBytes - now.size(), '\0');
 }
 
 void forget_closed(const NodeConfig& node) {
