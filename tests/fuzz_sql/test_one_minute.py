@@ -3,9 +3,8 @@
 from . import __main__ as driver
 
 
-def test_one_minute(tmp_path, capsys):
-    status = driver.main(
-        ["--seed", "7", "--minutes", "1", "--folder", str(tmp_path), "--reduce-seconds", "60"]
-    )
+def test_one_minute(capsys):
+    """What goes wrong is kept in build/fuzz-sql, because it may not happen again soon."""
+    status = driver.main(["--seed", "7", "--minutes", "1", "--reduce-seconds", "60"])
     told = [line for line in capsys.readouterr().out.splitlines() if not line.startswith("seed ")]
     assert status == 0, "\n".join(told)
