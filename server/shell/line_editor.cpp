@@ -159,6 +159,8 @@ std::optional<std::string> LineEditor::read(const std::string& prompt,
 
 std::optional<std::string> LineEditor::read_blocked(const std::string& prompt) {
   prompt_ = prompt;
+  // libedit would print the prompt first. A Ctrl-D that comes in between would be lost.
+  el_set(editor_.get(), EL_PREP_TERM, 1);
   int count = 0;
   const char* const text = el_gets(editor_.get(), &count);
   if (text == nullptr || count <= 0) return std::nullopt;
