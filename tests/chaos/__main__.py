@@ -33,7 +33,7 @@ def parse_options(arguments=None):
     parser.add_argument("--seed", type=int, default=None, help="chooses faults and requests; random if not given")
     parser.add_argument("--nodes", type=int, default=3)
     parser.add_argument("--witness", action="store_true", help="a voter without data besides the nodes")
-    parser.add_argument("--faults", default=",".join(FAULTS), help="some of, or all: %(default)s")
+    parser.add_argument("--faults", default=",".join(FAULTS), help="some of these; by default all: %(default)s")
     parser.add_argument("--binary", default=os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate")),
                         help="the server; a name that ends with .py is run by this Python")
     parser.add_argument("--mode", default="quorum", choices=("quorum", "dual_write"))
