@@ -118,6 +118,9 @@ class ChangeCapture {
     // Number of the write, in the order of all writes.
     std::uint64_t order = 0;
   };
+  // Whether a table has a row with the last possible rowid. One that was removed may come back with
+  // a rollback.
+  enum class LastRowId { never, removed, there };
   struct Table {
     const std::string* name = nullptr;
     const TableShape* shape = nullptr;
@@ -131,6 +134,11 @@ class ChangeCapture {
     std::optional<RawStatement> get;
     // Reads a range of rowids.
     std::optional<RawStatement> scan;
+    // As of the start of the statement, or `there` if the statement has written that row since.
+    LastRowId last_row_id = LastRowId::never;
+    // Numbers of the last statements that have deleted a row, and inserted one after that.
+    std::uint64_t deleted_in = 0;
+    std::uint64_t replaced_in = 0;
   };
 
   static void on_change(void* self, sqlite3* database, int operation, const char* schema,
@@ -139,6 +147,7 @@ class ChangeCapture {
   static bool counts_to_end(sqlite3* database);
   void note(sqlite3* database, int operation, Table& table, std::int64_t old_id,
             std::int64_t new_id);
+  void watch_row_ids(int operation, Table& table, std::int64_t new_id);
   static std::int64_t put_key(sqlite3* database, Table& table, int operation, bool is_new);
   void check_types(sqlite3* database, const TableShape& shape, int operation);
   void touch(Table& table, std::int64_t key, std::uint64_t former, std::uint64_t changed);
@@ -153,6 +162,7 @@ class ChangeCapture {
   Table& table_named(std::string_view name);
 
   void look_up(const std::string& table);
+  void look_for_last_row_id(Table& table);
   void forget_schema();
   void forget_touches();
   void write_all();
@@ -178,6 +188,10 @@ class ChangeCapture {
   // Tables that expect() has already looked up, including virtual tables.
   std::set<std::string> expected_;
   RowHash hash_;
+  // Counts the calls of expect().
+  std::uint64_t statement_ = 0;
+  // A table has had the last rowid at some time.
+  bool has_seen_last_row_id_ = false;
 
   RequestGuard& guard_;
   // For the lists of all touched tables.

@@ -18,8 +18,9 @@ constexpr std::size_t kPartBytes = 4UL * 1024 * 1024;
 
 void ChangeCapture::look_up(const std::string& table) {
   if (const TableShape* shape = shapes_.find(table); shape != nullptr) {
-    table_named(shape->name).shape = shape;
-    return;
+    Table& found = table_named(shape->name);
+    found.shape = shape;
+    return look_for_last_row_id(found);
   }
   // A virtual table writes to its shadow tables, whose names begin with its own.
   SQLite::Statement list(database_, "PRAGMA main.table_list");
@@ -33,7 +34,26 @@ void ChangeCapture::look_up(const std::string& table) {
   }
 }
 
+void ChangeCapture::look_for_last_row_id(Table& table) {
+  if (table.shape == nullptr || table.shape->row_id.empty()) return;
+  RawStatement row(database_.getHandle(), "SELECT 1 FROM main." + quoted(*table.name) + " WHERE " +
+                                              table.shape->where_key());
+  row.bind(1, kLastRowId);
+  if (row.step()) {
+    table.last_row_id = LastRowId::there;
+    has_seen_last_row_id_ = true;
+  } else if (table.last_row_id == LastRowId::there) {
+    table.last_row_id = LastRowId::removed;
+  }
+}
+
 void ChangeCapture::expect(const std::vector<std::string>& tables, std::uint64_t& known) {
+  ++statement_;
+  for (std::size_t i = 0; has_seen_last_row_id_ && i < tables.size(); ++i) {
+    const auto found = tables_.find(tables[i]);
+    if (found != tables_.end() && found->second.last_row_id != LastRowId::never)
+      look_for_last_row_id(found->second);
+  }
   if (known == schema_version_) return;
   for (const std::string& table : tables) {
     if (expected_.contains(table)) continue;

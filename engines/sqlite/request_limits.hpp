@@ -64,6 +64,8 @@ class RequestGuard {
   // Same as is_over(), but notices a new reason only every few milliseconds, which makes it cheap
   // enough to be called every microsecond.
   bool is_over_throttled();
+  // Ends the request with this error, unless it has another one already. Returns true.
+  bool stop(ErrorCode code, const char* message);
   // Why the guard has stopped the request; nullopt if it has not.
   const std::optional<Error>& refusal() const { return refusal_; }
 
@@ -93,7 +95,6 @@ class RequestGuard {
 
   bool take(std::size_t bytes);
   void give_back(std::size_t bytes) { used_ -= static_cast<std::ptrdiff_t>(bytes); }
-  bool stop(ErrorCode code, const char* message);
 
   RequestLimits limits_;
   bool has_request_ = false;

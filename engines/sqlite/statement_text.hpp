@@ -25,6 +25,9 @@ StatementKind kind_of(std::string_view sql);
 
 bool is_alter_table(std::string_view sql);
 
+// Returns true if an INSERT has two ON CONFLICT clauses that name the same columns.
+bool repeats_conflict_target(std::string_view sql);
+
 // Estimates how many pairs of words SQLite compares when it compiles the statement, in addition to
 // linear work: it compares each term of GROUP BY, ORDER BY and DISTINCT, and each aggregate, with
 // all the others.

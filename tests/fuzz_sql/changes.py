@@ -59,7 +59,11 @@ def upsert(draw, table):
     aim = f"({table.key})" if table.key and draw.one_in(2) else ""
     value = draw.pick(f"excluded.{column.sql}", f"{column.sql} + 1", literal(draw, column.kind))
     where = f" WHERE {condition(draw, [f'excluded.{column.sql}'])}" if draw.one_in(3) else ""
-    return f" ON CONFLICT {aim} DO UPDATE SET {column.sql} = {value}{where}"
+    clause = f" ON CONFLICT {aim} DO UPDATE SET {column.sql} = {value}{where}"
+    if draw.one_in(6):  # most are refused, because the column is not unique
+        first = f" ON CONFLICT ({draw.pick_from(table.names)}) DO NOTHING"
+        return first * draw.number(1, 2) + clause
+    return clause
 
 
 def insert(draw, schema, table):
