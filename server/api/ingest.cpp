@@ -99,9 +99,7 @@ Transaction Ingest::transaction_of(ParameterRows rows) const {
   Transaction transaction{.statements = {options_.statement}, .mode = options_.mode};
   transaction.statements.front().rows = std::move(rows);
   if (key_.empty()) return transaction;
-  const std::string number =
-      options_.rows_per_transaction ? "#" + std::to_string(transactions_ + 1) : "";
-  give_key(transaction, key_ + number, services_.limits);
+  give_key(transaction, key_ + "#" + std::to_string(transactions_ + 1), services_.limits);
   return transaction;
 }
 

@@ -159,6 +159,8 @@ def test_the_same_upload_again_changes_nothing_and_goes_on(server, table):
     assert server.get(f"/v1/transactions/{table}%234").json()["state"] == "committed"
     other = ingest(server, table, lines_of([[77, 77]]), key=table, rows_per_transaction=10)
     assert_problem(other, 422, "idempotency_key_reused", rows=0)
+    whole = ingest(server, table, lines_of(good), key=table, rows_per_transaction="all")
+    assert_problem(whole, 422, "idempotency_key_reused", rows=0)
 
 
 @pytest.mark.parametrize("rows", [1, 3], ids=["before the first transaction", "after it"])
