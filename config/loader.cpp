@@ -184,6 +184,10 @@ std::expected<LoadedConfig, ConfigErrors> load_config(const ConfigSources& sourc
     apply_setting(setting, *given, config, errors);
     loaded.given.emplace(setting.name, std::move(*given));
   }
+  for (const auto& [name, values] : sources.flags) {
+    if (sources.witness && !loaded.given.contains(name))
+      errors.push_back("A witness has no option --" + name + ".");
+  }
   join_uri(config);
   sources.witness ? make_witness(config) : make_nodes(config);
   for (const std::string& error : find_contradictions(config, sources.witness))

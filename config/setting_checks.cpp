@@ -61,7 +61,10 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
         "--peer-key and --peer-ca (`quorate certs` creates all of them), or --insecure to let "
         "everybody in who can connect.");
   }
-  const bool shares_host = member.listen_host == config.http.address ||
+  const auto numeric = [](const std::string& host) {
+    return host == "localhost" ? "127.0.0.1" : host;
+  };
+  const bool shares_host = numeric(member.listen_host) == numeric(config.http.address) ||
                            is_any_address(member.listen_host) ||
                            is_any_address(config.http.address);
   if (shares_host && member.listen_port != 0 && member.listen_port == config.http.port)

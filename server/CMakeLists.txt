@@ -36,6 +36,7 @@ add_library(quorate_server STATIC
   recover_command.cpp
   serve_command.cpp
   spare_memory.cpp
+  access/access_options.cpp
   access/audit_log.cpp
   access/audit_notes.cpp
   access/authenticator.cpp

@@ -3,10 +3,12 @@
 #include <spdlog/spdlog.h>
 
 #include <cstdlib>
+#include <fstream>
 #include <ostream>
 #include <set>
 
 #include "core/storage/file.hpp"
+#include "server/access/access_options.hpp"
 #include "server/backup/backup_store.hpp"
 #include "server/cluster/file_access.hpp"
 #include "server/json/json_writer.hpp"
@@ -58,14 +60,29 @@ void warn_of_paths(const ServeConfig& config, std::ostream& errors) {
     errors << "quorate: If the server runs as this user: " << warning << "\n";
 }
 
-// Returns what is wrong with the tokens, keys and certificates that the settings name.
-std::vector<std::string> check_credentials(const ServeConfig& config) {
+// Looks only at the first bytes, because a server may be using the file.
+Result<void> check_database(const std::string& path) {
+  constexpr std::string_view kMagic = "SQLite format 3";
+  std::string head(kMagic.size(), ' ');
+  std::ifstream file(path);
+  file.read(head.data(), std::ssize(head));
+  std::error_code absent;
+  if (!std::filesystem::is_directory(path, absent) && (file.gcount() == 0 || head == kMagic))
+    return {};
+  return fail(ErrorCode::corrupt, "--db " + path + " is not a SQLite database.");
+}
+
+// Returns what is wrong with the databases, tokens, keys and certificates that the settings name.
+std::vector<std::string> check_files(const ServeConfig& config) {
   std::vector<std::string> mistakes;
   const auto passes = [&mistakes](const auto& result) {
     if (!result) mistakes.push_back(result.error().message);
     return result.has_value();
   };
-  if (!config.admin_token_file.empty()) passes(check_readable(config.admin_token_file));
+  passes(access_options(config));
+  for (const NodeConfig& node : config.cluster.nodes) {
+    if (config.cluster.engine == "sqlite" && !node.witness) passes(check_database(node.database));
+  }
   if (!config.backup.to.empty()) passes(BackupStore::open(config.backup.to));
   if (const TlsOptions& own = config.http.tls; !own.certificate.empty()) {
     const auto opened = TlsContext::open(
@@ -98,7 +115,7 @@ int check_config(const LoadedConfig& loaded, std::ostream& out, std::ostream& er
   warn_of_paths(loaded.config, errors);
   // The log would repeat what is reported here.
   spdlog::set_level(spdlog::level::off);
-  const std::vector<std::string> mistakes = check_credentials(loaded.config);
+  const std::vector<std::string> mistakes = check_files(loaded.config);
   for (const std::string& mistake : mistakes) errors << "quorate: " << mistake << "\n";
   return mistakes.empty() ? EXIT_SUCCESS : kConfigurationMistake;
 }

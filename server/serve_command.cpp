@@ -11,23 +11,20 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
-#include <fstream>
 #include <functional>
 #include <iostream>
 #include <mutex>
 #include <stop_token>
 #include <thread>
 
-#include "config/setting_values.hpp"
 #include "core/memory_budget.hpp"
 #include "core/statement_times.hpp"
+#include "server/access/access_options.hpp"
 #include "server/access/first_admin.hpp"
-#include "server/access/jwt_verifier.hpp"
 #include "server/api/api.hpp"
 #include "server/api/trace_exporter.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
-#include "server/cluster/file_access.hpp"
 #include "server/cluster/shared_cluster.hpp"
 #include "server/http/http_server.hpp"
 #include "server/logging.hpp"
@@ -38,7 +35,6 @@ namespace quorate {
 namespace {
 
 constexpr int kConfigurationMistake = 2;
-constexpr std::size_t kMinAdminTokenBytes = 20;
 // Time to send the last responses, once every request has been completed or given up.
 constexpr std::chrono::milliseconds kLastAnswers{1'000};
 
@@ -162,29 +158,6 @@ Result<std::unique_ptr<RunningCluster>> open_cluster(const ClusterConfig& config
   return ClusterMember::open(config);
 }
 
-Result<AccessOptions> access_options(const ServeConfig& config) {
-  AccessOptions options{.is_open_to_all = config.insecure,
-                        .is_local = is_loopback(config.http.address),
-                        .concurrent_logins = config.http.limits.connections / 2};
-  if (!config.jwt_keys.empty()) {
-    auto verifier = JwtVerifier::open({.keys = config.jwt_keys,
-                                       .issuer = config.jwt_issuer,
-                                       .audience = config.jwt_audience,
-                                       .user_claim = config.jwt_user_claim});
-    if (!verifier) return fail(verifier);
-    options.jwt = std::move(*verifier);
-  }
-  if (config.admin_token_file.empty()) return options;
-  if (auto allowed = check_readable(config.admin_token_file); !allowed) return fail(allowed);
-  std::ifstream(config.admin_token_file) >> options.admin_token;
-  if (options.admin_token.size() < kMinAdminTokenBytes) {
-    return fail(ErrorCode::malformed_request,
-                "The file " + config.admin_token_file + " must hold a token of at least " +
-                    std::to_string(kMinAdminTokenBytes) + " characters.");
-  }
-  return options;
-}
-
 // Prints the token once: it is stored nowhere.
 void announce_admin(const std::string& token) {
   std::cout << "new cluster: log in as its admin with this token, which is not shown again\n"
@@ -243,10 +216,10 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
         config.trace.to,
         node.empty() ? config.http.address + ":" + std::to_string(config.http.port) : node);
   }
-  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(config.cluster);
-  if (!cluster) return report(cluster.error());
   Result<AccessOptions> access = access_options(config);
   if (!access) return report(access.error());
+  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(config.cluster);
+  if (!cluster) return report(cluster.error());
   HttpMetrics metrics;
   const AuditLog audit(config.audit_log);
   Authenticator authenticator((*cluster)->database(), audit, std::move(*access));

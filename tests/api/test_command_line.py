@@ -226,6 +226,22 @@ def test_the_configuration_can_be_checked_without_starting(tmp_path):
     assert bad.returncode == 2 and "no.crt" in bad.stderr
 
 
+def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
+    (tmp_path / "junk").write_text("{")
+    member = ("--peer-listen", "127.0.0.1:7001", "--cluster", "a=127.0.0.1:7001")
+    for arguments, message in (
+        (("--admin-token-file", "junk"), "at least 20 characters"),
+        (("--jwt-keys", "junk", "--jwt-issuer", "i", "--jwt-audience", "a"), "junk"),
+        (("--db", "junk"), "not a SQLite database"),
+        (("--db", "."), "not a SQLite database"),
+        (("--audit-log", "."), "is a directory"),
+        (("--witness", *member, "--audit-log", "audit"), "no option --audit-log"),
+        (("--node-id", "a", *member, "--listen", "localhost:7001"), "different ports"),
+    ):
+        result = run("config", "check", *arguments, cwd=tmp_path)
+        assert result.returncode == 2 and message in result.stderr, arguments
+
+
 def test_sighup_takes_over_what_can_change(make_server, tmp_path):
     config = tmp_path / "q.toml"
     config.write_text('log-level = "info"\n')
