@@ -169,6 +169,7 @@ add_library(quorate_server STATIC
   shell/result_printer.cpp
   shell/sql_command.cpp
   shell/sql_shell.cpp
+  shell/sql_shell_completion.cpp
   shell/terminal.cpp
   shell/text_table.cpp
   tls/certificates.cpp

@@ -24,6 +24,7 @@ constexpr std::chrono::milliseconds kPause{100};
 constexpr std::chrono::seconds kLearningPause{10};
 // How much of a response that is no JSON is shown.
 constexpr std::size_t kMostSaid = 200;
+constexpr const char* kCancelled = "The request was cancelled.";
 
 ErrorCode code_of(const JsonTree& problem, long status) {
   for (int code = 0; code <= static_cast<int>(ErrorCode::internal); ++code) {
@@ -76,15 +77,26 @@ Result<JsonTree> ApiClient::send(const Request& request) {
     if (!urls) return fail(urls);
     urls_ = std::move(*urls);
   }
+  if (is_cancelled) return fail(ErrorCode::io_error, kCancelled);
   const auto begin = std::chrono::steady_clock::now();
   const auto latest = begin + kPatience;
   bool is_told = false;
   if (begin > ask_again_) [[maybe_unused]]
     const Result<JsonTree> known = learn_nodes();
+  bool may_be_applied = false;
   while (true) {
     Answer answer = try_once(request);
-    if (!answer.may_repeat || is_cancelled || std::chrono::steady_clock::now() > latest)
+    if (answer.json) return std::move(answer.json);
+    Error& error = answer.json.error();
+    // An attempt that was turned away says nothing about an earlier one.
+    if (may_be_applied && answer.may_repeat) error.outcome = Outcome::unknown;
+    may_be_applied = error.outcome == Outcome::unknown;
+    if (!answer.may_repeat || is_cancelled || std::chrono::steady_clock::now() > latest) {
+      if (is_cancelled && answer.may_repeat) error.message = kCancelled;
+      if (may_be_applied && !request.idempotency_key.empty())
+        error.message += " It may have been applied.";
       return std::move(answer.json);
+    }
     if (std::chrono::steady_clock::now() > begin + kQuietTime && !std::exchange(is_told, true)) {
       std::cerr << "quorate: " << answer.json.error().message << " Trying for " << kPatience.count()
                 << " s.\n";
@@ -134,15 +146,19 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
     std::string detail = json["detail"].get<std::string>();
     if (response->status == 401)
       detail += " Here, give --login NAME, or a token in the environment variable QUORATE_TOKEN.";
-    return {.json = fail(code_of(json, response->status), std::move(detail),
-                         is_unknown ? Outcome::unknown : Outcome::not_applied),
-            .may_repeat = may_repeat && json.value("retryable", false)};
+    auto failure = fail(code_of(json, response->status), std::move(detail),
+                        is_unknown ? Outcome::unknown : Outcome::not_applied);
+    if (json["params_index"].is_number_unsigned())
+      failure.error().params_index = json["params_index"].get<std::size_t>();
+    return {.json = std::move(failure), .may_repeat = may_repeat && json.value("retryable", false)};
   }
   std::string said = response->body.substr(0, kMostSaid);
   said.erase(said.find_last_not_of("\r\n ") + 1);
   return {.json = fail(code_of(JsonTree::object(), response->status),
                        url() + " answered with status " + std::to_string(response->status) +
-                           (said.empty() ? "." : ": " + said)),
+                           (said.empty() ? "." : ": " + said),
+                       // A proxy may have passed the request on.
+                       response->status >= 500 ? Outcome::unknown : Outcome::not_applied),
           .may_repeat = may_repeat};
 }
 

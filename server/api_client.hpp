@@ -31,7 +31,8 @@ class ApiClient {
   // that of the response, or io_error if there is none.
   Result<JsonTree> send(const std::string& method, const std::string& path,
                         const JsonTree& body = nullptr);
-  // The same for a change that must take effect once, however often it is sent.
+  // The same for a change that must take effect once, however often it is sent. If its outcome is
+  // unknown, the message says so.
   Result<JsonTree> send_once(const std::string& path, const JsonTree& body);
   Result<JsonTree> send_script(const std::string& path, const std::string& sql);
 

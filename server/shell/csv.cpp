@@ -6,9 +6,9 @@ namespace quorate {
 
 std::optional<CsvRecord> CsvReader::next() {
   constexpr int kEnd = std::istream::traits_type::eof();
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   line_ = next_line_;
-  // A byte order mark.
-  if (line_ == 1 && input_.peek() == 0xEF) input_.ignore(3);
+  is_malformed_ = false;
   int c = input_.get();
   if (c == kEnd) return std::nullopt;
   CsvRecord record(1);
@@ -31,10 +31,12 @@ std::optional<CsvRecord> CsvReader::next() {
     } else if (c == '\n') {
       break;
     } else if (c != '\r' || input_.peek() != '\n') {
+      is_malformed_ |= field.is_quoted;
       field.text += static_cast<char>(c);
+      if (line_ == 1 && record.size() == 1 && field.text == kByteOrderMark) field.text.clear();
     }
   }
-  is_cut_ = is_in_quotes;
+  is_malformed_ |= is_in_quotes;
   return record;
 }
 

@@ -24,14 +24,15 @@ class CsvReader {
   std::optional<CsvRecord> next();
   // Number of the line on which the last record began.
   std::size_t line() const { return line_; }
-  // Whether the input ended within quotes.
-  bool is_cut() const { return is_cut_; }
+  // Whether the last record has quotes that do not end, or end before their field does. A quote is
+  // probably missing then.
+  bool is_malformed() const { return is_malformed_; }
 
  private:
   std::istream& input_;
   std::size_t line_ = 0;
   std::size_t next_line_ = 1;
-  bool is_cut_ = false;
+  bool is_malformed_ = false;
 };
 
 // Appends the field, in quotes if necessary.

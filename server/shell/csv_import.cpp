@@ -65,6 +65,13 @@ Result<std::vector<std::string>> read_header(const CsvRecord& header,
   return named;
 }
 
+std::unexpected<Error> unmatched_quotes(std::size_t line) {
+  return fail(
+      ErrorCode::malformed_request,
+      "Line " + std::to_string(line) +
+          " has quotes that do not end with their field. A quote within quotes is doubled.");
+}
+
 class Importer {
  public:
   Importer(ApiClient& server, const std::string& table, const std::vector<std::string>& columns)
@@ -77,7 +84,18 @@ class Importer {
 
   std::size_t inserted() const { return inserted_; }
 
-  Result<void> add(const CsvRecord& record, std::size_t line) {
+  // Says what is in the table after a failure.
+  std::string progress_text() const {
+    if (inserted_ == 0) return " No rows were inserted before that.";
+    return " The " + std::to_string(inserted_) + " rows before line " +
+           std::to_string(lines_.front()) + " were inserted.";
+  }
+
+  Result<void> add(const CsvRecord& record, const CsvReader& reader) {
+    const std::size_t line = reader.line();
+    if (rows_.empty()) lines_.clear();
+    lines_.push_back(line);
+    if (reader.is_malformed()) return unmatched_quotes(line);
     if (record.size() != columns_) {
       return fail(ErrorCode::malformed_request,
                   "Line " + std::to_string(line) + " has " + std::to_string(record.size()) +
@@ -90,9 +108,9 @@ class Importer {
                     "Line " + std::to_string(line) +
                         " is not UTF-8. iconv -f latin1 -t utf8 converts most other files.");
       }
-      bytes_ += field.text.size();
       row.push_back(field.text.empty() && !field.is_quoted ? JsonTree() : JsonTree(field.text));
     }
+    bytes_ += to_text(row).size();
     rows_.push_back(std::move(row));
     const bool is_full = rows_.size() == kRowsPerTransaction || bytes_ >= kBytesPerTransaction;
     return is_full ? send() : Result<void>{};
@@ -104,10 +122,19 @@ class Importer {
     const JsonTree statement{{"sql", sql_}, {"params_batch", std::move(rows_)}};
     rows_ = JsonTree::array();
     bytes_ = 0;
-    const auto done = server_.send_once("/v1/transactions", {{"statements", {statement}}});
-    if (!done) return fail(done);
-    inserted_ += count;
-    return {};
+    auto done = server_.send_once("/v1/transactions", {{"statements", {statement}}});
+    if (done) {
+      inserted_ += count;
+      lines_ = {lines_.back() + 1};
+      return {};
+    }
+    Error& error = done.error();
+    const std::string lines =
+        error.params_index.value_or(count) < count
+            ? "Line " + std::to_string(lines_[*error.params_index])
+            : "Lines " + std::to_string(lines_.front()) + " to " + std::to_string(lines_.back());
+    error.message = lines + ": " + error.message + (error.message.ends_with('.') ? "" : ".");
+    return fail(done);
   }
 
  private:
@@ -115,14 +142,16 @@ class Importer {
   const std::size_t columns_;
   std::string sql_;
   JsonTree rows_ = JsonTree::array();
+  // The line on which each of them begins.
+  std::vector<std::size_t> lines_;
   std::size_t bytes_ = 0;
   std::size_t inserted_ = 0;
 };
 
 }  // namespace
 
-Result<std::size_t> import_csv(ApiClient& server, const std::string& file, const std::string& table,
-                               bool has_header) {
+Result<Imported> import_csv(ApiClient& server, const std::string& file, const std::string& table,
+                            bool has_header) {
   std::ifstream input(file);
   std::error_code unknown_size;
   const std::uintmax_t size = std::filesystem::file_size(file, unknown_size);
@@ -131,7 +160,8 @@ Result<std::size_t> import_csv(ApiClient& server, const std::string& file, const
   if (!input) return fail(ErrorCode::io_error, "Cannot read the file " + file + ".");
   CsvReader reader(input);
   std::optional<CsvRecord> record = reader.next();
-  if (!record) return 0;
+  if (!record) return Imported{};
+  if (reader.is_malformed()) return unmatched_quotes(1);
   Result<std::vector<std::string>> columns = find_columns(server, table);
   if (!columns) return fail(columns);
   const bool is_new = columns->empty();
@@ -156,22 +186,15 @@ Result<std::size_t> import_csv(ApiClient& server, const std::string& file, const
   Progress progress("importing", unknown_size ? 0 : size);
   Result<void> done;
   for (; record && done; record = reader.next()) {
-    if (reader.is_cut()) {
-      done =
-          fail(ErrorCode::malformed_request,
-               "The quotes that begin on line " + std::to_string(reader.line()) + " have no end.");
-      break;
-    }
-    done = importer.add(*record, reader.line());
+    done = importer.add(*record, reader);
     progress.show(static_cast<std::uint64_t>(input.tellg()),
                   std::to_string(importer.inserted()) + " rows");
   }
   if (done && input.bad())
     done = fail(ErrorCode::io_error, "Cannot read the rest of " + file + ".");
   if (done) done = importer.send();
-  if (done) return importer.inserted();
-  done.error().message +=
-      " " + std::to_string(importer.inserted()) + " rows before that were inserted.";
+  if (done) return Imported{.rows = importer.inserted(), .is_new_table = is_new};
+  done.error().message += importer.progress_text();
   return fail(done);
 }
 

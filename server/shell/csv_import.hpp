@@ -8,10 +8,15 @@
 
 namespace quorate {
 
-// Sends some thousand rows with each transaction, and returns how many were inserted. A header
+struct Imported {
+  std::size_t rows = 0;
+  bool is_new_table = false;
+};
+
+// Sends some thousand rows with each transaction. A header
 // names the table's columns, or those of a new table; without one, each line has all columns. An
-// empty field without quotes is NULL. An error says how many rows were inserted before it.
-Result<std::size_t> import_csv(ApiClient& server, const std::string& file, const std::string& table,
-                               bool has_header);
+// empty field without quotes is NULL. An error says from which line on the file is not imported.
+Result<Imported> import_csv(ApiClient& server, const std::string& file, const std::string& table,
+                            bool has_header);
 
 }  // namespace quorate

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <cwchar>
 #include <iostream>
 #include <utility>
@@ -20,6 +21,33 @@ namespace {
 
 constexpr int kKeptLines = 2'000;
 constexpr std::size_t kMostShown = 100;
+// Nobody types this fast.
+constexpr int kPastingMs = 5;
+
+// Set by Ctrl-Z.
+volatile std::sig_atomic_t must_suspend = 0;
+
+bool is_pasting() {
+  pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+  return ::poll(&input, 1, kPastingMs) > 0;
+}
+
+// Gives the terminal back as it was, until the process is continued.
+void suspend(EditLine* editor) {
+  must_suspend = 0;
+  el_set(editor, EL_PREP_TERM, 0);
+  const auto handler = std::signal(SIGTSTP, SIG_DFL);
+  // The signal is blocked, so it arrives in ppoll().
+  std::raise(SIGTSTP);
+  sigset_t none;
+  sigemptyset(&none);
+  const timespec at_once{};
+  ::ppoll(nullptr, 0, &at_once, &none);
+  std::signal(SIGTSTP, handler);
+  el_set(editor, EL_PREP_TERM, 1);
+  el_set(editor, EL_REFRESH);
+  std::cout << std::flush;
+}
 
 // Returns how many characters all of them begin with, whatever their case.
 std::size_t common_length(const std::vector<std::string>& texts) {
@@ -102,6 +130,10 @@ unsigned char LineEditor::complete_in(EditLine* editor, int) {
 }
 
 unsigned char LineEditor::complete() {
+  if (is_pasting()) {
+    el_insertstr(editor_.get(), "\t");
+    return CC_REFRESH;
+  }
   const LineInfo* const line = el_line(editor_.get());
   const std::string_view text(line->buffer, static_cast<std::size_t>(line->cursor - line->buffer));
   const std::vector<std::string> found = complete_(text);
@@ -126,14 +158,19 @@ unsigned char LineEditor::complete() {
   return CC_REDISPLAY;
 }
 
-// SIGINT is blocked except while this waits. Else it could come just before, and not be noticed.
-int LineEditor::read_character(EditLine*, wchar_t* character) {
+// SIGINT and SIGTSTP are blocked except while this waits. Otherwise they could come just before,
+// and not be noticed.
+int LineEditor::read_character(EditLine* editor, wchar_t* character) {
   std::mbstate_t state{};
   while (true) {
     pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
     sigset_t none;
     sigemptyset(&none);
-    if (::ppoll(&input, 1, nullptr, &none) < 0) return -1;
+    if (::ppoll(&input, 1, nullptr, &none) < 0) {
+      if (must_suspend == 0) return -1;
+      suspend(editor);
+      continue;
+    }
     char byte = 0;
     if (::read(STDIN_FILENO, &byte, 1) != 1) return 0;
     const std::size_t used = std::mbrtowc(character, &byte, 1, &state);
@@ -150,9 +187,12 @@ std::optional<std::string> LineEditor::read(const std::string& prompt,
   sigset_t former;
   sigemptyset(&interrupt);
   sigaddset(&interrupt, SIGINT);
+  sigaddset(&interrupt, SIGTSTP);
   pthread_sigmask(SIG_BLOCK, &interrupt, &former);
+  const auto handler = std::signal(SIGTSTP, [](int) { must_suspend = 1; });
   is_interrupted = false;
   std::optional<std::string> line = read_blocked(prompt);
+  std::signal(SIGTSTP, handler);
   pthread_sigmask(SIG_SETMASK, &former, nullptr);
   return line;
 }

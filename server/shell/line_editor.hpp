@@ -37,7 +37,7 @@ class LineEditor {
   static int read_character(EditLine* editor, wchar_t* character);
   static unsigned char complete_in(EditLine* editor, int key);
   unsigned char complete();
-  // With SIGINT blocked.
+  // With SIGINT and SIGTSTP blocked.
   std::optional<std::string> read_blocked(const std::string& prompt);
 
   const std::string history_file_;

@@ -22,12 +22,15 @@ struct Flags : ServerFlags {
   std::string format = "table";
 };
 
-// Set while a terminal is read from, so that Ctrl-C ends the request and not the shell.
+// Ctrl-C cancels the request, so that the shell can say what was applied.
 std::atomic<bool>* cancelled = nullptr;
 
 void cancel_on_interrupt(std::atomic<bool>& is_cancelled) {
   cancelled = &is_cancelled;
   struct sigaction action{};
+  ::sigaction(SIGINT, nullptr, &action);
+  // A job in the background must go on.
+  if (action.sa_handler == SIG_IGN && ::isatty(STDIN_FILENO) == 0) return;
   action.sa_handler = [](int) { *cancelled = true; };
   // Without SA_RESTART, it also ends the line that is being typed.
   ::sigaction(SIGINT, &action, nullptr);
@@ -41,7 +44,6 @@ std::string history_file() {
 int talk(ApiClient& server, SqlShell& shell) {
   std::cout << "Connected to " << server.url() << ". SQL ends with a semicolon; .help shows more."
             << std::endl;
-  cancel_on_interrupt(server.is_cancelled);
   LineEditor editor(history_file(),
                     [&shell](std::string_view text) { return shell.completions(text); });
   while (!shell.has_ended()) {
@@ -61,10 +63,11 @@ int talk(ApiClient& server, SqlShell& shell) {
   return EXIT_SUCCESS;
 }
 
-int run_script(SqlShell& shell, std::istream& input) {
+int run_script(const ApiClient& server, SqlShell& shell, std::istream& input) {
   for (std::string line; std::getline(input, line) && !shell.has_ended();) {
-    if (!shell.take_line(line)) return EXIT_FAILURE;
+    if (server.is_cancelled || !shell.take_line(line)) return EXIT_FAILURE;
   }
+  if (server.is_cancelled) return EXIT_FAILURE;
   if (input.bad()) return report_failure("The rest of the input cannot be read.");
   if (!shell.finish()) return EXIT_FAILURE;
   if (std::cout.flush()) return EXIT_SUCCESS;
@@ -83,9 +86,17 @@ int run_sql(Flags& flags) {
                  std::cerr, is_interactive);
   shell.printer.format = *parse_result_format(flags.format);
   shell.printer.width = terminal_width();
+  cancel_on_interrupt(flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
   std::istringstream given(flags.sql);
-  return run_script(shell, flags.sql.empty() ? std::cin : given);
+  const int status = run_script(flags.server, shell, flags.sql.empty() ? std::cin : given);
+  if (flags.server.is_cancelled) {
+    // The calling shell stops its own script only if this process ends by the signal.
+    std::cout.flush();
+    ::signal(SIGINT, SIG_DFL);
+    ::raise(SIGINT);
+  }
+  return status;
 }
 
 }  // namespace

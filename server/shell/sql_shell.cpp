@@ -1,11 +1,8 @@
 #include "server/shell/sql_shell.hpp"
 
 #include <algorithm>
-#include <array>
 #include <fstream>
-#include <functional>
 #include <iomanip>
-#include <set>
 #include <sstream>
 
 #include "server/shell/cluster_table.hpp"
@@ -14,15 +11,6 @@
 
 namespace quorate {
 namespace {
-
-constexpr auto kKeywords = std::to_array<std::string_view>(
-    {"ALTER",     "AND",      "BEGIN",  "BETWEEN", "CASE",     "COLUMN",     "COMMIT",
-     "CREATE",    "DEFAULT",  "DELETE", "DESC",    "DISTINCT", "DROP",       "EXISTS",
-     "EXPLAIN",   "FOREIGN",  "FROM",   "GROUP",   "HAVING",   "INDEX",      "INSERT",
-     "INTEGER",   "INTO",     "JOIN",   "KEY",     "LEFT",     "LIKE",       "LIMIT",
-     "NULL",      "OFFSET",   "ORDER",  "PRAGMA",  "PRIMARY",  "QUERY PLAN", "REFERENCES",
-     "RETURNING", "ROLLBACK", "SELECT", "TABLE",   "TEXT",     "UNION",      "UNIQUE",
-     "UPDATE",    "VALUES",   "VIEW",   "WHERE",   "WITH"});
 
 constexpr const char* kSchema =
     "SELECT sql || ';' FROM sqlite_schema WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite\\_%' "
@@ -43,20 +31,7 @@ std::string rows_text(std::size_t rows) {
   return std::to_string(rows) + (rows == 1 ? " row" : " rows");
 }
 
-std::string to_upper(std::string_view text) {
-  std::string upper(text);
-  std::ranges::transform(upper, upper.begin(), [](unsigned char c) { return std::toupper(c); });
-  return upper;
-}
-
 }  // namespace
-
-struct SqlShell::Command {
-  std::string name;
-  std::string arguments;
-  std::string help;
-  std::function<bool(SqlShell& shell, const std::vector<std::string>& arguments)> run;
-};
 
 const std::vector<SqlShell::Command>& SqlShell::commands() {
   using Arguments = std::vector<std::string>;
@@ -67,16 +42,8 @@ const std::vector<SqlShell::Command>& SqlShell::commands() {
        [](SqlShell& shell, const Arguments& given) {
          return shell.show_schema(given.empty() ? "" : given[0]);
        }},
-      {".import", "FILE TABLE", "Insert a CSV file whose first line names the columns",
-       [](SqlShell& shell, Arguments given) {
-         const bool has_header = std::erase(given, "--no-header") == 0;
-         if (given.size() != 2) return shell.fail_with("Usage: .import [--no-header] FILE TABLE");
-         const auto rows = import_csv(shell.server_, given[0], given[1], has_header);
-         if (!rows) return shell.fail_with(rows.error().message);
-         shell.out_ << "imported " << rows_text(*rows) << "\n";
-         shell.names_.clear();
-         return true;
-       }},
+      {".import", "FILE TABLE", "Insert a CSV file with a header; create the table if needed",
+       [](SqlShell& shell, const Arguments& given) { return shell.import_file(given); }},
       {".read", "FILE", "Run the SQL in a file",
        [](SqlShell& shell, const Arguments& given) {
          if (given.size() != 1) return shell.fail_with("Usage: .read FILE");
@@ -135,7 +102,7 @@ std::string SqlShell::prompt() const {
 
 bool SqlShell::take_line(std::string_view line) {
   ++line_;
-  if (line.starts_with('.') && trimmed(text_).empty()) return run_command(std::string(line));
+  if (line.starts_with('.') && trimmed(text_).empty()) return run_command(trimmed(line));
   text_.append(line).append("\n");
   // Only a semicolon ends a statement, so long ones are not read again with each line.
   while (line.contains(';')) {
@@ -163,9 +130,7 @@ bool SqlShell::finish() {
 }
 
 bool SqlShell::fail_with(const std::string& message) {
-  if (server_.is_cancelled)
-    errors_ << "cancelled\n";
-  else if (is_interactive_)
+  if (is_interactive_)
     errors_ << on_one_line(message) << "\n";
   else
     errors_ << "quorate: line " << line_ << ": " << on_one_line(message) << "\n";
@@ -268,8 +233,9 @@ bool SqlShell::run_in_transaction(const std::string& sql, const SqlScan& scan) {
     transaction_.reset();
     if (!answer) {
       const bool is_certain = answer.error().outcome == Outcome::not_applied;
-      return fail_with(answer.error().message +
-                       (is_certain ? " Nothing of the transaction was applied." : ""));
+      return fail_with(answer.error().message + (is_certain
+                                                     ? " Nothing of the transaction was applied."
+                                                     : " The transaction may have been applied."));
     }
     out_ << "committed\n";
     return true;
@@ -345,6 +311,20 @@ bool SqlShell::show_schema(const std::string& table) {
   return true;
 }
 
+bool SqlShell::import_file(std::vector<std::string> arguments) {
+  const bool has_header = std::erase(arguments, "--no-header") == 0;
+  if (arguments.size() != 2) return fail_with("Usage: .import [--no-header] FILE TABLE");
+  if (transaction_)
+    return fail_with(".import commits rows as it goes, so it cannot be part of a transaction.");
+  names_.clear();
+  const Result<Imported> done = import_csv(server_, arguments[0], arguments[1], has_header);
+  if (!done) return fail_with(done.error().message);
+  out_ << "imported " << rows_text(done->rows);
+  if (done->is_new_table) out_ << " into the new table " << on_one_line(arguments[1]);
+  out_ << "\n";
+  return true;
+}
+
 bool SqlShell::read_file(const std::string& path) {
   if (transaction_) return fail_with("End the transaction first.");
   std::ifstream file(path);
@@ -358,42 +338,6 @@ bool SqlShell::read_file(const std::string& path) {
   }
   if (!file.eof() && !reader.has_ended_) return fail_with("Cannot read the file " + path + ".");
   return reader.finish();
-}
-
-void SqlShell::learn_names() {
-  const Result<JsonTree> answer = server_.send("GET", "/v1/tables");
-  if (!answer) return;
-  std::set<std::string> names;
-  for (const JsonTree& table : (*answer)["tables"]) {
-    names.insert(table.value("name", ""));
-    for (const JsonTree& column : table["columns"]) names.insert(column.value("name", ""));
-  }
-  names_.assign(names.begin(), names.end());
-}
-
-std::vector<std::string> SqlShell::completions(std::string_view line) {
-  if (names_.empty()) learn_names();
-  const std::size_t gap = line.find_last_of(" \t(,;=<>.");
-  const bool is_command = text_.empty() && line.starts_with('.') && !line.contains(' ');
-  const std::string_view word =
-      is_command || gap == std::string_view::npos ? line : line.substr(gap + 1);
-  std::vector<std::string> found;
-  const auto add = [&](std::string_view candidate) {
-    if (to_upper(candidate).starts_with(to_upper(word))) found.emplace_back(candidate);
-  };
-  if (is_command) {
-    for (const Command& command : commands()) add(command.name);
-    return found;
-  }
-  for (const std::string& name : names_) add(name);
-  for (const std::string_view keyword : kKeywords) {
-    // Keywords are typed as they begin.
-    const bool is_lower = !word.empty() && std::islower(static_cast<unsigned char>(word[0])) != 0;
-    std::string written(keyword);
-    if (is_lower) std::ranges::transform(written, written.begin(), ::tolower);
-    add(written);
-  }
-  return found;
 }
 
 }  // namespace quorate

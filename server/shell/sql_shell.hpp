@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <ostream>
 #include <string>
@@ -37,7 +38,12 @@ class SqlShell {
   ResultPrinter printer;
 
  private:
-  struct Command;
+  struct Command {
+    std::string name;
+    std::string arguments;
+    std::string help;
+    std::function<bool(SqlShell& shell, const std::vector<std::string>& arguments)> run;
+  };
   static const std::vector<Command>& commands();
 
   bool run_command(const std::string& line);
@@ -55,6 +61,7 @@ class SqlShell {
 
   bool show_tables();
   bool show_schema(const std::string& table);
+  bool import_file(std::vector<std::string> arguments);
   bool read_file(const std::string& path);
   void learn_names();
 

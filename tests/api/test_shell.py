@@ -1,9 +1,12 @@
 """`quorate sql` and `quorate status`."""
 
 import csv
+import http.server
 import io
 import json
+import signal
 import subprocess
+import threading
 
 import pytest
 
@@ -64,9 +67,9 @@ def test_a_csv_file_is_imported(server, sql, tmp_path):
     assert server.rows("SELECT count(*), max(id), min(typeof(id)), min(name) FROM person") == [[12_345, 12_344, "integer", '"0"\n,é']]
     path.write_text('4000000,a,\n5,"b",\n')
     result = sql(f".import --no-header {path} person")
-    assert result.returncode == 1 and "UNIQUE" in result.stderr and "0 rows before that" in result.stderr
+    assert result.returncode == 1 and "Line 2: UNIQUE" in result.stderr and "No rows were inserted" in result.stderr
     path.write_text('when,what\n1,""\n2,\n')
-    assert sql(f".import {path} diary").returncode == 0
+    assert sql(f".import {path} diary;").stdout == "imported 2 rows into the new table diary\n"
     assert server.rows('SELECT "when", what FROM diary') == [["1", ""], ["2", None]]
     server.must_write("DROP TABLE diary")
 
@@ -100,6 +103,79 @@ def test_a_file_that_is_not_utf_8_is_refused(server, sql, tmp_path):
     result = sql(f".import {path} person")
     assert result.returncode == 1 and "Line 2 is not UTF-8" in result.stderr
     assert server.rows("SELECT count(*) FROM person WHERE id = 71") == [[0]]
+
+
+def test_an_import_is_no_part_of_a_transaction(server, sql, tmp_path):
+    (tmp_path / "one.csv").write_text("id\n2\n")
+    server.must_write("INSERT INTO person (id) VALUES (1)")
+    result = sql(script=f"BEGIN;\nDELETE FROM person;\n.import {tmp_path}/one.csv person\nCOMMIT;\n")
+    assert result.returncode == 1 and "cannot be part of a transaction" in result.stderr
+    assert server.rows("SELECT id FROM person") == [[1]]
+
+
+def test_a_missing_quote_merges_no_rows(server, sql, tmp_path):
+    path = tmp_path / "quotes.csv"
+    for text, line in (('id,name\n1,"Ada\n2,Bob\n3,"Cy"\n', 2), ('id,name\n1,a\n2,"x"y\n', 3), ('id,"name\n1,a\n', 1)):
+        path.write_text(text)
+        result = sql(f".import {path} person")
+        assert result.returncode == 1 and f"Line {line} has quotes" in result.stderr
+    assert server.rows("SELECT count(*) FROM person") == [[0]]
+
+
+def test_only_a_byte_order_mark_is_skipped(server, sql, tmp_path):
+    """A full-width letter begins with the same byte."""
+    path = tmp_path / "marks.csv"
+    server.must_write("CREATE TABLE marks (a)")
+    for text in ("\uff21b\n", '\ufeff"c"\r\n'):
+        path.write_bytes(text.encode())
+        assert sql(f".import --no-header {path} marks").returncode == 0
+    assert server.rows("SELECT a FROM marks") == [["\uff21b"], ["c"]]
+    server.must_write("DROP TABLE marks")
+
+
+def test_a_failed_import_says_where_to_go_on(server, sql, tmp_path):
+    path = tmp_path / "twice.csv"
+    path.write_text("id\n" + "".join(f"{i}\n" for i in range(7_000)) + "5\n")
+    assert sql(f".import {path} person").stderr == (
+        "quorate: line 1: Line 7002: UNIQUE constraint failed: person.id. The 5000 rows before line 5002 were inserted.\n")
+    # These grow sixfold in JSON.
+    path.write_text("name\n" + ("\x01" * 20_000 + "\n") * 200)
+    assert sql(f".import {path} person").stdout == "imported 200 rows\n"
+
+
+@pytest.mark.parametrize("ending", ["interrupt", "server gone"])
+def test_an_import_without_a_response_says_that_it_may_be_applied(tmp_path, ending):
+    """The server takes the second transaction, and never responds to it."""
+    (tmp_path / "rows.csv").write_text("id\n" + "1\n" * 12_000)
+    writes, taken, over = [], threading.Event(), threading.Event()
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            body = json.dumps({"nodes": [], "leader": "n1", "columns": [{"name": "id"}]}).encode()
+            self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+
+        def do_POST(self):
+            writes.append(self.rfile.read(int(self.headers["Content-Length"])))
+            if len(writes) == 1:
+                return self.do_GET()
+            taken.set()
+            over.wait(60)
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as fake:
+        threading.Thread(target=fake.serve_forever, daemon=True).start()
+        shell = subprocess.Popen([BINARY, "sql", "--url", f"http://127.0.0.1:{fake.server_port}", f".import {tmp_path}/rows.csv t"],
+                                 stderr=subprocess.PIPE, text=True, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+        assert taken.wait(60)
+        fake.shutdown()
+        fake.socket.close()
+        if ending == "interrupt":
+            shell.send_signal(signal.SIGINT)
+        else:
+            over.set()
+        said = shell.communicate(timeout=60)[1]
+        over.set()
+    assert shell.returncode == (-signal.SIGINT if ending == "interrupt" else 1)
+    assert "Lines 5002 to 10001: " in said and "It may have been applied. The 5000 rows before line 5002 were inserted." in said
 
 
 def test_json_keeps_columns_of_one_name(sql):
@@ -136,6 +212,28 @@ def test_somebody_at_a_terminal(server, sql, tmp_path):
     again.wait_for("quorate> ")
     again.type("\x1b[A", "SELECT 1;")
     assert again.end("\n.quit\n") == 0
+
+
+def test_pasted_tabs_stay_tabs(server, sql, tmp_path):
+    shell = Terminal(BINARY, "sql", "--url", server.url, HOME=str(tmp_path))
+    shell.wait_for("quorate> ")
+    shell.type("INSERT INTO person (name)\n\tVALUES ('x sel\ty');\n", "1 row changed")
+    assert server.rows("SELECT name FROM person") == [["x sel\ty"]]
+    assert shell.end(".quit\n") == 0
+
+
+def test_ctrl_z_gives_the_terminal_back(server, tmp_path):
+    """Unlike bash, dash does not repair the terminal itself."""
+    shell = Terminal("/bin/dash", "-i", HOME=str(tmp_path), PS1="dash$ ")
+    shell.wait_for("dash$ ")
+    shell.type(f"{BINARY} sql --url {server.url}\r", "quorate> ")
+    shell.type("SELECT 6 * ", "6 * ")
+    shell.type("\x1a", "dash$ ")
+    shell.type("fg\r", "SELECT 6 *")
+    shell.type("7;\r", " 42 ")
+    shell.wait_for("quorate> ")
+    shell.type("\x04", "dash$ ")
+    assert shell.end("exit\r") == 0
 
 
 def test_status(server):

@@ -1,0 +1,64 @@
+// The part of SqlShell that completes commands, names and keywords.
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "server/shell/sql_shell.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr auto kKeywords = std::to_array<std::string_view>(
+    {"ALTER",     "AND",      "BEGIN",  "BETWEEN", "CASE",     "COLUMN",     "COMMIT",
+     "CREATE",    "DEFAULT",  "DELETE", "DESC",    "DISTINCT", "DROP",       "EXISTS",
+     "EXPLAIN",   "FOREIGN",  "FROM",   "GROUP",   "HAVING",   "INDEX",      "INSERT",
+     "INTEGER",   "INTO",     "JOIN",   "KEY",     "LEFT",     "LIKE",       "LIMIT",
+     "NULL",      "OFFSET",   "ORDER",  "PRAGMA",  "PRIMARY",  "QUERY PLAN", "REFERENCES",
+     "RETURNING", "ROLLBACK", "SELECT", "TABLE",   "TEXT",     "UNION",      "UNIQUE",
+     "UPDATE",    "VALUES",   "VIEW",   "WHERE",   "WITH"});
+
+std::string to_upper(std::string_view text) {
+  std::string upper(text);
+  std::ranges::transform(upper, upper.begin(), [](unsigned char c) { return std::toupper(c); });
+  return upper;
+}
+
+}  // namespace
+
+void SqlShell::learn_names() {
+  const Result<JsonTree> answer = server_.send("GET", "/v1/tables");
+  if (!answer) return;
+  std::set<std::string> names;
+  for (const JsonTree& table : (*answer)["tables"]) {
+    names.insert(table.value("name", ""));
+    for (const JsonTree& column : table["columns"]) names.insert(column.value("name", ""));
+  }
+  names_.assign(names.begin(), names.end());
+}
+
+std::vector<std::string> SqlShell::completions(std::string_view line) {
+  if (names_.empty()) learn_names();
+  const std::size_t gap = line.find_last_of(" \t(,;=<>.");
+  const bool is_command = text_.empty() && line.starts_with('.') && !line.contains(' ');
+  const std::string_view word =
+      is_command || gap == std::string_view::npos ? line : line.substr(gap + 1);
+  std::vector<std::string> found;
+  const auto add = [&](std::string_view candidate) {
+    if (to_upper(candidate).starts_with(to_upper(word))) found.emplace_back(candidate);
+  };
+  if (is_command) {
+    for (const Command& command : commands()) add(command.name);
+    return found;
+  }
+  for (const std::string& name : names_) add(name);
+  for (const std::string_view keyword : kKeywords) {
+    // Keywords are typed as they begin.
+    const bool is_lower = !word.empty() && std::islower(static_cast<unsigned char>(word[0])) != 0;
+    std::string written(keyword);
+    if (is_lower) std::ranges::transform(written, written.begin(), ::tolower);
+    add(written);
+  }
+  return found;
+}
+
+}  // namespace quorate
