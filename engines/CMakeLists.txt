@@ -39,6 +39,7 @@ add_library(quorate_engines STATIC
   sqlite/bounded_snippet.cpp
   sqlite/change_applier.cpp
   sqlite/change_capture.cpp
+  sqlite/change_capture_damage.cpp
   sqlite/change_capture_rows.cpp
   sqlite/change_capture_schema.cpp
   sqlite/changes_spool.cpp

@@ -19,11 +19,6 @@ namespace {
 // reuse.
 constexpr std::size_t kShortList = 64UL * 1024;
 
-// SQLite draws rowids from 1 to 2^62, and one in a billion of those is below 2^32.
-bool may_be_drawn(std::int64_t row_id) {
-  return row_id >= std::int64_t{1} << 32 && row_id <= std::int64_t{1} << 62;
-}
-
 bool is_equal(const ValueView& one, const ValueView& other) {
   const auto* real = std::get_if<double>(&one);
   const auto* other_real = std::get_if<double>(&other);
@@ -183,34 +178,12 @@ void ChangeCapture::note(sqlite3* database, int operation, Table& table, std::in
         has_former && has_new && key_at(table.keys, old_key) == key_at(table.keys, new_key);
     if (table.keys.capacity() > std::max(room, kShortList)) has_room(0);
   }
-  if (!has_keys) watch_row_ids(operation, table, new_id);
+  watch_row(operation, sqlite3_preupdate_depth(database), table, has_keys ? 0 : new_id);
   if (is_same_row) return touch(table, old_key, former, changed_columns(database, table));
   if (has_former) touch(table, old_key, former, TableShape::kAllColumns);
-  if (has_new) touch(table, new_key, kAbsent, TableShape::kAllColumns);
-}
-
-// Once a table has the last rowid, SQLite draws new ones at random. If a statement has replaced a
-// row of a table with foreign keys, SQLite (3.40 to 3.53 at least) may then put the next row in the
-// wrong place, which damages the table. Virtual tables write one row at a time, which is safe.
-void ChangeCapture::watch_row_ids(int operation, Table& table, std::int64_t new_id) {
-  if (operation == SQLITE_DELETE) {
-    table.deleted_in = statement_;
-    return;
-  }
-  if (operation == SQLITE_INSERT) {
-    if (table.last_row_id == LastRowId::there && table.replaced_in == statement_ &&
-        may_be_drawn(new_id)) {
-      guard_.stop(ErrorCode::constraint_failed,
-                  "SQLite cannot safely replace several rows at once in a table that has the "
-                  "largest row id (9223372036854775807). Write each row with its own statement, or "
-                  "give that row another id.");
-    }
-    table.replaced_in = table.deleted_in;
-  }
-  if (new_id == kLastRowId && expected_.contains(*table.name)) {
-    table.last_row_id = LastRowId::there;
-    has_seen_last_row_id_ = true;
-  }
+  // See watch_statement().
+  const std::uint64_t overwritten = resolutions_.are_mixed() ? kUnknown : kAbsent;
+  if (has_new) touch(table, new_key, overwritten, TableShape::kAllColumns);
 }
 
 void ChangeCapture::check_types(sqlite3* database, const TableShape& shape, int operation) {
@@ -222,7 +195,7 @@ void ChangeCapture::check_types(sqlite3* database, const TableShape& shape, int 
     sqlite3_preupdate_new(database, is_stored ? column.stored : column.declared, &value);
     const int type = value == nullptr ? SQLITE_NULL : sqlite3_value_type(value);
     if (!fits(column.type, type))
-      wrong_type_ = "The generated column " + shape.name + "." + column.name +
+      wrong_type_ = "The column " + shape.name + "." + column.name +
                     " of a STRICT table got a value that is no " + column.type + ".";
   }
 }

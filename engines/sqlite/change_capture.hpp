@@ -24,6 +24,7 @@
 #include "core/memory_budget.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/changes_spool.hpp"
+#include "engines/sqlite/known_writes.hpp"
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/request_limits.hpp"
 #include "engines/sqlite/row_hash.hpp"
@@ -53,9 +54,8 @@ class ChangeCapture {
   }
 
   // Looks up the tables that the next statement writes to, including virtual tables. The hook needs
-  // to know them but cannot query SQLite itself. The caller keeps `known` with the statement; it
-  // starts at 0.
-  void expect(const std::vector<std::string>& tables, std::uint64_t& known);
+  // to know them but cannot query SQLite itself. The caller keeps `known` with the statement.
+  void expect(const std::vector<std::string>& tables, KnownWrites& known);
 
   // Must be called before and after a statement that may change the schema. define() records its
   // text or, if it has created a table from a SELECT, that table's definition and rows.
@@ -90,9 +90,14 @@ class ChangeCapture {
   ChangesPart take(std::size_t max_bytes);
 
   // Whether the rows may differ from the captured changes, because rows have changed since the
-  // first take(), or because of TableShape::builds_json. COMMIT then fails, and nothing is
-  // committed.
+  // first take(), or because SQLite may have written them wrongly (change_capture_damage.cpp).
+  // COMMIT then fails, and nothing is committed.
   bool must_be_applied() const { return must_be_applied_; }
+
+  // Whether damage that the last statement has reported may be the work of this write transaction.
+  bool may_have_caused_damage() const {
+    return must_be_applied_ || (resolutions_.upserts && has_nested_);
+  }
 
   // Must be called after COMMIT.
   void committed() { is_ahead_ = false; }
@@ -139,6 +144,9 @@ class ChangeCapture {
     // Numbers of the last statements that have deleted a row, and inserted one after that.
     std::uint64_t deleted_in = 0;
     std::uint64_t replaced_in = 0;
+    // The last statement that has changed a row, and how deep within triggers it was then.
+    std::uint64_t changed_in = 0;
+    int depth = 0;
   };
 
   static void on_change(void* self, sqlite3* database, int operation, const char* schema,
@@ -147,7 +155,6 @@ class ChangeCapture {
   static bool counts_to_end(sqlite3* database);
   void note(sqlite3* database, int operation, Table& table, std::int64_t old_id,
             std::int64_t new_id);
-  void watch_row_ids(int operation, Table& table, std::int64_t new_id);
   static std::int64_t put_key(sqlite3* database, Table& table, int operation, bool is_new);
   void check_types(sqlite3* database, const TableShape& shape, int operation);
   void touch(Table& table, std::int64_t key, std::uint64_t former, std::uint64_t changed);
@@ -162,7 +169,6 @@ class ChangeCapture {
   Table& table_named(std::string_view name);
 
   void look_up(const std::string& table);
-  void look_for_last_row_id(Table& table);
   void forget_schema();
   void forget_touches();
   void write_all();
@@ -179,6 +185,12 @@ class ChangeCapture {
   std::int64_t schema_cookie();
   void write_definition(const std::string& table);
 
+  void watch_statement(const std::vector<std::string>& tables, const Resolutions& resolutions);
+  void watch_row(int operation, int depth, Table& table, std::int64_t new_id);
+  void watch_row_id(Table& table, std::int64_t new_id);
+  void look_for_last_row_id(Table& table);
+  Resolutions resolutions_in_schema(const std::string& table);
+
   SQLite::Database& database_;
   TableShapes shapes_;
   std::uint64_t schema_version_ = 1;
@@ -186,10 +198,14 @@ class ChangeCapture {
   // The table that was last looked up by name.
   Table* last_table_ = nullptr;
   // Tables that expect() has already looked up, including virtual tables.
-  std::set<std::string> expected_;
+  std::map<std::string, Resolutions> expected_;
   RowHash hash_;
   // Counts the calls of expect().
   std::uint64_t statement_ = 0;
+  // Those of the current statement.
+  Resolutions resolutions_;
+  // One of its triggers or foreign keys has changed a row.
+  bool has_nested_ = false;
   // A table has had the last rowid at some time.
   bool has_seen_last_row_id_ = false;
 

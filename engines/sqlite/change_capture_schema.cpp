@@ -34,33 +34,18 @@ void ChangeCapture::look_up(const std::string& table) {
   }
 }
 
-void ChangeCapture::look_for_last_row_id(Table& table) {
-  if (table.shape == nullptr || table.shape->row_id.empty()) return;
-  RawStatement row(database_.getHandle(), "SELECT 1 FROM main." + quoted(*table.name) + " WHERE " +
-                                              table.shape->where_key());
-  row.bind(1, kLastRowId);
-  if (row.step()) {
-    table.last_row_id = LastRowId::there;
-    has_seen_last_row_id_ = true;
-  } else if (table.last_row_id == LastRowId::there) {
-    table.last_row_id = LastRowId::removed;
+void ChangeCapture::expect(const std::vector<std::string>& tables, KnownWrites& known) {
+  if (known.schema_version != schema_version_) {
+    for (const std::string& table : tables) {
+      if (!expected_.contains(table)) {
+        look_up(table);
+        expected_.emplace(table, resolutions_in_schema(table));
+      }
+      known.resolutions |= expected_.at(table);
+    }
+    known.schema_version = schema_version_;
   }
-}
-
-void ChangeCapture::expect(const std::vector<std::string>& tables, std::uint64_t& known) {
-  ++statement_;
-  for (std::size_t i = 0; has_seen_last_row_id_ && i < tables.size(); ++i) {
-    const auto found = tables_.find(tables[i]);
-    if (found != tables_.end() && found->second.last_row_id != LastRowId::never)
-      look_for_last_row_id(found->second);
-  }
-  if (known == schema_version_) return;
-  for (const std::string& table : tables) {
-    if (expected_.contains(table)) continue;
-    look_up(table);
-    expected_.insert(table);
-  }
-  known = schema_version_;
+  watch_statement(tables, known.resolutions);
 }
 
 std::set<std::string> ChangeCapture::look_up_real_tables() {
@@ -138,8 +123,12 @@ void ChangeCapture::define(const std::string& sql, const std::string& created_fr
     table->get.reset();
     table->scan.reset();
   }
-  sequences_.begin(real_tables_.contains("sqlite_sequence"));
-  if (created_from_select.empty()) return writer_.definition(sql);
+  sequences_.set_exists(real_tables_.contains("sqlite_sequence"));
+  if (created_from_select.empty()) {
+    writer_.definition(sql);
+    // DROP TABLE may run triggers here, by way of foreign keys, but does not where it is applied.
+    return write_sequences();
+  }
 
   const auto name = std::ranges::find_if(real_tables_, [&](const std::string& table) {
     return sqlite3_stricmp(table.c_str(), created_from_select.c_str()) == 0;

@@ -35,10 +35,6 @@ constexpr std::size_t kSimpleTextBytes = 32UL * 1024;
 // Smaller values are copied before the budget is checked, because a row cannot have many of them.
 constexpr std::size_t kLargeValueBytes = 4UL * 1024;
 
-// In earlier versions of SQLite, an ON CONFLICT clause that repeats another one can damage an
-// index.
-constexpr int kFirstWithSafeUpsert = 3'045'002;
-
 // Returns the error of the last failure, which may come from the guard, from the authorizer, or
 // from SQLite itself.
 Error client_error(Connection& connection) {
@@ -142,12 +138,8 @@ Result<CompiledStatement> CompiledStatement::compile(Connection& connection,
     return fail(ErrorCode::sql_error,
                 "The SQL text holds more than one statement; send each as a statement of its own.");
   }
-  if (sqlite3_libversion_number() < kFirstWithSafeUpsert && repeats_conflict_target(sql)) {
-    return fail(ErrorCode::forbidden_sql,
-                "Two ON CONFLICT clauses name the same columns, which this version of SQLite "
-                "cannot handle safely. Remove one of them.");
-  }
   statement.kind_ = kind_of(sql);
+  if (statement.kind_ != StatementKind::read) statement.known_.resolutions = resolutions_of(sql);
   Result<Placeholders> placeholders = placeholders_of(handle, connection.guard());
   if (!placeholders) return fail(placeholders);
   statement.placeholders_ = std::move(*placeholders);

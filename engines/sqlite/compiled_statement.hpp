@@ -13,6 +13,7 @@
 #include "engines/common/parameter_binding.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/connection.hpp"
+#include "engines/sqlite/known_writes.hpp"
 #include "engines/sqlite/statement_text.hpp"
 
 struct sqlite3_stmt;
@@ -52,10 +53,9 @@ class CompiledStatement {
   // The table that it drops, or empty.
   const std::string& drops() const { return drops_; }
 
-  // The tables that it writes to, and a marker that ChangeCapture::expect() uses to remember that
-  // it has looked them up.
+  // The tables that it writes to, and what ChangeCapture::expect() has found out about them.
   const std::vector<std::string>& writes() const { return reach_.writes; }
-  std::uint64_t& tables_known() { return tables_known_; }
+  KnownWrites& known_writes() { return known_; }
   // Whether the rows that it changes are those of a view.
   bool changes_view() const { return changes_view_; }
 
@@ -102,7 +102,7 @@ class CompiledStatement {
   std::optional<StatementReach> whole_reach_;
   std::string creates_;
   std::string drops_;
-  std::uint64_t tables_known_ = 0;
+  KnownWrites known_;
   bool changes_view_ = false;
   bool uses_patterns_ = false;
   int longest_value_ = 0;

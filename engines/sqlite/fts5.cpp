@@ -28,6 +28,8 @@ struct Tokenizer {
 };
 
 int create_tokenizer(void* original, const char** arguments, int count, Fts5Tokenizer** created) {
+  // SQLite would read a value for the last option, even if there is none.
+  if (count % 2 != 0) return SQLITE_ERROR;
   const auto& [functions, context] = *static_cast<const Tokenizer*>(original);
   return functions.xCreate(context, arguments, count, created);
 }

@@ -20,6 +20,8 @@ class SequenceCapture {
   // Reads sqlite_sequence, if it `exists`, to compare it with later. Nodes that apply the changes
   // have the same content at this point.
   void begin(bool exists);
+  // Must be called after a definition, which may have created sqlite_sequence.
+  void set_exists(bool exists) { exists_ = exists; }
 
   // Must be called when rows of this AUTOINCREMENT table are written. Applying them also raises the
   // table's number, but perhaps not as far: here, an ignored INSERT may have raised it without

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <set>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -94,48 +92,28 @@ std::string_view first_word(Scanner& scanner) {
   return word;
 }
 
-// Reads up to the closing parenthesis, and returns the names in it, without quotes and in upper
-// case. Leaves out tables, collations and directions, none of which makes it another index.
-std::set<std::string> conflict_target(Scanner& scanner) {
-  std::vector<std::string> names;
-  for (int depth = 1; depth > 0;) {
-    std::string_view word = scanner.next();
-    if (word.empty()) break;
-    if (word == "(" || word == ")") {
-      depth += word == "(" ? 1 : -1;
-    } else if (word == ".") {
-      if (!names.empty()) names.pop_back();
-    } else if (equals(word, "COLLATE")) {
-      scanner.next();
-    } else if (word != "," && !equals(word, "ASC") && !equals(word, "DESC")) {
-      if (word.size() > 1 && !is_word(word[0])) word = word.substr(1, word.size() - 2);
-      for (char& c : names.emplace_back(word))
-        c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    }
-  }
-  return {names.begin(), names.end()};
-}
-
 }  // namespace
-
-bool repeats_conflict_target(std::string_view sql) {
-  Scanner scanner(sql);
-  std::set<std::set<std::string>> targets;
-  std::string_view before;
-  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
-    // A trigger has several statements.
-    if (word == ";") targets.clear();
-    const bool is_clause = equals(before, "ON") && equals(word, "CONFLICT");
-    if (is_clause && scanner.next() == "(" && !targets.insert(conflict_target(scanner)).second)
-      return true;
-    before = word;
-  }
-  return false;
-}
 
 bool is_alter_table(std::string_view sql) {
   Scanner scanner(sql);
   return equals(first_word(scanner), "ALTER");
+}
+
+Resolutions resolutions_of(std::string_view sql) {
+  Scanner scanner(sql);
+  Resolutions found;
+  int clauses = 0;
+  std::string_view before;
+  for (std::string_view word = scanner.next(); !word.empty();
+       before = word, word = scanner.next()) {
+    if (word == ";") clauses = 0;
+    if (equals(before, "DO") && (equals(word, "NOTHING") || equals(word, "UPDATE"))) ++clauses;
+    found.upserts |= clauses > 0;
+    found.repeats |= clauses > 1;
+    // There is also a function of this name.
+    found.replaces |= equals(before, "REPLACE") && word != "(";
+  }
+  return found;
 }
 
 StatementKind kind_of(std::string_view sql) {

@@ -25,8 +25,24 @@ StatementKind kind_of(std::string_view sql);
 
 bool is_alter_table(std::string_view sql);
 
-// Returns true if an INSERT has two ON CONFLICT clauses that name the same columns.
-bool repeats_conflict_target(std::string_view sql);
+// How SQL resolves conflicts between rows.
+struct Resolutions {
+  // ON CONFLICT ... DO
+  bool upserts = false;
+  // One INSERT has several such clauses.
+  bool repeats = false;
+  bool replaces = false;
+
+  bool are_mixed() const { return repeats || (upserts && replaces); }
+  Resolutions& operator|=(const Resolutions& more) {
+    upserts |= more.upserts;
+    repeats |= more.repeats;
+    replaces |= more.replaces;
+    return *this;
+  }
+};
+// Takes a statement, or the definition of a table or trigger.
+Resolutions resolutions_of(std::string_view sql);
 
 // Estimates how many pairs of words SQLite compares when it compiles the statement, in addition to
 // linear work: it compares each term of GROUP BY, ORDER BY and DISTINCT, and each aggregate, with

@@ -134,6 +134,8 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
     const int alias_place = alias->declared;
     shape->columns.erase(alias);
     for (ColumnShape& column : shape->columns) column.is_reported = column.stored != alias_place;
+    std::erase_if(shape->checked,
+                  [&](const CheckedColumn& each) { return each.stored == alias_place; });
     SQLite::Statement is_autoincrement(
         database_,
         "SELECT sql LIKE '%AUTOINCREMENT%' FROM main.sqlite_schema WHERE type "
@@ -151,7 +153,8 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
           place && !index.is_partial ? TableShape::bit(*place) : TableShape::kAllColumns;
     }
   }
-  if (shape->has_generated_columns || !indexes.empty()) shape->builds_json = builds_json(*shape);
+  if (shape->has_generated_columns || !indexes.empty())
+    shape->must_be_applied |= builds_json(*shape);
   return shape;
 }
 
@@ -190,6 +193,7 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       if (!info.getColumn(4).isNull()) {
         column.default_bytes = value_of_default(info.getColumn(2).getString(),
                                                 info.getColumn(4).getString(), is_strict);
+        shape.must_be_applied |= does_default_change(column.default_bytes);
       }
       shape.columns.push_back(std::move(column));
     }
@@ -198,7 +202,8 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       shape.has_virtual_columns = true;
       continue;
     }
-    if (is_strict && kind != kOrdinaryColumn) {
+    if (is_strict &&
+        (kind != kOrdinaryColumn || is_same_name(info.getColumn(2).getString(), "BLOB"))) {
       shape.checked.push_back({.name = name,
                                .type = info.getColumn(2).getString(),
                                .declared = declared,
@@ -232,6 +237,16 @@ std::string TableShapes::value_of_default(const std::string& type, const std::st
     }
   }
   return {};
+}
+
+// Must follow value_of_default(). An older row shows TEXT DEFAULT true as the integer 1, for
+// example, until it is written again.
+bool TableShapes::does_default_change(const std::string& bytes) {
+  if (bytes.empty() || scratch_->tryExec("UPDATE d SET x = 2") != SQLITE_OK) return false;
+  std::string written;
+  RawStatement stored(scratch_->getHandle(), "SELECT c FROM d");
+  if (stored.step()) put_canonical(written, stored.column(0));
+  return written != bytes;
 }
 
 std::string find_unaddressable_table(SQLite::Database& database) {

@@ -37,8 +37,9 @@ struct ColumnShape {
   std::string default_bytes;
 };
 
-// A STORED generated column of a STRICT table. SQLite does not always check its type, but if the
-// type is wrong, the next statement that writes the row fails.
+// A column of a STRICT table whose type SQLite does not always check: a STORED generated one, or a
+// BLOB, into which INSERT ... SELECT * copies from a column of type ANY. If the type is wrong, the
+// next statement that writes the row fails.
 struct CheckedColumn {
   std::string name;
   std::string type;
@@ -69,9 +70,11 @@ struct TableShape {
   bool has_generated_columns = false;
   // Whether the table uses AUTOINCREMENT.
   bool is_autoincrement = false;
-  // A generated column or an index builds JSON from columns. For a value that a JSON function has
-  // just returned, SQLite builds something else than for the same text.
-  bool builds_json = false;
+  // SQL may leave other index entries or generated values here than applying its changes does.
+  // Either these build JSON from columns, and SQLite builds something else for a value that a JSON
+  // function has just returned than for the same text. Or a default changes its type when an older
+  // row is written.
+  bool must_be_applied = false;
   // Columns that are part of a unique constraint, including through an expression. When rows change
   // these, one may have to make room for another.
   std::uint64_t unique = 0;
@@ -104,6 +107,7 @@ class TableShapes {
   bool builds_json(const TableShape& shape);
   std::string value_of_default(const std::string& type, const std::string& expression,
                                bool is_strict);
+  bool does_default_change(const std::string& bytes);
 
   SQLite::Database& database_;
   std::map<std::string, std::unique_ptr<TableShape>, std::less<>> shapes_;

@@ -176,6 +176,13 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
     const std::uint64_t schema_version = capture_.schema_version();
     const Statement& statement = transaction.statements[i];
     Result<StatementResult> done = run_undoable(statement, transaction.rights, limits, budget);
+    if (!done && done.error().code == ErrorCode::corrupt && capture_.may_have_caused_damage()) {
+      // SQLite would refuse all further writes of this write transaction.
+      if (!is_ended()) run_once(roll_back_);
+      done = fail(ErrorCode::sql_error,
+                  "SQLite lost track of a row that a trigger, a foreign key or REPLACE changed "
+                  "while the statement was writing it.");
+    }
     // After OR ROLLBACK and its like, nothing is left of the transaction. It must not go on, even
     // if it has seen this failure before: what follows would be committed by itself.
     if (!is_ended()) done = check_repetition(statement, std::move(done));
@@ -239,7 +246,7 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   if (!compiled) return fail(compiled);
   CompiledStatement& client = **compiled;
   if (auto permitted = client.check_rights(rights); !permitted) return fail(permitted);
-  capture_.expect(client.writes(), client.tables_known());
+  capture_.expect(client.writes(), client.known_writes());
   const std::size_t schema_before = client.is_definition() ? schema_bytes(connection_.handle()) : 0;
   if (client.is_definition()) {
     if (limits.definitions) return std::unexpected(*limits.definitions);

@@ -82,8 +82,7 @@ def create_view(draw, schema):
 
 
 def create_trigger(draw, schema, view=None):
-    """What it writes to has a higher rank, so that triggers do not go in circles; one kind calls
-    itself, and counts."""
+    """It writes to its own table or to one of higher rank, so that triggers do not go in circles."""
     table = view or plain_table(draw, schema)
     event = "INSERT" if view else draw.pick("INSERT", "INSERT", "UPDATE", "DELETE")
     scope = [
@@ -114,6 +113,8 @@ def action(draw, schema, table, scope):
         and other.writable
         and (other.rank > table.rank or other.is_virtual)
     )
+    if table.is_plain and table.writable and draw.one_in(5):
+        higher = [table]  # no trigger calls itself, so this comes to an end too
     if not higher or draw.one_in(6):
         kind = draw.pick("IGNORE", "ABORT, 'no'", "FAIL, 'no'", "ROLLBACK, 'no'")
         return (

@@ -4,7 +4,7 @@ import dataclasses
 
 from .expressions import condition, expression
 from .queries import query
-from .schema import Column, Table
+from .schema import Column, Table, quote
 from .values import literal
 
 STRICT_TYPES = {
@@ -77,6 +77,9 @@ def create_table(draw, schema):
         text += clause if name == key else constraints(draw, schema, column)
         columns.append(column)
         definitions.append(text)
+    name = schema.new_name(draw.pick_weighted({"t": 12, "Tä": 1}))
+    if key and draw.one_in(5):  # a tree
+        definitions[draw.number(0, len(definitions) - 1)] += refer_to(draw, quote(name), key)
     add_generated(draw, columns, definitions, "TEXT" if strict else "")
     definitions += table_key + table_constraints(draw, schema, columns)
     options = ["WITHOUT ROWID"] * without_row_id + ["STRICT"] * strict
@@ -85,7 +88,7 @@ def create_table(draw, schema):
     )
     table = schema.add(
         Table(
-            schema.new_name(draw.pick_weighted({"t": 12, "Tä": 1})),
+            name,
             tuple(columns),
             "without_rowid" if without_row_id else "rows",
             row_id,
@@ -120,6 +123,7 @@ def choose_key(draw, names, without_row_id):
             "INTEGER PRIMARY KEY": 6,
             "INTEGER PRIMARY KEY AUTOINCREMENT": 3,
             "INTEGER PRIMARY KEY DESC": 1,
+            "INTEGER PRIMARY KEY ON CONFLICT REPLACE": 1,
             " PRIMARY KEY": 2,
             " PRIMARY KEY ON CONFLICT REPLACE": 1,
             "": 3,
@@ -154,8 +158,12 @@ def references(draw, schema):
     if not parents:
         return ""
     parent = draw.pick_from(parents)
+    return refer_to(draw, parent.sql, parent.key)
+
+
+def refer_to(draw, table, key):
     return (
-        f" REFERENCES {parent.sql} ({Column(parent.key).sql}) ON DELETE {draw.pick_from(ACTIONS)}"
+        f" REFERENCES {table} ({Column(key).sql}) ON DELETE {draw.pick_from(ACTIONS)}"
         f" ON UPDATE {draw.pick_from(ACTIONS)}{draw.pick('', ' DEFERRABLE INITIALLY DEFERRED')}"
     )
 

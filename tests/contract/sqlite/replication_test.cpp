@@ -32,6 +32,14 @@ TEST_CASE("sqlite: keys change places") {
        "= a + 20"});
 }
 
+TEST_CASE("sqlite: a counter that dropping another table begins") {
+  run({"CREATE TABLE history (id INTEGER PRIMARY KEY AUTOINCREMENT)",
+       "CREATE TABLE tree (id PRIMARY KEY, parent REFERENCES tree ON DELETE SET NULL)",
+       "CREATE TABLE leaf (parent REFERENCES tree ON DELETE SET NULL)",
+       "CREATE TRIGGER g AFTER UPDATE ON leaf BEGIN INSERT INTO history VALUES (NULL); END",
+       "DROP TABLE tree"});
+}
+
 TEST_CASE("sqlite: constraints that say what a conflict does") {
   run(
       {"CREATE TABLE t (a INTEGER PRIMARY KEY ON CONFLICT REPLACE, b UNIQUE ON CONFLICT ROLLBACK, "

@@ -1,6 +1,5 @@
 // Tests statements with which SQLite would damage a sound database.
-#include <sqlite3.h>
-
+#include "core/storage/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {
@@ -55,22 +54,84 @@ TEST_CASE("sqlite: a table with the last row id takes other writes") {
   check_sound(engine);
 }
 
-TEST_CASE("sqlite: an ON CONFLICT clause that repeats another one cannot damage an index") {
-  for (const std::string again : {"b", "(\"B\") COLLATE binary DESC", "main.t.[b]"}) {
-    INFO(again);
+// Runs each text as its own transaction.
+void check_sound_after(const std::vector<std::string>& sql) {
+  TestEngine engine("sqlite");
+  INFO(sql.back());
+  for (const std::string& each : sql) engine.apply(Batch{transaction({any_rows(each)})});
+  check_sound(engine);
+}
+
+TEST_CASE("sqlite: an upsert that may also replace cannot damage an index") {
+  check_sound_after(
+      {"CREATE TABLE t (a INTEGER PRIMARY KEY, b UNIQUE)", "INSERT INTO t VALUES (1, 2)",
+       "REPLACE INTO t VALUES (1, 3) ON CONFLICT (b) DO NOTHING ON CONFLICT (b) DO NOTHING"});
+  check_sound_after({"CREATE TABLE t (a INTEGER PRIMARY KEY, b UNIQUE)",
+                     "INSERT INTO t VALUES (1, 2)",
+                     "INSERT INTO t VALUES (1, 3) ON CONFLICT (b) DO NOTHING ON CONFLICT (b) DO "
+                     "NOTHING ON CONFLICT DO UPDATE SET b = 4"});
+  const std::string table =
+      "CREATE TABLE t (a INTEGER PRIMARY KEY ON CONFLICT REPLACE, b UNIQUE, c UNIQUE ON CONFLICT "
+      "IGNORE)";
+  const std::string rows = "INSERT INTO t VALUES (1, 3, 3), (4, 1, 2)";
+  const std::string upsert = "INSERT INTO t VALUES (1, 2, 2) ON CONFLICT (b) DO NOTHING";
+  check_sound_after({table, rows, upsert});
+  check_sound_after({table, rows, "CREATE VIEW v AS SELECT 1 AS a",
+                     "CREATE TRIGGER g INSTEAD OF INSERT ON V BEGIN " + upsert + "; END",
+                     "INSERT INTO v VALUES (1)"});
+}
+
+TEST_CASE(
+    "sqlite: a foreign key that changes a row while it replaces another cannot damage an index") {
+  check_sound_after(
+      {"CREATE TABLE t (id INTEGER PRIMARY KEY, name UNIQUE, parent REFERENCES t ON DELETE SET "
+       "NULL)",
+       "CREATE INDEX i ON t (parent)", "INSERT INTO t VALUES (1, 'a', NULL), (2, 'b', 1)",
+       "UPDATE OR REPLACE t SET name = 'a' WHERE id = 2"});
+}
+
+TEST_CASE("sqlite: a default that changes its type cannot damage an index") {
+  check_sound_after({"CREATE TABLE t (a)", "INSERT INTO t VALUES (1)",
+                     "ALTER TABLE t ADD e TEXT DEFAULT true", "CREATE INDEX i ON t (e)",
+                     "UPDATE t SET a = 2"});
+}
+
+TEST_CASE("sqlite: a row that vanishes under an upsert does not count as damage") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a, b UNIQUE, c)",
+                "INSERT INTO t VALUES (1, 2.5, 3), ('a', 1, 3), (1, 4, 1)",
+                "CREATE TRIGGER g AFTER DELETE ON t BEGIN INSERT INTO t VALUES (4, old.b, 1); END",
+                "CREATE TRIGGER h BEFORE UPDATE ON t BEGIN DELETE FROM t WHERE c = 3; END"});
+  const Transaction upsert = transaction(
+      {statement("INSERT INTO t SELECT a, a, a FROM t WHERE 1 ON CONFLICT DO UPDATE SET c = 1")});
+  const Transaction other = transaction({statement("INSERT INTO t (a) VALUES (9)")});
+  PreparedBatch prepared =
+      expect_value(prepare_batch(*engine, {other, upsert, other, upsert, other}, {}));
+  CHECK(prepared.outcome().transactions[3].error().code == ErrorCode::sql_error);
+  engine.commit(std::move(prepared), {100, 1});
+  CHECK(engine.value("SELECT count(*) FROM t WHERE a = 9") == integer(3));
+  check_sound(engine);
+}
+
+TEST_CASE("sqlite: copying a whole table cannot put text into a STRICT column of BLOBs") {
+  for (const std::string options : {"STRICT", "STRICT, WITHOUT ROWID"}) {
     TestEngine engine("sqlite");
-    engine.apply(
-        {"CREATE TABLE t (a INTEGER PRIMARY KEY, b TEXT UNIQUE)", "INSERT INTO t VALUES (1, 2)",
-         "INSERT INTO t VALUES (1, 2) ON CONFLICT (b) DO NOTHING ON CONFLICT (a) DO NOTHING"});
-    const std::string sql =
-        "REPLACE INTO t VALUES (1, 3) ON CONFLICT (b) DO UPDATE SET a = 4 ON CONFLICT (" + again +
-        ") DO UPDATE SET a = 4";
-    if (sqlite3_libversion_number() < 3'045'002) {
-      CHECK(engine.failure(sql).code == ErrorCode::forbidden_sql);
-    } else {
-      engine.apply({sql});
-    }
+    engine.apply({"CREATE TABLE a (k INT PRIMARY KEY, x ANY) " + options,
+                  "CREATE TABLE b (k INT PRIMARY KEY, x blob) " + options,
+                  "INSERT INTO a VALUES (1, 't')"});
+    CHECK(engine.failure("INSERT INTO b SELECT * FROM a").code == ErrorCode::constraint_failed);
+    engine.apply({"UPDATE a SET x = x'00'", "INSERT INTO b SELECT * FROM a", "UPDATE b SET k = 2"});
     check_sound(engine);
+  }
+}
+
+TEST_CASE("sqlite: an option of the trigram tokenizer needs a value") {
+  TestEngine engine("sqlite");
+  for (const std::string tokenizer : {"trigram", "porter trigram"}) {
+    CHECK(engine
+              .failure("CREATE VIRTUAL TABLE f USING fts5 (a, tokenize = '" + tokenizer +
+                       " case_sensitive')")
+              .code == ErrorCode::sql_error);
   }
 }
 
