@@ -81,7 +81,7 @@ void ChangeCapture::begin() {
   parts_.clear();
   writer_.bytes().clear();
   named_table_ = nullptr;
-  is_sealed_ = must_be_applied_ = spends_row_ids_ = has_schema_ = false;
+  is_sealed_ = must_be_applied_ = has_schema_ = false;
 }
 
 void ChangeCapture::forget_touches() {
@@ -120,13 +120,6 @@ int ChangeCapture::on_commit(void* self) {
   return static_cast<ChangeCapture*>(self)->must_be_applied_ ? 1 : 0;
 }
 
-// Returns true if the new row of sqlite_sequence leaves its table no more rowids.
-bool ChangeCapture::counts_to_end(sqlite3* database) {
-  sqlite3_value* last = nullptr;
-  sqlite3_preupdate_new(database, 1, &last);
-  return last != nullptr && sqlite3_value_int64(last) == kLastRowId;
-}
-
 void ChangeCapture::on_change(void* self, sqlite3* database, int operation, const char*,
                               const char* table, long long old_id, long long new_id) {
   // Lift the memory limit, because a value that cannot be allocated would read as NULL.
@@ -134,10 +127,6 @@ void ChangeCapture::on_change(void* self, sqlite3* database, int operation, cons
   ChangeCapture& capture = *static_cast<ChangeCapture*>(self);
   const std::string_view name(table);
   if (is_cluster_object(table)) return;
-  if (operation != SQLITE_DELETE) {
-    capture.spends_row_ids_ |=
-        name == "sqlite_sequence" ? counts_to_end(database) : new_id == kLastRowId;
-  }
   // Statistics are local to each node, and sqlite_sequence is compared as a whole.
   if (name.starts_with("sqlite_")) return;
   if (capture.is_sealed_) {

@@ -102,10 +102,6 @@ class ChangeCapture {
   // Must be called after COMMIT.
   void committed() { is_ahead_ = false; }
 
-  // Whether the last possible rowid has been written since begin(), even by a statement that was
-  // rolled back.
-  bool spends_row_ids() const { return spends_row_ids_; }
-
  private:
   // Special values of Touch::former.
   static constexpr std::uint64_t kUnknown = 0;
@@ -152,7 +148,6 @@ class ChangeCapture {
   static void on_change(void* self, sqlite3* database, int operation, const char* schema,
                         const char* table, long long old_id, long long new_id);
   static int on_commit(void* self);
-  static bool counts_to_end(sqlite3* database);
   void note(sqlite3* database, int operation, Table& table, std::int64_t old_id,
             std::int64_t new_id);
   static std::int64_t put_key(sqlite3* database, Table& table, int operation, bool is_new);
@@ -237,7 +232,6 @@ class ChangeCapture {
   bool is_ahead_ = false;
   bool is_sealed_ = false;
   bool must_be_applied_ = false;
-  bool spends_row_ids_ = false;
   std::string wrong_type_;
 };
 

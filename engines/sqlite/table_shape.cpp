@@ -14,9 +14,6 @@
 namespace quorate {
 namespace {
 
-// A single statement may use up this many without leaving a row, because ON CONFLICT DO NOTHING
-// takes a rowid first.
-constexpr std::int64_t kFewRowIds = 1'000'000'000;
 // Maximum number of columns in a statement, including the rowid.
 constexpr std::size_t kMaxColumns = 2'000;
 
@@ -260,25 +257,6 @@ std::string find_unaddressable_table(SQLite::Database& database) {
     if (shapes.find(name) == nullptr) return name;
   }
   return {};
-}
-
-bool is_low_on_rowids(SQLite::Database& database) {
-  SQLite::Statement candidates(
-      database,
-      "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND sql LIKE '%AUTOINCREMENT%'");
-  TableShapes shapes(database);
-  while (candidates.executeStep()) {
-    const TableShape* shape = shapes.find(candidates.getColumn(0).getString());
-    if (shape == nullptr || !shape->is_autoincrement) continue;
-    SQLite::Statement last(
-        database, "SELECT (SELECT max(" + shape->row_id + ") FROM main." + quoted(shape->name) +
-                      ") > ?1 OR EXISTS (SELECT 1 FROM " +
-                      "main.sqlite_sequence WHERE name = ?2 AND CAST(seq AS INTEGER) > ?1)");
-    last.bind(1, kLastRowId - kFewRowIds);
-    last.bind(2, shape->name);
-    if (last.executeStep() && last.getColumn(0).getInt() != 0) return true;
-  }
-  return false;
 }
 
 std::unexpected<Error> unaddressable(const std::string& table) {

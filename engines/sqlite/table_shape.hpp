@@ -120,7 +120,4 @@ class TableShapes {
 std::string find_unaddressable_table(SQLite::Database& database);
 std::unexpected<Error> unaddressable(const std::string& table);
 
-// Returns true if an AUTOINCREMENT table has few rowids left, or none. Throws SQLite::Exception.
-bool is_low_on_rowids(SQLite::Database& database);
-
 }  // namespace quorate

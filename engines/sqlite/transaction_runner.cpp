@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <ctime>
 #include <functional>
@@ -40,6 +41,21 @@ std::chrono::microseconds processor_time() {
   timespec time{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
   return std::chrono::seconds(time.tv_sec) + std::chrono::microseconds(time.tv_nsec / 1'000);
+}
+
+// SQLite also reports a full disk if an AUTOINCREMENT table has no rowid left. Returns true if it
+// is certain that neither the disk nor the limit on growth is the reason. Precondition: errno was 0
+// before the statement.
+bool has_room(sqlite3* database, const PrepareLimits& limits) {
+  constexpr std::uint64_t kLargestPageBytes = 65'536;
+  // Twice the size of the cache, whose new pages have not been written.
+  constexpr std::uint64_t kCachedBytes = 128UL * 1024 * 1024;
+  if (errno == ENOSPC) return false;
+  int written = 0;
+  int highest = 0;
+  sqlite3_db_status(database, SQLITE_DBSTATUS_CACHE_WRITE, &written, &highest, 0);
+  return kCachedBytes + kLargestPageBytes * static_cast<unsigned>(written) <
+         limits.growth_bytes / 2;
 }
 
 bool may_define(const Transaction& transaction) {
@@ -175,6 +191,7 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
   for (std::size_t i = 0; i < transaction.statements.size(); ++i) {
     const std::uint64_t schema_version = capture_.schema_version();
     const Statement& statement = transaction.statements[i];
+    errno = 0;
     Result<StatementResult> done = run_undoable(statement, transaction.rights, limits, budget);
     if (!done && done.error().code == ErrorCode::corrupt && capture_.may_have_caused_damage()) {
       // SQLite would refuse all further writes of this write transaction.
@@ -187,7 +204,10 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
     // if it has seen this failure before: what follows would be committed by itself.
     if (!is_ended()) done = check_repetition(statement, std::move(done));
     if (!done) {
-      Error error = statement_error(std::move(done.error()));
+      Error error = std::move(done.error());
+      if (error.code == ErrorCode::disk_full && has_room(connection_.handle(), limits))
+        error = {.code = ErrorCode::constraint_failed,
+                 .message = "An AUTOINCREMENT table has no row id left."};
       error.statement = i;
       return fail(std::move(error));
     }
@@ -353,16 +373,6 @@ Result<void> TransactionRunner::check_foreign_keys() const {
                     .message = "FOREIGN KEY constraint failed: at the end of the transaction a row "
                                "still refers to a missing one.",
                     .constraint = FailedConstraint{"foreign_key"}});
-}
-
-// An AUTOINCREMENT table without any rowids left also reports a full disk. That concerns only this
-// statement.
-Error TransactionRunner::statement_error(Error error) const {
-  if (error.code != ErrorCode::disk_full) return error;
-  if (!capture_.spends_row_ids() && !is_low_on_rowids(connection_.database())) return error;
-  return Error{
-      .code = ErrorCode::constraint_failed,
-      .message = "An AUTOINCREMENT table has no row id left, or the database has no room left."};
 }
 
 }  // namespace quorate

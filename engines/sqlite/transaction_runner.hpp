@@ -57,7 +57,6 @@ class TransactionRunner {
   void after_definition(const CompiledStatement& statement);
   Result<void> check_definitions() const;
   Result<void> check_foreign_keys() const;
-  Error statement_error(Error error) const;
   void begin();
   void ignore_references(bool ignores);
   void settle();

@@ -223,16 +223,15 @@ TEST_CASE("sqlite: a full disk fails the batch and leaves nothing behind") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (a)"});
   const Digest before = engine.digest();
-  expect_ok(engine->execute("PRAGMA max_page_count = 20"));
   const Statement big = statement("INSERT INTO t VALUES (randomblob(1000000))");
-  const Result<BatchOutcome> outcome = engine->prepare(
-      {transaction({statement("INSERT INTO t VALUES (1)")}), transaction({big})}, {});
+  const Result<BatchOutcome> outcome =
+      engine->prepare({transaction({statement("INSERT INTO t VALUES (1)")}), transaction({big})},
+                      {.growth_bytes = 80'000});
   REQUIRE_FALSE(outcome.has_value());
   CHECK(outcome.error().code == ErrorCode::disk_full);
   CHECK(engine.digest() == before);
   expect_ok(engine->check_health());
   CHECK(engine.value("SELECT count(*) FROM t") == integer(0));
-  expect_ok(engine->execute("PRAGMA max_page_count = 100000"));
   engine.apply(Batch{transaction({big})});
   expect_ok(engine->check_health());
 }

@@ -125,6 +125,15 @@ TEST_CASE("sqlite: copying a whole table cannot put text into a STRICT column of
   }
 }
 
+TEST_CASE("sqlite: an ignored row that takes the last id does not make the disk seem full") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, v UNIQUE)",
+                "INSERT INTO t VALUES (1, 1)"});
+  const Error error =
+      engine.failure("INSERT OR IGNORE INTO t VALUES (9223372036854775807, 1), (NULL, 2)");
+  CHECK(error.code == ErrorCode::constraint_failed);
+}
+
 TEST_CASE("sqlite: an option of the trigram tokenizer needs a value") {
   TestEngine engine("sqlite");
   for (const std::string tokenizer : {"trigram", "porter trigram"}) {
