@@ -23,6 +23,29 @@ void check_witness(const ServeConfig& config, std::vector<std::string>& errors) 
     errors.push_back("A witness needs --cluster or --join, which name nodes of its cluster.");
 }
 
+// Finds files that would be used for two things, including those that SQLite keeps beside a
+// database.
+void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
+  std::set<std::filesystem::path> paths;
+  const auto is_new = [&paths](const std::string& path) {
+    if (path.empty()) return true;
+    std::error_code unresolved;
+    const std::filesystem::path whole = std::filesystem::absolute(path).lexically_normal();
+    const std::filesystem::path resolved = std::filesystem::weakly_canonical(whole, unresolved);
+    return paths.insert(unresolved ? whole : resolved).second;
+  };
+  for (const NodeConfig& node : config.cluster.nodes) {
+    if (node.log.empty()) continue;
+    std::vector<std::string> files{node.database, node.log};
+    if (!node.database.empty())
+      files.insert(files.end(), {node.database + "-wal", node.database + "-shm"});
+    const auto shared = std::ranges::find_if_not(files, is_new);
+    if (shared != files.end()) errors.push_back("Two nodes cannot share the file " + *shared + ".");
+  }
+  if (!is_new(config.audit_log))
+    errors.push_back("--audit-log names " + config.audit_log + ", which belongs to a database.");
+}
+
 void check_together(const ServeConfig& config, std::vector<std::string>& errors) {
   const CoreLimits& limits = config.cluster.limits;
   const Timing& timing = config.cluster.timing;
@@ -98,15 +121,7 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
     errors.push_back("--peer-listen " + member.listen_host +
                      " needs --peer-advertise HOST:PORT, where the other nodes reach this one.");
   }
-  std::set<std::string> paths;
-  for (const NodeConfig& node : config.cluster.nodes) {
-    for (const std::string& path : {node.database, node.log}) {
-      if (path.empty() || node.log.empty()) continue;
-      const std::filesystem::path file = std::filesystem::absolute(path).lexically_normal();
-      if (!paths.insert(file.string()).second)
-        errors.push_back("Two nodes cannot share the file " + path + ".");
-    }
-  }
+  check_paths(config, errors);
   if (limits.default_timeout > limits.max_timeout) {
     errors.push_back("--default-timeout-ms must not be longer than --max-timeout-ms.");
   }

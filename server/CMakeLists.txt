@@ -23,6 +23,7 @@ configure_file(api/docs_script.cpp.in docs_script.cpp @ONLY)
 add_subdirectory(console)
 
 add_library(quorate_server STATIC
+  access_options.cpp
   account_commands.cpp
   api_client.cpp
   certs_command.cpp
@@ -36,7 +37,6 @@ add_library(quorate_server STATIC
   recover_command.cpp
   serve_command.cpp
   spare_memory.cpp
-  access/access_options.cpp
   access/audit_log.cpp
   access/audit_notes.cpp
   access/authenticator.cpp

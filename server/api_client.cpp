@@ -89,7 +89,7 @@ Result<JsonTree> ApiClient::send(const Request& request) {
     if (answer.json) return std::move(answer.json);
     Error& error = answer.json.error();
     // An attempt that was turned away says nothing about an earlier one.
-    if (may_be_applied && answer.may_repeat) error.outcome = Outcome::unknown;
+    if (may_be_applied && !answer.is_decided) error.outcome = Outcome::unknown;
     may_be_applied = error.outcome == Outcome::unknown;
     if (!answer.may_repeat || is_cancelled || std::chrono::steady_clock::now() > latest) {
       if (is_cancelled && answer.may_repeat) error.message = kCancelled;
@@ -150,7 +150,10 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
                         is_unknown ? Outcome::unknown : Outcome::not_applied);
     if (json["params_index"].is_number_unsigned())
       failure.error().params_index = json["params_index"].get<std::size_t>();
-    return {.json = std::move(failure), .may_repeat = may_repeat && json.value("retryable", false)};
+    return {.json = std::move(failure),
+            .may_repeat = may_repeat && json.value("retryable", false),
+            .is_decided =
+                response->status == 400 || response->status == 409 || response->status == 422};
   }
   std::string said = response->body.substr(0, kMostSaid);
   said.erase(said.find_last_not_of("\r\n ") + 1);
@@ -158,7 +161,7 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
                        url() + " answered with status " + std::to_string(response->status) +
                            (said.empty() ? "." : ": " + said),
                        // A proxy may have passed the request on.
-                       response->status >= 500 ? Outcome::unknown : Outcome::not_applied),
+                       response->status / 100 != 4 ? Outcome::unknown : Outcome::not_applied),
           .may_repeat = may_repeat};
 }
 

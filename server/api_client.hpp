@@ -58,6 +58,8 @@ class ApiClient {
     Result<JsonTree> json;
     // Another node, or the same one later, may answer better.
     bool may_repeat = false;
+    // The request got as far as its idempotency key, so the answer holds for earlier attempts too.
+    bool is_decided = false;
   };
 
   Result<JsonTree> send(const Request& request);

@@ -127,6 +127,7 @@ CLI::App& add_serve(CLI::App& app, ServeFlags& flags) {
 
 constexpr std::string_view kConfigFooter =
     "Give the options that `quorate serve` is started with, in the same environment.\n"
+    "It opens no database, so only the server finds out if one belongs to another cluster.\n"
     "\n"
     "Example:\n"
     "  quorate config check --config /etc/quorate/quorate.toml\n";

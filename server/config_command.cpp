@@ -8,7 +8,7 @@
 #include <set>
 
 #include "core/storage/file.hpp"
-#include "server/access/access_options.hpp"
+#include "server/access_options.hpp"
 #include "server/backup/backup_store.hpp"
 #include "server/cluster/file_access.hpp"
 #include "server/json/json_writer.hpp"

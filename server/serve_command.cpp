@@ -19,8 +19,8 @@
 
 #include "core/memory_budget.hpp"
 #include "core/statement_times.hpp"
-#include "server/access/access_options.hpp"
 #include "server/access/first_admin.hpp"
+#include "server/access_options.hpp"
 #include "server/api/api.hpp"
 #include "server/api/trace_exporter.hpp"
 #include "server/cluster/cluster_member.hpp"

@@ -3,12 +3,20 @@
 #include <utility>
 
 namespace quorate {
+namespace {
+
+constexpr std::string_view kUnmatchedQuotes =
+    "quotes that do not end with their field. A quote within quotes is doubled.";
+constexpr std::string_view kCarriageReturn =
+    "a carriage return outside of quotes. Lines must end with LF or CRLF.";
+
+}  // namespace
 
 std::optional<CsvRecord> CsvReader::next() {
   constexpr int kEnd = std::istream::traits_type::eof();
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   line_ = next_line_;
-  is_malformed_ = false;
+  fault_ = {};
   int c = input_.get();
   if (c == kEnd) return std::nullopt;
   CsvRecord record(1);
@@ -31,12 +39,13 @@ std::optional<CsvRecord> CsvReader::next() {
     } else if (c == '\n') {
       break;
     } else if (c != '\r' || input_.peek() != '\n') {
-      is_malformed_ |= field.is_quoted;
+      if (field.is_quoted) fault_ = kUnmatchedQuotes;
+      if (c == '\r') fault_ = kCarriageReturn;
       field.text += static_cast<char>(c);
       if (line_ == 1 && record.size() == 1 && field.text == kByteOrderMark) field.text.clear();
     }
   }
-  is_malformed_ |= is_in_quotes;
+  if (is_in_quotes) fault_ = kUnmatchedQuotes;
   return record;
 }
 

@@ -24,15 +24,14 @@ class CsvReader {
   std::optional<CsvRecord> next();
   // Number of the line on which the last record began.
   std::size_t line() const { return line_; }
-  // Whether the last record has quotes that do not end, or end before their field does. A quote is
-  // probably missing then.
-  bool is_malformed() const { return is_malformed_; }
+  // What is wrong with the last record, to follow "Line N has"; empty if nothing is.
+  std::string_view fault() const { return fault_; }
 
  private:
   std::istream& input_;
   std::size_t line_ = 0;
   std::size_t next_line_ = 1;
-  bool is_malformed_ = false;
+  std::string_view fault_;
 };
 
 // Appends the field, in quotes if necessary.

@@ -65,11 +65,10 @@ Result<std::vector<std::string>> read_header(const CsvRecord& header,
   return named;
 }
 
-std::unexpected<Error> unmatched_quotes(std::size_t line) {
-  return fail(
-      ErrorCode::malformed_request,
-      "Line " + std::to_string(line) +
-          " has quotes that do not end with their field. A quote within quotes is doubled.");
+Result<void> check_record(const CsvReader& reader) {
+  if (reader.fault().empty()) return {};
+  return fail(ErrorCode::malformed_request,
+              "Line " + std::to_string(reader.line()) + " has " + std::string(reader.fault()));
 }
 
 class Importer {
@@ -82,12 +81,13 @@ class Importer {
            join(std::vector<std::string>(columns_, "?")) + ")";
   }
 
-  std::size_t inserted() const { return inserted_; }
+  std::size_t inserted() const { return inserted_ - ignored_; }
+  std::size_t ignored() const { return ignored_; }
 
   // Says what is in the table after a failure.
   std::string progress_text() const {
     if (inserted_ == 0) return " No rows were inserted before that.";
-    return " The " + std::to_string(inserted_) + " rows before line " +
+    return " The " + std::to_string(inserted()) + " rows before line " +
            std::to_string(lines_.front()) + " were inserted.";
   }
 
@@ -95,7 +95,7 @@ class Importer {
     const std::size_t line = reader.line();
     if (rows_.empty()) lines_.clear();
     lines_.push_back(line);
-    if (reader.is_malformed()) return unmatched_quotes(line);
+    if (auto valid = check_record(reader); !valid) return valid;
     if (record.size() != columns_) {
       return fail(ErrorCode::malformed_request,
                   "Line " + std::to_string(line) + " has " + std::to_string(record.size()) +
@@ -125,6 +125,7 @@ class Importer {
     auto done = server_.send_once("/v1/transactions", {{"statements", {statement}}});
     if (done) {
       inserted_ += count;
+      ignored_ += count - std::min(count, (*done)["results"][0].value("rows_affected", count));
       lines_ = {lines_.back() + 1};
       return {};
     }
@@ -146,6 +147,8 @@ class Importer {
   std::vector<std::size_t> lines_;
   std::size_t bytes_ = 0;
   std::size_t inserted_ = 0;
+  // Those of them that a constraint or trigger has left out.
+  std::size_t ignored_ = 0;
 };
 
 }  // namespace
@@ -161,7 +164,7 @@ Result<Imported> import_csv(ApiClient& server, const std::string& file, const st
   CsvReader reader(input);
   std::optional<CsvRecord> record = reader.next();
   if (!record) return Imported{};
-  if (reader.is_malformed()) return unmatched_quotes(1);
+  if (auto valid = check_record(reader); !valid) return fail(valid);
   Result<std::vector<std::string>> columns = find_columns(server, table);
   if (!columns) return fail(columns);
   const bool is_new = columns->empty();
@@ -193,7 +196,9 @@ Result<Imported> import_csv(ApiClient& server, const std::string& file, const st
   if (done && input.bad())
     done = fail(ErrorCode::io_error, "Cannot read the rest of " + file + ".");
   if (done) done = importer.send();
-  if (done) return Imported{.rows = importer.inserted(), .is_new_table = is_new};
+  if (done)
+    return Imported{
+        .rows = importer.inserted(), .ignored = importer.ignored(), .is_new_table = is_new};
   done.error().message += importer.progress_text();
   return fail(done);
 }

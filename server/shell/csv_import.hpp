@@ -10,6 +10,8 @@ namespace quorate {
 
 struct Imported {
   std::size_t rows = 0;
+  // Rows that a constraint or trigger has left out.
+  std::size_t ignored = 0;
   bool is_new_table = false;
 };
 

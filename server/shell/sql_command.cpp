@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 #include <clocale>
+#include <csignal>
 #include <cstdlib>
 #include <iostream>
 #include <memory>
@@ -22,18 +23,22 @@ struct Flags : ServerFlags {
   std::string format = "table";
 };
 
-// Ctrl-C cancels the request, so that the shell can say what was applied.
 std::atomic<bool>* cancelled = nullptr;
+volatile std::sig_atomic_t last_signal = 0;
 
-void cancel_on_interrupt(std::atomic<bool>& is_cancelled) {
+// Lets the signal cancel the request, so that the shell can say what was applied.
+void cancel_on(int signal, std::atomic<bool>& is_cancelled) {
   cancelled = &is_cancelled;
   struct sigaction action{};
-  ::sigaction(SIGINT, nullptr, &action);
+  ::sigaction(signal, nullptr, &action);
   // A job in the background must go on.
   if (action.sa_handler == SIG_IGN && ::isatty(STDIN_FILENO) == 0) return;
-  action.sa_handler = [](int) { *cancelled = true; };
+  action.sa_handler = [](int received) {
+    last_signal = received;
+    *cancelled = true;
+  };
   // Without SA_RESTART, it also ends the line that is being typed.
-  ::sigaction(SIGINT, &action, nullptr);
+  ::sigaction(signal, &action, nullptr);
 }
 
 std::string history_file() {
@@ -86,15 +91,16 @@ int run_sql(Flags& flags) {
                  std::cerr, is_interactive);
   shell.printer.format = *parse_result_format(flags.format);
   shell.printer.width = terminal_width();
-  cancel_on_interrupt(flags.server.is_cancelled);
+  cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
+  cancel_on(SIGTERM, flags.server.is_cancelled);
   std::istringstream given(flags.sql);
   const int status = run_script(flags.server, shell, flags.sql.empty() ? std::cin : given);
   if (flags.server.is_cancelled) {
     // The calling shell stops its own script only if this process ends by the signal.
     std::cout.flush();
-    ::signal(SIGINT, SIG_DFL);
-    ::raise(SIGINT);
+    ::signal(last_signal, SIG_DFL);
+    ::raise(last_signal);
   }
   return status;
 }

@@ -275,7 +275,12 @@ void SqlShell::show_time() {
   out_ << std::fixed << std::setprecision(1) << took.count() << " ms" << std::endl;
 }
 
+void SqlShell::warn_of_transaction() {
+  if (transaction_) errors_ << "This leaves out the changes of the open transaction.\n";
+}
+
 bool SqlShell::show_tables() {
+  warn_of_transaction();
   const Result<JsonTree> answer = server_.send("GET", "/v1/tables");
   if (!answer) return fail_with(answer.error().message);
   for (const JsonTree& table : (*answer)["tables"]) {
@@ -287,6 +292,8 @@ bool SqlShell::show_tables() {
 }
 
 bool SqlShell::show_schema(const std::string& table) {
+  if (dialect_ != SqlDialect::sqlite && table.empty()) return show_tables();
+  warn_of_transaction();
   if (dialect_ == SqlDialect::sqlite) {
     const Result<JsonTree> answer =
         server_.send("POST", "/v1/query", {{"sql", kSchema}, {"params", {table}}});
@@ -299,7 +306,6 @@ bool SqlShell::show_schema(const std::string& table) {
       return fail_with("There is no table " + table + ".");
     return true;
   }
-  if (table.empty()) return show_tables();
   const Result<JsonTree> answer = server_.send("GET", "/v1/tables/" + table);
   if (!answer) return fail_with(answer.error().message);
   JsonTree rows = JsonTree::array();
@@ -320,6 +326,7 @@ bool SqlShell::import_file(std::vector<std::string> arguments) {
   const Result<Imported> done = import_csv(server_, arguments[0], arguments[1], has_header);
   if (!done) return fail_with(done.error().message);
   out_ << "imported " << rows_text(done->rows);
+  if (done->ignored != 0) out_ << "; the table ignored " << rows_text(done->ignored);
   if (done->is_new_table) out_ << " into the new table " << on_one_line(arguments[1]);
   out_ << "\n";
   return true;

@@ -59,6 +59,7 @@ class SqlShell {
   void show_time();
   bool fail_with(const std::string& message);
 
+  void warn_of_transaction();
   bool show_tables();
   bool show_schema(const std::string& table);
   bool import_file(std::vector<std::string> arguments);

@@ -228,12 +228,17 @@ def test_the_configuration_can_be_checked_without_starting(tmp_path):
 
 def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
     (tmp_path / "junk").write_text("{")
+    (tmp_path / "a.db").touch()
+    (tmp_path / "link.db").symlink_to("a.db")
     member = ("--peer-listen", "127.0.0.1:7001", "--cluster", "a=127.0.0.1:7001")
     for arguments, message in (
         (("--admin-token-file", "junk"), "at least 20 characters"),
         (("--jwt-keys", "junk", "--jwt-issuer", "i", "--jwt-audience", "a"), "junk"),
         (("--db", "junk"), "not a SQLite database"),
         (("--db", "."), "not a SQLite database"),
+        (("--db", "a.db", "--audit-log", "a.db-wal"), "belongs to a database"),
+        (("--db", "a.db", "--db", "a.db-wal"), "cannot share"),
+        (("--db", "a.db", "--db", "link.db"), "cannot share"),
         (("--audit-log", "."), "is a directory"),
         (("--witness", *member, "--audit-log", "audit"), "no option --audit-log"),
         (("--node-id", "a", *member, "--listen", "localhost:7001"), "different ports"),

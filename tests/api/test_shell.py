@@ -119,7 +119,16 @@ def test_a_missing_quote_merges_no_rows(server, sql, tmp_path):
         path.write_text(text)
         result = sql(f".import {path} person")
         assert result.returncode == 1 and f"Line {line} has quotes" in result.stderr
+    path.write_bytes(b"a,b\r1,2\r")
+    assert "Line 1 has a carriage return" in sql(f".import {path} absent").stderr
     assert server.rows("SELECT count(*) FROM person") == [[0]]
+
+
+def test_ignored_rows_are_not_counted_as_imported(server, sql, tmp_path):
+    (tmp_path / "twice.csv").write_text("a\n1\n1\n2\n")
+    server.must_write("CREATE TABLE once (a INTEGER PRIMARY KEY ON CONFLICT IGNORE)")
+    assert sql(f".import {tmp_path}/twice.csv once").stdout == "imported 2 rows; the table ignored 1 row\n"
+    server.must_write("DROP TABLE once")
 
 
 def test_only_a_byte_order_mark_is_skipped(server, sql, tmp_path):
@@ -143,7 +152,7 @@ def test_a_failed_import_says_where_to_go_on(server, sql, tmp_path):
     assert sql(f".import {path} person").stdout == "imported 200 rows\n"
 
 
-@pytest.mark.parametrize("ending", ["interrupt", "server gone"])
+@pytest.mark.parametrize("ending", [signal.SIGINT, signal.SIGTERM, None], ids=["SIGINT", "SIGTERM", "server gone"])
 def test_an_import_without_a_response_says_that_it_may_be_applied(tmp_path, ending):
     """The server takes the second transaction, and never responds to it."""
     (tmp_path / "rows.csv").write_text("id\n" + "1\n" * 12_000)
@@ -151,7 +160,7 @@ def test_an_import_without_a_response_says_that_it_may_be_applied(tmp_path, endi
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
-            body = json.dumps({"nodes": [], "leader": "n1", "columns": [{"name": "id"}]}).encode()
+            body = json.dumps({"nodes": [], "leader": "n1", "columns": [{"name": "id"}], "results": [{}]}).encode()
             self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
 
         def do_POST(self):
@@ -168,13 +177,13 @@ def test_an_import_without_a_response_says_that_it_may_be_applied(tmp_path, endi
         assert taken.wait(60)
         fake.shutdown()
         fake.socket.close()
-        if ending == "interrupt":
-            shell.send_signal(signal.SIGINT)
+        if ending:
+            shell.send_signal(ending)
         else:
             over.set()
         said = shell.communicate(timeout=60)[1]
         over.set()
-    assert shell.returncode == (-signal.SIGINT if ending == "interrupt" else 1)
+    assert shell.returncode == (-ending if ending else 1)
     assert "Lines 5002 to 10001: " in said and "It may have been applied. The 5000 rows before line 5002 were inserted." in said
 
 

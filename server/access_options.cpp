@@ -1,4 +1,4 @@
-#include "server/access/access_options.hpp"
+#include "server/access_options.hpp"
 
 #include <filesystem>
 #include <fstream>
