@@ -74,6 +74,7 @@ add_library(quorate_engines STATIC
   sqlite/table_descriptions.cpp
   sqlite/table_shape.cpp
   sqlite/transaction_runner.cpp
+  sqlite/unfit_indexes.cpp
   sqlite/write_ahead_log.cpp
   sqlite/writer.cpp
 )

@@ -85,6 +85,7 @@ Authorizer::ClientScope::ClientScope(Authorizer& authorizer) : authorizer_(autho
   authorizer_.refusal_.clear();
   authorizer_.created_.clear();
   authorizer_.dropped_.clear();
+  authorizer_.altered_.clear();
   authorizer_.created_from_select_.clear();
   authorizer_.reach_ = {};
   authorizer_.uses_patterns_ = false;
@@ -192,6 +193,7 @@ int Authorizer::decide_definition(const Action& action) {
   }
   if (action.code == SQLITE_CREATE_TABLE) created_ = action.first;
   if (action.code == SQLITE_DROP_TABLE) dropped_ = action.first;
+  if (action.code == SQLITE_ALTER_TABLE) altered_ = action.second;
   if (writes && !is_connecting_table(action)) add(reach_.writes, action.first);
   return SQLITE_OK;
 }

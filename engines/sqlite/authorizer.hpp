@@ -45,6 +45,9 @@ class Authorizer {
   // The table that the last statement drops, or empty.
   const std::string& dropped_table() const { return dropped_; }
 
+  // The table that the last statement alters, or empty.
+  const std::string& altered_table() const { return altered_; }
+
   // What the last compiled statement touches.
   const StatementReach& reach() const { return reach_; }
   // Whether the last compiled statement uses LIKE or GLOB.
@@ -74,6 +77,7 @@ class Authorizer {
   std::string created_;
   std::string created_from_select_;
   std::string dropped_;
+  std::string altered_;
   StatementReach reach_;
   bool uses_patterns_ = false;
 };

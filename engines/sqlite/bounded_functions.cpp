@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <map>
 #include <memory>
@@ -21,12 +22,19 @@ namespace {
 
 using Arguments = sqlite3_value**;
 
+// Makes JSON functions treat a value as JSON, not as text.
+constexpr unsigned kJsonSubtype = 'J';
+
 RequestGuard& guard_of(sqlite3_context* call) {
   return *static_cast<RequestGuard*>(sqlite3_user_data(call));
 }
 
 struct FreeValue {
   void operator()(sqlite3_value* value) const { sqlite3_value_free(value); }
+};
+
+struct Finalize {
+  void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
 };
 
 // Returns the value as text. The pointer is null for NULL, or if there is not enough memory.
@@ -140,15 +148,23 @@ class Originals {
     sqlite3_open_v2(":memory:", &database_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nullptr);
   }
   ~Originals() {
-    for (const auto& [call, statement] : statements_) sqlite3_finalize(statement);
+    statements_.clear();
     sqlite3_close(database_);
   }
   Originals(const Originals&) = delete;
   Originals& operator=(const Originals&) = delete;
 
-  // Sets the result of `call` to that of SQLite's own function. `name` must be a string literal.
+  // Sets the result of `call` to that of SQLite's own function.
   void call(const char* name, sqlite3_context* call, int count, Arguments arguments) {
-    sqlite3_stmt* const statement = find(name, count);
+    const bool takes_json = std::string_view(name).starts_with("json");
+    std::string sql = std::string("SELECT ") + name + "(";
+    for (int i = 0; i < count; ++i) {
+      // A parameter loses its subtype.
+      const bool is_json =
+          takes_json && i >= 2 && sqlite3_value_subtype(arguments[i]) == kJsonSubtype;
+      sql.append(i == 0 ? "" : ",").append(is_json ? "json(?)" : "?");
+    }
+    sqlite3_stmt* const statement = find(sql += ')');
     for (int i = 0; i < count; ++i) sqlite3_bind_value(statement, i + 1, arguments[i]);
     if (sqlite3_step(statement) != SQLITE_ROW) {
       sqlite3_result_error(call, sqlite3_errmsg(database_), -1);
@@ -160,13 +176,15 @@ class Originals {
   }
 
  private:
-  sqlite3_stmt* find(const char* name, int count) {
-    sqlite3_stmt*& statement = statements_[{name, count}];
-    if (statement != nullptr) return statement;
+  sqlite3_stmt* find(const std::string& sql) {
+    constexpr std::size_t kMaxStatements = 64;
+    if (const auto found = statements_.find(sql); found != statements_.end())
+      return found->second.get();
     const RequestGuard::Scope uncounted;
-    std::string sql = std::string("SELECT ") + name + "(";
-    for (int i = 0; i < count; ++i) sql += i == 0 ? "?" : ", ?";
-    sqlite3_prepare_v2(database_, (sql + ")").c_str(), -1, &statement, nullptr);
+    if (statements_.size() == kMaxStatements) statements_.clear();
+    sqlite3_stmt* statement = nullptr;
+    sqlite3_prepare_v2(database_, sql.c_str(), -1, &statement, nullptr);
+    if (statement != nullptr) statements_[sql].reset(statement);
     return statement;
   }
 
@@ -177,8 +195,7 @@ class Originals {
   }
 
   sqlite3* database_ = nullptr;
-  // Keyed by name and number of arguments.
-  std::map<std::pair<std::string_view, int>, sqlite3_stmt*> statements_;
+  std::map<std::string, std::unique_ptr<sqlite3_stmt, Finalize>> statements_;
 };
 
 Originals& originals() {
@@ -229,9 +246,24 @@ void json_patch(sqlite3_context* call, int count, Arguments arguments) {
     return sqlite3_result_error(call, "json_patch() of such long texts would take too long", -1);
   }
   originals().call("json_patch", call, count, arguments);
-  // Makes other JSON functions treat the result as JSON, not as text.
-  constexpr unsigned kJson = 'J';
-  sqlite3_result_subtype(call, kJson);
+  sqlite3_result_subtype(call, kJsonSubtype);
+}
+
+constexpr std::array<const char*, 4> kJsonEditors{"json_set", "json_insert", "jsonb_set",
+                                                  "jsonb_insert"};
+
+// These create what a path names, with one recursive call for each step, until the stack overflows.
+template <std::size_t kEditor>
+void edit_json(sqlite3_context* call, int count, Arguments arguments) {
+  // SQLite cannot read anything deeper.
+  constexpr std::ptrdiff_t kMaxSteps = 2'000;
+  const auto begins_step = [](char byte) { return byte == '.' || byte == '['; };
+  for (int i = 1; i < count; i += 2) {
+    if (std::ranges::count_if(text_of(arguments[i]), begins_step) > kMaxSteps)
+      return sqlite3_result_error(call, "JSON path too deep", -1);
+  }
+  originals().call(kJsonEditors[kEditor], call, count, arguments);
+  if (kEditor < 2) sqlite3_result_subtype(call, kJsonSubtype);
 }
 
 // SQLite's own printf() returns NULL if the text is too long. This one fails.
@@ -272,7 +304,10 @@ using Function = void (*)(sqlite3_context*, int, Arguments);
 
 void install(sqlite3* database, RequestGuard& guard, const char* name, int arguments,
              Function function) {
-  const int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
+  int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
+#ifdef SQLITE_RESULT_SUBTYPE
+  if (std::string_view(name).starts_with("json")) flags |= SQLITE_SUBTYPE | SQLITE_RESULT_SUBTYPE;
+#endif
   const int code = sqlite3_create_function_v2(database, name, arguments, flags, &guard, function,
                                               nullptr, nullptr, nullptr);
   if (code != SQLITE_OK) throw SQLite::Exception(database, code);
@@ -289,6 +324,12 @@ void install_bounded_functions(sqlite3* database, RequestGuard& guard) {
     install(database, guard, "rtrim", arguments, trim<kBack>);
   }
   install(database, guard, "json_patch", 2, json_patch);
+  install(database, guard, kJsonEditors[0], -1, edit_json<0>);
+  install(database, guard, kJsonEditors[1], -1, edit_json<1>);
+  if (constexpr int kFirstWithJsonb = 3'045'000; sqlite3_libversion_number() >= kFirstWithJsonb) {
+    install(database, guard, kJsonEditors[2], -1, edit_json<2>);
+    install(database, guard, kJsonEditors[3], -1, edit_json<3>);
+  }
   install(database, guard, "printf", -1, format);
   install(database, guard, "format", -1, format);
 }

@@ -10,7 +10,8 @@ namespace quorate {
 class RequestGuard;
 
 // Installs instr(), replace(), trim(), ltrim(), rtrim(), json_patch() and printf(). printf() fails
-// if the text is too long, instead of returning NULL. The guard must outlive the connection. Throws
+// if the text is too long, instead of returning NULL. Also installs json_set() and json_insert(),
+// which refuse paths that would overflow the stack. The guard must outlive the connection. Throws
 // SQLite::Exception.
 void install_bounded_functions(sqlite3* database, RequestGuard& guard);
 

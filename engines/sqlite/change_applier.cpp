@@ -101,6 +101,19 @@ Result<void> ChangeApplier::apply(const Change& change) {
   if (skips_rows_) return {};
   if (table_ == nullptr)
     return fail(ErrorCode::corrupt, "The changes of a log entry name no table.");
+  try {
+    write_row(change);
+  } catch (const SQLite::Exception& failure) {
+    if (failure.getExtendedErrorCode() != SQLITE_CORRUPT_INDEX) throw;
+    // The index may be the same on all nodes, and then none of them could ever apply this entry.
+    differ("An index of the table " + table_->shape->name + " does not fit its rows.");
+    database_.exec("REINDEX main." + quoted(table_->shape->name));
+    write_row(change);
+  }
+  return {};
+}
+
+void ChangeApplier::write_row(const Change& change) {
   switch (change.kind) {
     case ChangeKind::insert: insert(*table_, change); break;
     case ChangeKind::replace: replace(*table_, change); break;
@@ -108,7 +121,6 @@ Result<void> ChangeApplier::apply(const Change& change) {
     case ChangeKind::clear: clear(*table_, change); break;
     default: remove(*table_, change);
   }
-  return {};
 }
 
 void ChangeApplier::define(const std::string& sql) {

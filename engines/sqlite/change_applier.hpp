@@ -50,6 +50,7 @@ class ChangeApplier {
   Table* find_table(std::string_view name);
   void forget_schema();
   Result<void> apply(const Change& change);
+  void write_row(const Change& change);
   void define(const std::string& sql);
   void insert(Table& table, const Change& change);
   void replace(Table& table, const Change& change);

@@ -44,9 +44,8 @@ Error client_error(Connection& connection) {
     error.code = ErrorCode::forbidden_sql;
     error.message = connection.authorizer().refusal();
   }
-  // This is not damage. SQLite itself builds such an index when a column is added that an index
-  // already names in double quotes, or whose default has another type. All replicas have the same
-  // index.
+  // This is not damage to the file. SQLite itself builds such indexes (unfit_indexes.hpp), and a
+  // database from elsewhere may have one on all replicas.
   if (sqlite3_extended_errcode(connection.handle()) == SQLITE_CORRUPT_INDEX) {
     error = {.code = ErrorCode::sql_error,
              .message = "An index does not fit the rows of its table. REINDEX rebuilds it."};
@@ -155,6 +154,7 @@ Result<CompiledStatement> CompiledStatement::compile(Connection& connection,
   statement.uses_patterns_ = connection.authorizer().uses_patterns();
   statement.creates_ = connection.authorizer().table_created_from_select();
   statement.drops_ = connection.authorizer().dropped_table();
+  statement.alters_ = connection.authorizer().altered_table();
   return statement;
 }
 

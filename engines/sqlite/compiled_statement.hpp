@@ -52,6 +52,8 @@ class CompiledStatement {
   const std::string& creates() const { return creates_; }
   // The table that it drops, or empty.
   const std::string& drops() const { return drops_; }
+  // The table that it alters, or empty.
+  const std::string& alters() const { return alters_; }
 
   // The tables that it writes to, and what ChangeCapture::expect() has found out about them.
   const std::vector<std::string>& writes() const { return reach_.writes; }
@@ -102,6 +104,7 @@ class CompiledStatement {
   std::optional<StatementReach> whole_reach_;
   std::string creates_;
   std::string drops_;
+  std::string alters_;
   KnownWrites known_;
   bool changes_view_ = false;
   bool uses_patterns_ = false;

@@ -11,6 +11,7 @@
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/table_descriptions.hpp"
 #include "engines/sqlite/table_shape.hpp"
+#include "engines/sqlite/unfit_indexes.hpp"
 #include "engines/sqlite/writer.hpp"
 
 namespace quorate {
@@ -84,8 +85,9 @@ Result<void> try_out(const std::filesystem::path& file) {
 }  // namespace
 
 Result<void> check_foreign(SQLite::Database& database) {
-  for (const auto check : {check_encoding, check_soundness, check_cluster_names,
-                           check_virtual_tables, check_rows_have_names, check_reads}) {
+  for (const auto check :
+       {check_encoding, check_soundness, check_cluster_names, check_virtual_tables,
+        check_rows_have_names, check_json_indexes, check_reads}) {
     if (auto passed = check(database); !passed) return passed;
   }
   return {};

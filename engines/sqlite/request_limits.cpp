@@ -25,6 +25,7 @@ void RequestGuard::begin(RequestLimits limits) {
   looked_at_ = 0;
   refusal_.reset();
   used_ = 0;
+  phrases = 0;
 }
 
 void RequestGuard::end() {

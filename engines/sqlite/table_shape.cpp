@@ -190,7 +190,8 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       if (!info.getColumn(4).isNull()) {
         column.default_bytes = value_of_default(info.getColumn(2).getString(),
                                                 info.getColumn(4).getString(), is_strict);
-        shape.must_be_applied |= does_default_change(column.default_bytes);
+        column.has_unfit_default = is_unfit_default(column.default_bytes);
+        shape.must_be_applied |= column.has_unfit_default;
       }
       shape.columns.push_back(std::move(column));
     }
@@ -238,8 +239,10 @@ std::string TableShapes::value_of_default(const std::string& type, const std::st
 
 // Must follow value_of_default(). An older row shows TEXT DEFAULT true as the integer 1, for
 // example, until it is written again.
-bool TableShapes::does_default_change(const std::string& bytes) {
-  if (bytes.empty() || scratch_->tryExec("UPDATE d SET x = 2") != SQLITE_OK) return false;
+bool TableShapes::is_unfit_default(const std::string& bytes) {
+  if (bytes.empty()) return false;
+  if (const int code = scratch_->tryExec("UPDATE d SET x = 2"); code != SQLITE_OK)
+    return code == SQLITE_CONSTRAINT;
   std::string written;
   RawStatement stored(scratch_->getHandle(), "SELECT c FROM d");
   if (stored.step()) put_canonical(written, stored.column(0));

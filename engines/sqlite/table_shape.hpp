@@ -35,6 +35,8 @@ struct ColumnShape {
   // The default as written by put_canonical(); empty if there is none. A row from before the column
   // was added may lack the value. SQLite then sometimes reports NULL and sometimes the default.
   std::string default_bytes;
+  // Writing such a row changes the value, or fails.
+  bool has_unfit_default = false;
 };
 
 // A column of a STRICT table whose type SQLite does not always check: a STORED generated one, or a
@@ -107,7 +109,7 @@ class TableShapes {
   bool builds_json(const TableShape& shape);
   std::string value_of_default(const std::string& type, const std::string& expression,
                                bool is_strict);
-  bool does_default_change(const std::string& bytes);
+  bool is_unfit_default(const std::string& bytes);
 
   SQLite::Database& database_;
   std::map<std::string, std::unique_ptr<TableShape>, std::less<>> shapes_;

@@ -16,6 +16,7 @@
 #include "engines/sqlite/repeatable.hpp"
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
+#include "engines/sqlite/unfit_indexes.hpp"
 
 namespace quorate {
 namespace {
@@ -268,6 +269,7 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   if (auto permitted = client.check_rights(rights); !permitted) return fail(permitted);
   capture_.expect(client.writes(), client.known_writes());
   const std::size_t schema_before = client.is_definition() ? schema_bytes(connection_.handle()) : 0;
+  std::optional<AlterCheck> alter;
   if (client.is_definition()) {
     if (limits.definitions) return std::unexpected(*limits.definitions);
     if (!client.drops().empty() && !ignores_references_) {
@@ -276,6 +278,7 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
     }
     settle();
     capture_.before_definition();
+    if (!client.alters().empty()) alter.emplace(connection_.database(), client.alters());
   }
   StatementResult result;
   {
@@ -298,6 +301,7 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   result.last_insert_id = sqlite3_last_insert_rowid(connection_.handle());
   if (client.is_definition()) {
     after_definition(client);
+    if (auto fits = alter ? alter->finish() : Result<void>(); !fits) return fail(fits);
     const std::size_t schema_now = schema_bytes(connection_.handle());
     if (schema_now > schema_before && schema_now > result_memory().limit() / kConnections) {
       return fail(ErrorCode::limit_exceeded,
@@ -361,6 +365,7 @@ void TransactionRunner::after_definition(const CompiledStatement& statement) {
 Result<void> TransactionRunner::check_definitions() const {
   if (const std::string table = find_unaddressable_table(connection_.database()); !table.empty())
     return unaddressable(table);
+  if (auto fits = check_json_indexes(connection_.database()); !fits) return fits;
   return check_cluster_names(connection_.database());
 }
 

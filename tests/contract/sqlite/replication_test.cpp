@@ -95,7 +95,7 @@ TEST_CASE("sqlite: large keys beside a REAL column, one row among many") {
        "DELETE FROM w WHERE id % 3 = 0", "REPLACE INTO w VALUES (7, 9007199254740994, 7)"});
   // Values that the leader does not touch must stay exactly as they are stored.
   run({"CREATE TABLE t (k PRIMARY KEY, v) WITHOUT ROWID", "INSERT INTO t VALUES (1, 1)",
-       "ALTER TABLE t ADD COLUMN z TEXT DEFAULT TRUE", "INSERT INTO t VALUES (1e300, 1, 'x')"});
+       "ALTER TABLE t ADD COLUMN z TEXT DEFAULT 1.50", "INSERT INTO t VALUES (1e300, 1, 'x')"});
 }
 
 TEST_CASE("sqlite: keys that are just too large for an integer") {
@@ -196,8 +196,10 @@ TEST_CASE("sqlite: a trigger that is back because the transaction that dropped i
 
 TEST_CASE("sqlite: an index that SQLite has built wrong fails the statement, not the node") {
   TestEngine engine("sqlite");
-  engine.apply({"CREATE TABLE t (a)", "INSERT INTO t VALUES (1)", "CREATE INDEX i ON t (\"z\")",
-                "ALTER TABLE t ADD COLUMN z"});
+  engine.detach_follower();
+  expect_ok(
+      engine->execute("CREATE TABLE t (a); INSERT INTO t VALUES (1); CREATE INDEX i ON t (\"z\"); "
+                      "ALTER TABLE t ADD z"));
   const Error error = engine.failure("DELETE FROM t");
   CHECK(error.code == ErrorCode::sql_error);
   CHECK(error.message.contains("REINDEX"));
@@ -210,10 +212,13 @@ TEST_CASE("sqlite: copies are compared although a VIRTUAL column cannot be compu
 }
 
 TEST_CASE("sqlite: JSON that is made of what a JSON function has returned") {
-  run({"CREATE TABLE t (a, s AS (json_array(a)) STORED, v AS (json_object('a', a)))",
+  run({"CREATE TABLE t (a, v AS (json_object('a', a)))",
        "CREATE INDEX i ON t (json_set('{}', '$.a', a))", "CREATE INDEX k ON t (v)",
        "INSERT INTO t VALUES (json_array(1))", "UPDATE t SET a = json(' [2] ')",
-       "INSERT INTO t VALUES (json('3'))", "DELETE FROM t WHERE a = '[2]'",
+       "DELETE FROM t WHERE a = '[2]'"});
+  run({"CREATE TABLE t (a, s AS (json_array(a)) STORED)", "INSERT INTO t VALUES (json_array(1))",
+       "UPDATE t SET a = json(' [2] ')", "INSERT INTO t VALUES (json('3'))",
+       "DELETE FROM t WHERE a = '[2]'",
        "SELECT CASE WHEN s = '[\"3\"]' THEN 1 ELSE abs(1 << 63) END FROM t"});
 }
 

@@ -1,4 +1,6 @@
 // Tests statements with which SQLite would damage a sound database.
+#include <sqlite3.h>
+
 #include "core/storage/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
@@ -91,9 +93,80 @@ TEST_CASE(
 }
 
 TEST_CASE("sqlite: a default that changes its type cannot damage an index") {
-  check_sound_after({"CREATE TABLE t (a)", "INSERT INTO t VALUES (1)",
-                     "ALTER TABLE t ADD e TEXT DEFAULT true", "CREATE INDEX i ON t (e)",
-                     "UPDATE t SET a = 2"});
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a)", "CREATE TABLE s (a INT) STRICT", "INSERT INTO s VALUES (1)",
+                "ALTER TABLE t ADD b TEXT DEFAULT true", "INSERT INTO t (a) VALUES (1)",
+                "ALTER TABLE t ADD c BOOLEAN DEFAULT true", "ALTER TABLE t ADD d TEXT DEFAULT 1.50",
+                "ALTER TABLE t ADD e REAL DEFAULT 0", "ALTER TABLE s ADD b TEXT DEFAULT 5"});
+  CHECK(engine.failure("ALTER TABLE s ADD c INT DEFAULT 'x'").code != ErrorCode::internal);
+  // Later versions of SQLite convert it.
+  if (sqlite3_libversion_number() < 3'041'000)
+    CHECK(engine.failure("ALTER TABLE t ADD f TEXT DEFAULT true").code == ErrorCode::forbidden_sql);
+  check_sound(engine);
+}
+
+TEST_CASE("sqlite: a column cannot take a name that an index uses for something else") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a, b)", "INSERT INTO t VALUES (1, 1)",
+                "CREATE INDEX i ON t (a + true, a || \"z\") WHERE rowid > 0"});
+  for (const std::string change :
+       {"ADD \"true\" DEFAULT 5", "ADD z", "ADD rowid", "RENAME b TO rowid"}) {
+    INFO(change);
+    CHECK(engine.failure("ALTER TABLE t " + change).code == ErrorCode::forbidden_sql);
+  }
+  engine.apply({"ALTER TABLE t ADD y", "ALTER TABLE t RENAME a TO c", "ALTER TABLE t DROP b",
+                "ALTER TABLE t RENAME TO u"});
+  check_sound(engine);
+}
+
+TEST_CASE("sqlite: an index cannot build JSON from a STORED column") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a, g AS (json(a)) STORED, v AS (json_array(g)))",
+                "CREATE INDEX i ON t (json_extract(g, '$.a'))"});
+  CHECK(engine.failure("CREATE INDEX j ON t (json_quote(g))").code == ErrorCode::forbidden_sql);
+  CHECK(engine.failure("CREATE INDEX j ON t (v)").code == ErrorCode::forbidden_sql);
+}
+
+TEST_CASE("sqlite: changes are applied even if an index does not fit its table") {
+  TestEngine leader("sqlite");
+  TestEngine other("sqlite");
+  leader.detach_follower();
+  other.detach_follower();
+  const std::string table =
+      "CREATE TABLE t (a); INSERT INTO t VALUES (1), (2); CREATE INDEX i ON t (a + true);";
+  expect_ok(leader->execute(table + "ALTER TABLE t ADD \"true\" DEFAULT 5; REINDEX"));
+  expect_ok(other->execute(table + "ALTER TABLE t ADD \"true\" DEFAULT 5"));
+  PreparedBatch prepared = expect_value(
+      prepare_batch(*leader, {transaction({statement("DELETE FROM t WHERE rowid = 1")})}, {}));
+  for (const std::string& part : take_changes(prepared))
+    CHECK(expect_value(other->apply(part)).rows == 1);
+  other->rollback();
+}
+
+TEST_CASE("sqlite: deep JSON paths, full-text queries and tokenizers do not overflow the stack") {
+  TestEngine engine("sqlite");
+  const auto times = [](const std::string& text) {
+    return "replace(hex(zeroblob(200000)), '00', '" + text + "')";
+  };
+  CHECK(engine.failure("SELECT json_set('{}', '$' || " + times(".a") + ", 1)").code ==
+        ErrorCode::sql_error);
+  CHECK(engine.failure("SELECT json_insert('[]', '$.a', 1, '$' || " + times("[0]") + ", 1)").code ==
+        ErrorCode::sql_error);
+  CHECK(engine.value("SELECT json_array(json_set('{}', '$.a', json('[1]'), '$.b', '[1]'))") ==
+        text(R"([{"a":[1],"b":"[1]"}])"));
+  for (const std::string options : {"", ", tokenize = 'porter'", ", tokenize = 'ascii'"}) {
+    INFO(options);
+    engine.apply({"DROP TABLE IF EXISTS f", "CREATE VIRTUAL TABLE f USING fts5 (a" + options + ")",
+                  "INSERT INTO f VALUES ('a')"});
+    CHECK_FALSE(
+        is_server_failure(engine.failure("SELECT * FROM f(" + times("a NOT ") + " || 'a')").code));
+    CHECK(engine.value("WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 20000) SELECT "
+                       "sum((SELECT count(*) FROM f('a OR b' || i))) FROM n") == integer(20'000));
+  }
+  std::string porters;
+  for (int i = 0; i < 100'000; ++i) porters += "porter ";
+  CHECK(engine.failure("CREATE VIRTUAL TABLE p USING fts5 (a, tokenize = '" + porters + "ascii')")
+            .code == ErrorCode::sql_error);
 }
 
 TEST_CASE("sqlite: a row that vanishes under an upsert does not count as damage") {

@@ -1,0 +1,95 @@
+#include "engines/sqlite/unfit_indexes.hpp"
+
+#include <SQLiteCpp/Statement.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include "engines/sqlite/pragmas.hpp"
+#include "engines/sqlite/table_shape.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr int kStoredColumn = 3;
+
+// Returns the kinds of the table's columns, as in pragmas.hpp.
+std::vector<int> columns_of(SQLite::Database& database, const std::string& table) {
+  std::vector<int> kinds;
+  for (SQLite::Statement info = pragma(database, "table_xinfo", table); info.executeStep();)
+    kinds.push_back(info.getColumn("hidden").getInt());
+  return kinds;
+}
+
+// Returns the instructions that build the table's indexes, in alphabetical order and without their
+// operands, except for the names of functions.
+std::vector<std::string> index_instructions(SQLite::Database& database, const std::string& table) {
+  std::vector<std::string> instructions;
+  for (SQLite::Statement list = pragma(database, "index_list", table); list.executeStep();) {
+    // It has no expressions, and may hold all columns.
+    if (list.getColumn("origin").getString() == "pk") continue;
+    SQLite::Statement program(
+        database, "EXPLAIN REINDEX main." + quorate::quoted(list.getColumn("name").getString()));
+    while (program.executeStep()) {
+      const std::string name = program.getColumn("opcode").getString();
+      instructions.push_back(name == "PureFunc" ? program.getColumn("p4").getString() : name);
+    }
+  }
+  std::ranges::sort(instructions);
+  return instructions;
+}
+
+bool builds_json(std::string_view call) {
+  return call.starts_with("json") &&
+         std::ranges::any_of(
+             std::array{"_array(", "_object(", "_set(", "_insert(", "_replace(", "_quote("},
+             [call](const char* name) { return call.contains(name); });
+}
+
+}  // namespace
+
+AlterCheck::AlterCheck(SQLite::Database& database, std::string table)
+    : database_(database),
+      table_(std::move(table)),
+      columns_(columns_of(database, table_).size()),
+      instructions_(index_instructions(database, table_)) {}
+
+Result<void> AlterCheck::finish() const {
+  const std::vector<int> columns = columns_of(database_, table_);
+  // The table was renamed, or has lost a column.
+  if (columns.size() < columns_) return {};
+  // An index may use rowid, true or "text" as long as no column has that name.
+  if (index_instructions(database_, table_) != instructions_) {
+    return fail(ErrorCode::forbidden_sql, "An index of " + table_ +
+                                              " uses the column's new name for something else. "
+                                              "Drop the index first, or choose another name.");
+  }
+  if (columns.size() == columns_ || columns.back() != kOrdinaryColumn) return {};
+  TableShapes shapes(database_);
+  const TableShape* const shape = shapes.find(table_);
+  if (shape == nullptr || !shape->columns.back().has_unfit_default) return {};
+  if (!SQLite::Statement(database_, "SELECT 1 FROM main." + quorate::quoted(table_)).executeStep())
+    return {};
+  return fail(ErrorCode::forbidden_sql,
+              "The default does not have the column's type, so SQLite would give wrong values to "
+              "the rows that are there. For TEXT, write '1' instead of true, for example.");
+}
+
+Result<void> check_json_indexes(SQLite::Database& database) {
+  SQLite::Statement candidates(
+      database, "SELECT name FROM main.sqlite_master WHERE type = 'table' AND sql LIKE '%STORED%'");
+  while (candidates.executeStep()) {
+    const std::string table = candidates.getColumn(0).getString();
+    if (std::ranges::count(columns_of(database, table), kStoredColumn) == 0 ||
+        std::ranges::none_of(index_instructions(database, table), builds_json))
+      continue;
+    return fail(ErrorCode::forbidden_sql,
+                "The table " + table +
+                    " has a STORED generated column and an index that builds JSON, which SQLite "
+                    "cannot keep consistent. Make the column VIRTUAL, or drop the index.");
+  }
+  return {};
+}
+
+}  // namespace quorate
