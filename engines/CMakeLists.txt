@@ -47,6 +47,7 @@ add_library(quorate_engines STATIC
   sqlite/connection.cpp
   sqlite/database_copy.cpp
   sqlite/database_inspection.cpp
+  sqlite/definition_checks.cpp
   sqlite/foreign_database.cpp
   sqlite/fts5.cpp
   sqlite/functions.cpp
@@ -74,7 +75,6 @@ add_library(quorate_engines STATIC
   sqlite/table_descriptions.cpp
   sqlite/table_shape.cpp
   sqlite/transaction_runner.cpp
-  sqlite/unfit_indexes.cpp
   sqlite/write_ahead_log.cpp
   sqlite/writer.cpp
 )

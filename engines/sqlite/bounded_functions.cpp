@@ -192,6 +192,8 @@ class Originals {
     const int longest = sqlite3_limit(sqlite3_context_db_handle(call), SQLITE_LIMIT_LENGTH, -1);
     if (sqlite3_value_bytes(result) > longest) return sqlite3_result_error_toobig(call);
     sqlite3_result_value(call, result);
+    if (const unsigned subtype = sqlite3_value_subtype(result); subtype != 0)
+      sqlite3_result_subtype(call, subtype);
   }
 
   sqlite3* database_ = nullptr;
@@ -246,7 +248,6 @@ void json_patch(sqlite3_context* call, int count, Arguments arguments) {
     return sqlite3_result_error(call, "json_patch() of such long texts would take too long", -1);
   }
   originals().call("json_patch", call, count, arguments);
-  sqlite3_result_subtype(call, kJsonSubtype);
 }
 
 constexpr std::array<const char*, 4> kJsonEditors{"json_set", "json_insert", "jsonb_set",
@@ -263,7 +264,6 @@ void edit_json(sqlite3_context* call, int count, Arguments arguments) {
       return sqlite3_result_error(call, "JSON path too deep", -1);
   }
   originals().call(kJsonEditors[kEditor], call, count, arguments);
-  if (kEditor < 2) sqlite3_result_subtype(call, kJsonSubtype);
 }
 
 // SQLite's own printf() returns NULL if the text is too long. This one fails.

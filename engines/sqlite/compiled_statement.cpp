@@ -44,8 +44,8 @@ Error client_error(Connection& connection) {
     error.code = ErrorCode::forbidden_sql;
     error.message = connection.authorizer().refusal();
   }
-  // This is not damage to the file. SQLite itself builds such indexes (unfit_indexes.hpp), and a
-  // database from elsewhere may have one on all replicas.
+  // This is not damage to the file. SQLite itself builds such indexes (definition_checks.hpp), and
+  // a database from elsewhere may have one on all replicas.
   if (sqlite3_extended_errcode(connection.handle()) == SQLITE_CORRUPT_INDEX) {
     error = {.code = ErrorCode::sql_error,
              .message = "An index does not fit the rows of its table. REINDEX rebuilds it."};

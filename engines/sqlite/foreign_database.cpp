@@ -7,11 +7,11 @@
 #include <string_view>
 
 #include "core/storage/file.hpp"
+#include "engines/sqlite/definition_checks.hpp"
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/table_descriptions.hpp"
 #include "engines/sqlite/table_shape.hpp"
-#include "engines/sqlite/unfit_indexes.hpp"
 #include "engines/sqlite/writer.hpp"
 
 namespace quorate {

@@ -14,6 +14,11 @@ namespace {
 constexpr std::size_t kFreeBytes = 1024UL * 1024;
 
 thread_local RequestGuard* counting = nullptr;
+// Where this thread's stack was when it began its first request.
+thread_local std::intptr_t stack_begin = 0;
+// SQLite limits how deep each expression, query and trigger is, but not all of them together. This
+// is far less than a thread has, so whatever a request could compile, Quorate's own SQL can too.
+constexpr std::intptr_t kMaxStackBytes = 3L * 1024 * 1024;
 // SQLite's own allocator.
 sqlite3_mem_methods platform;
 
@@ -64,6 +69,9 @@ bool RequestGuard::is_over_throttled() {
 }
 
 bool RequestGuard::take(std::size_t bytes) {
+  if (stack_begin - reinterpret_cast<std::intptr_t>(__builtin_frame_address(0)) > kMaxStackBytes)
+    return !stop(ErrorCode::limit_exceeded,
+                 "The statement, or a view or trigger, is nested too deeply.");
   used_ += static_cast<std::ptrdiff_t>(bytes);
   const auto own = static_cast<std::size_t>(std::max<std::ptrdiff_t>(used_, 0));
   if (!is_over_throttled() && hold(share_, own - std::min(own, kFreeBytes), own)) return true;
@@ -93,7 +101,9 @@ RequestGuard::Scope::Scope(RequestGuard& guard)
     : outer_(std::exchange(counting,
                            guard.limits_.memory_bytes == std::numeric_limits<std::size_t>::max()
                                ? nullptr
-                               : &guard)) {}
+                               : &guard)) {
+  if (stack_begin == 0) stack_begin = reinterpret_cast<std::intptr_t>(__builtin_frame_address(0));
+}
 
 RequestGuard::Scope::Scope() : outer_(std::exchange(counting, nullptr)) {}
 

@@ -1,5 +1,6 @@
 #include "engines/sqlite/sqlite_setup.hpp"
 
+#include <pthread.h>
 #include <sqlite3.h>
 
 #include <cstdlib>
@@ -17,7 +18,18 @@ namespace {
 // SQLite would report a full disk.
 constexpr int kSavepointSpillBytes = 120 * 1024;
 
+// Otherwise, `ulimit -s` decides how deep SQLite may recurse, and "unlimited" means 2 MiB.
+void set_stack_of_new_threads() {
+  constexpr std::size_t kStackBytes = 16UL * 1024 * 1024;
+  pthread_attr_t attributes;
+  if (pthread_getattr_default_np(&attributes) != 0) return;
+  pthread_attr_setstacksize(&attributes, kStackBytes);
+  pthread_setattr_default_np(&attributes);
+  pthread_attr_destroy(&attributes);
+}
+
 void prepare_once() {
+  set_stack_of_new_threads();
   // Only possible before SQLite is first used. The first two settings are for speed: savepoints
   // keep their undo data in memory up to this size, and memory statistics would take a global lock
   // for every allocation.

@@ -166,6 +166,22 @@ std::size_t comparisons_of(std::string_view sql) {
   return (terms + (has_select ? aggregates : 0)) * words;
 }
 
+bool may_generate_columns(std::string_view sql) {
+  Scanner scanner(sql);
+  std::string_view before;
+  for (std::string_view word = scanner.next(); !word.empty();
+       before = word, word = scanner.next()) {
+    if (word == "(" && equals(before, "AS")) return true;
+  }
+  return false;
+}
+
+std::size_t count_tokens(std::string_view sql) {
+  std::size_t tokens = 0;
+  for (Scanner scanner(sql); !scanner.next().empty();) ++tokens;
+  return tokens;
+}
+
 bool is_blank(std::string_view sql) {
   Scanner scanner(sql);
   for (std::string_view token = scanner.next(); !token.empty(); token = scanner.next()) {

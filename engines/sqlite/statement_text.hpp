@@ -49,6 +49,12 @@ Resolutions resolutions_of(std::string_view sql);
 // all the others.
 std::size_t comparisons_of(std::string_view sql);
 
+// Returns true if the text has "AS (", as each generated column does.
+bool may_generate_columns(std::string_view sql);
+
+// Counts words, quoted strings and other characters, apart from blanks and comments.
+std::size_t count_tokens(std::string_view sql);
+
 // Returns true if the text has nothing but whitespace, comments and semicolons.
 bool is_blank(std::string_view sql);
 

@@ -12,11 +12,11 @@
 
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
+#include "engines/sqlite/definition_checks.hpp"
 #include "engines/sqlite/references.hpp"
 #include "engines/sqlite/repeatable.hpp"
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
-#include "engines/sqlite/unfit_indexes.hpp"
 
 namespace quorate {
 namespace {
@@ -300,6 +300,9 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   }
   result.last_insert_id = sqlite3_last_insert_rowid(connection_.handle());
   if (client.is_definition()) {
+    if (auto fits = check_compilable(connection_.database(), connection_.guard(), statement.sql);
+        !fits)
+      return fail(fits);
     after_definition(client);
     if (auto fits = alter ? alter->finish() : Result<void>(); !fits) return fail(fits);
     const std::size_t schema_now = schema_bytes(connection_.handle());

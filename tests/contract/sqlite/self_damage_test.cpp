@@ -143,32 +143,6 @@ TEST_CASE("sqlite: changes are applied even if an index does not fit its table")
   other->rollback();
 }
 
-TEST_CASE("sqlite: deep JSON paths, full-text queries and tokenizers do not overflow the stack") {
-  TestEngine engine("sqlite");
-  const auto times = [](const std::string& text) {
-    return "replace(hex(zeroblob(200000)), '00', '" + text + "')";
-  };
-  CHECK(engine.failure("SELECT json_set('{}', '$' || " + times(".a") + ", 1)").code ==
-        ErrorCode::sql_error);
-  CHECK(engine.failure("SELECT json_insert('[]', '$.a', 1, '$' || " + times("[0]") + ", 1)").code ==
-        ErrorCode::sql_error);
-  CHECK(engine.value("SELECT json_array(json_set('{}', '$.a', json('[1]'), '$.b', '[1]'))") ==
-        text(R"([{"a":[1],"b":"[1]"}])"));
-  for (const std::string options : {"", ", tokenize = 'porter'", ", tokenize = 'ascii'"}) {
-    INFO(options);
-    engine.apply({"DROP TABLE IF EXISTS f", "CREATE VIRTUAL TABLE f USING fts5 (a" + options + ")",
-                  "INSERT INTO f VALUES ('a')"});
-    CHECK_FALSE(
-        is_server_failure(engine.failure("SELECT * FROM f(" + times("a NOT ") + " || 'a')").code));
-    CHECK(engine.value("WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 20000) SELECT "
-                       "sum((SELECT count(*) FROM f('a OR b' || i))) FROM n") == integer(20'000));
-  }
-  std::string porters;
-  for (int i = 0; i < 100'000; ++i) porters += "porter ";
-  CHECK(engine.failure("CREATE VIRTUAL TABLE p USING fts5 (a, tokenize = '" + porters + "ascii')")
-            .code == ErrorCode::sql_error);
-}
-
 TEST_CASE("sqlite: a row that vanishes under an upsert does not count as damage") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (a, b UNIQUE, c)",

@@ -1,13 +1,15 @@
-// Refuses definitions that SQLite accepts, although an index then does not fit its table.
-// Everything here throws SQLite::Exception.
+// Refuses definitions that SQLite accepts, although an index then does not fit its table, or
+// statements cannot be compiled any more. Everything here throws SQLite::Exception.
 #pragma once
 
 #include <SQLiteCpp/Database.h>
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/error.hpp"
+#include "engines/sqlite/request_limits.hpp"
 
 namespace quorate {
 
@@ -29,5 +31,11 @@ class AlterCheck {
 // Error: forbidden_sql, if an index may build JSON from a STORED generated column. SQLite computes
 // such an entry in one way to insert it, and in another way to delete it.
 Result<void> check_json_indexes(SQLite::Database& database);
+
+// Must be called after each definition, before Quorate's own SQL looks at the schema. Compiles the
+// views and generated columns within the request's limits, because other nodes will do so without
+// any. Error: limit_exceeded, or the guard's refusal.
+Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
+                              std::string_view definition);
 
 }  // namespace quorate

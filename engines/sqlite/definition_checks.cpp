@@ -1,12 +1,14 @@
-#include "engines/sqlite/unfit_indexes.hpp"
+#include "engines/sqlite/definition_checks.hpp"
 
 #include <SQLiteCpp/Statement.h>
+#include <sqlite3.h>
 
 #include <algorithm>
 #include <array>
 #include <string_view>
 
 #include "engines/sqlite/pragmas.hpp"
+#include "engines/sqlite/statement_text.hpp"
 #include "engines/sqlite/table_shape.hpp"
 
 namespace quorate {
@@ -74,6 +76,38 @@ Result<void> AlterCheck::finish() const {
   return fail(ErrorCode::forbidden_sql,
               "The default does not have the column's type, so SQLite would give wrong values to "
               "the rows that are there. For TEXT, write '1' instead of true, for example.");
+}
+
+Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
+                              std::string_view definition) {
+  // An expression has up to 1,000 levels, and SQLite puts that of a VIRTUAL column in its place. It
+  // allocates nothing meanwhile, so the guard cannot stop it.
+  constexpr std::ptrdiff_t kFewVirtualColumns = 8;
+  constexpr std::size_t kMaxTokens = 12'000;
+  const auto compile = [&](const std::string& sql) {
+    const RequestGuard::Scope counted(guard);
+    sqlite3_stmt* statement = nullptr;
+    sqlite3_prepare_v2(database.getHandle(), sql.c_str(), -1, &statement, nullptr);
+    sqlite3_finalize(statement);
+  };
+  SQLite::Statement candidates(database,
+                               "SELECT name, sql FROM main.sqlite_master WHERE rootpage > 0 AND "
+                               "type = 'table' AND sql LIKE '%AS%(%AS%(%'");
+  const bool generates = may_generate_columns(definition);
+  while (generates && candidates.executeStep()) {
+    const std::string table = candidates.getColumn(0).getString();
+    const auto virtual_columns = std::ranges::count(columns_of(database, table), kVirtualColumn);
+    if (virtual_columns > kFewVirtualColumns &&
+        count_tokens(candidates.getColumn(1).getText()) > kMaxTokens) {
+      return fail(ErrorCode::limit_exceeded,
+                  "The definition of " + table + " is too long for so many VIRTUAL columns.");
+    }
+    if (virtual_columns > 1) compile("SELECT * FROM main." + quorate::quoted(table));
+  }
+  // This compiles all views whose columns are not known yet, whichever table it names.
+  compile("PRAGMA main.table_list(sqlite_master)");
+  if (guard.refusal()) return std::unexpected(*guard.refusal());
+  return {};
 }
 
 Result<void> check_json_indexes(SQLite::Database& database) {
