@@ -305,9 +305,9 @@ using Function = void (*)(sqlite3_context*, int, Arguments);
 void install(sqlite3* database, RequestGuard& guard, const char* name, int arguments,
              Function function) {
   int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
-#ifdef SQLITE_RESULT_SUBTYPE
-  if (std::string_view(name).starts_with("json")) flags |= SQLITE_SUBTYPE | SQLITE_RESULT_SUBTYPE;
-#endif
+  // SQLITE_RESULT_SUBTYPE. The library may need it even if the header is too old to have it.
+  constexpr int kResultSubtype = 0x1000000;
+  if (std::string_view(name).starts_with("json")) flags |= SQLITE_SUBTYPE | kResultSubtype;
   const int code = sqlite3_create_function_v2(database, name, arguments, flags, &guard, function,
                                               nullptr, nullptr, nullptr);
   if (code != SQLITE_OK) throw SQLite::Exception(database, code);
