@@ -15,6 +15,7 @@
 
 #include "core/memory_budget.hpp"
 #include "engines/sqlite/pattern_match.hpp"
+#include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/request_limits.hpp"
 
 namespace quorate {
@@ -31,10 +32,6 @@ RequestGuard& guard_of(sqlite3_context* call) {
 
 struct FreeValue {
   void operator()(sqlite3_value* value) const { sqlite3_value_free(value); }
-};
-
-struct Finalize {
-  void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
 };
 
 // Returns the value as text. The pointer is null for NULL, or if there is not enough memory.
@@ -197,7 +194,7 @@ class Originals {
   }
 
   sqlite3* database_ = nullptr;
-  std::map<std::string, std::unique_ptr<sqlite3_stmt, Finalize>> statements_;
+  std::map<std::string, OwnedStatement> statements_;
 };
 
 Originals& originals() {

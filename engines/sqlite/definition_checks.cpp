@@ -14,8 +14,6 @@
 namespace quorate {
 namespace {
 
-constexpr int kStoredColumn = 3;
-
 // Returns the kinds of the table's columns, as in pragmas.hpp.
 std::vector<int> columns_of(SQLite::Database& database, const std::string& table) {
   std::vector<int> kinds;
@@ -49,6 +47,36 @@ bool builds_json(std::string_view call) {
              [call](const char* name) { return call.contains(name); });
 }
 
+// Ignores errors. If a limit is reached, the guard knows.
+void compile(SQLite::Database& database, RequestGuard& guard, const std::string& sql) {
+  const RequestGuard::Scope counted(guard);
+  sqlite3_stmt* statement = nullptr;
+  sqlite3_prepare_v2(database.getHandle(), sql.c_str(), -1, &statement, nullptr);
+  sqlite3_finalize(statement);
+}
+
+Result<void> check_virtual_columns(SQLite::Database& database, RequestGuard& guard) {
+  // An expression has up to 1,000 levels, and SQLite puts that of a VIRTUAL column in its place. It
+  // allocates nothing meanwhile, so the guard cannot stop it.
+  constexpr std::ptrdiff_t kFewVirtualColumns = 8;
+  constexpr std::size_t kMaxTokens = 12'000;
+  SQLite::Statement candidates(database,
+                               "SELECT name, sql FROM main.sqlite_master WHERE rootpage > 0 AND "
+                               "type = 'table' AND sql LIKE '%AS%(%AS%(%'");
+  while (candidates.executeStep()) {
+    const std::string table = candidates.getColumn(0).getString();
+    const auto virtual_columns = std::ranges::count(columns_of(database, table), kVirtualColumn);
+    if (virtual_columns > kFewVirtualColumns &&
+        count_tokens(candidates.getColumn(1).getText()) > kMaxTokens) {
+      return fail(ErrorCode::limit_exceeded,
+                  "The definition of " + table + " is too long for so many VIRTUAL columns.");
+    }
+    if (virtual_columns > 1)
+      compile(database, guard, "SELECT * FROM main." + quorate::quoted(table));
+  }
+  return {};
+}
+
 }  // namespace
 
 AlterCheck::AlterCheck(SQLite::Database& database, std::string table)
@@ -80,32 +108,11 @@ Result<void> AlterCheck::finish() const {
 
 Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
                               std::string_view definition) {
-  // An expression has up to 1,000 levels, and SQLite puts that of a VIRTUAL column in its place. It
-  // allocates nothing meanwhile, so the guard cannot stop it.
-  constexpr std::ptrdiff_t kFewVirtualColumns = 8;
-  constexpr std::size_t kMaxTokens = 12'000;
-  const auto compile = [&](const std::string& sql) {
-    const RequestGuard::Scope counted(guard);
-    sqlite3_stmt* statement = nullptr;
-    sqlite3_prepare_v2(database.getHandle(), sql.c_str(), -1, &statement, nullptr);
-    sqlite3_finalize(statement);
-  };
-  SQLite::Statement candidates(database,
-                               "SELECT name, sql FROM main.sqlite_master WHERE rootpage > 0 AND "
-                               "type = 'table' AND sql LIKE '%AS%(%AS%(%'");
-  const bool generates = may_generate_columns(definition);
-  while (generates && candidates.executeStep()) {
-    const std::string table = candidates.getColumn(0).getString();
-    const auto virtual_columns = std::ranges::count(columns_of(database, table), kVirtualColumn);
-    if (virtual_columns > kFewVirtualColumns &&
-        count_tokens(candidates.getColumn(1).getText()) > kMaxTokens) {
-      return fail(ErrorCode::limit_exceeded,
-                  "The definition of " + table + " is too long for so many VIRTUAL columns.");
-    }
-    if (virtual_columns > 1) compile("SELECT * FROM main." + quorate::quoted(table));
+  if (may_generate_columns(definition)) {
+    if (auto fits = check_virtual_columns(database, guard); !fits) return fits;
   }
   // This compiles all views whose columns are not known yet, whichever table it names.
-  compile("PRAGMA main.table_list(sqlite_master)");
+  compile(database, guard, "PRAGMA main.table_list(sqlite_master)");
   if (guard.refusal()) return std::unexpected(*guard.refusal());
   return {};
 }

@@ -7,6 +7,8 @@
 #include <memory>
 #include <string_view>
 
+#include "engines/sqlite/raw_statement.hpp"
+
 namespace quorate {
 namespace {
 
@@ -20,10 +22,6 @@ constexpr std::array<std::string_view, 12> kJumps{
     "DecrJumpZero", "Goto",      "IdxGE",   "IdxGT",  "Init",      "IsNull",
     "MustBeInt",    "NotExists", "NotNull", "SeekGE", "SeekRowid", "Transaction"};
 
-struct Finalize {
-  void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
-};
-
 }  // namespace
 
 bool is_point_read(sqlite3* database, const std::string& sql) {
@@ -31,7 +29,7 @@ bool is_point_read(sqlite3* database, const std::string& sql) {
   sqlite3_stmt* handle = nullptr;
   const int size = static_cast<int>(explain.size() + 1);
   const int prepared = sqlite3_prepare_v2(database, explain.c_str(), size, &handle, nullptr);
-  const std::unique_ptr<sqlite3_stmt, Finalize> program(handle);
+  const OwnedStatement program(handle);
   if (prepared != SQLITE_OK) return false;
   // After Transaction, a program jumps back to its beginning once.
   bool belongs_to_cluster = false;

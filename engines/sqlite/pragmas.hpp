@@ -15,6 +15,7 @@ namespace quorate {
 // Values of "hidden" in PRAGMA table_xinfo.
 inline constexpr int kOrdinaryColumn = 0;
 inline constexpr int kVirtualColumn = 2;
+inline constexpr int kStoredColumn = 3;
 
 // Returns the name as a quoted SQL identifier.
 std::string quoted(const std::string& name);

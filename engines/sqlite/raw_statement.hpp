@@ -69,6 +69,11 @@ inline void put_view(std::string& out, const ValueView& value) {
   value_bytes::put_null(out);
 }
 
+struct FinalizeStatement {
+  void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
+};
+using OwnedStatement = std::unique_ptr<sqlite3_stmt, FinalizeStatement>;
+
 class RawStatement {
  public:
   // Throws SQLite::Exception.
@@ -105,10 +110,7 @@ class RawStatement {
     throw exception;
   }
 
-  struct Finalize {
-    void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
-  };
-  std::unique_ptr<sqlite3_stmt, Finalize> handle_;
+  OwnedStatement handle_;
 };
 
 }  // namespace quorate
