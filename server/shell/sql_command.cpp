@@ -31,8 +31,8 @@ void cancel_on(int signal, std::atomic<bool>& is_cancelled) {
   cancelled = &is_cancelled;
   struct sigaction action{};
   ::sigaction(signal, nullptr, &action);
-  // A job in the background must go on.
-  if (action.sa_handler == SIG_IGN && ::isatty(STDIN_FILENO) == 0) return;
+  // A job in the background, or under nohup, must go on.
+  if (action.sa_handler == SIG_IGN && (signal != SIGINT || ::isatty(STDIN_FILENO) == 0)) return;
   action.sa_handler = [](int received) {
     last_signal = received;
     *cancelled = true;
@@ -93,7 +93,7 @@ int run_sql(Flags& flags) {
   shell.printer.width = terminal_width();
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
-  cancel_on(SIGTERM, flags.server.is_cancelled);
+  for (const int signal : {SIGTERM, SIGHUP}) cancel_on(signal, flags.server.is_cancelled);
   std::istringstream given(flags.sql);
   const int status = run_script(flags.server, shell, flags.sql.empty() ? std::cin : given);
   if (flags.server.is_cancelled) {

@@ -152,7 +152,7 @@ def test_a_failed_import_says_where_to_go_on(server, sql, tmp_path):
     assert sql(f".import {path} person").stdout == "imported 200 rows\n"
 
 
-@pytest.mark.parametrize("ending", [signal.SIGINT, signal.SIGTERM, None], ids=["SIGINT", "SIGTERM", "server gone"])
+@pytest.mark.parametrize("ending", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP, None], ids=["SIGINT", "SIGTERM", "SIGHUP", "server gone"])
 def test_an_import_without_a_response_says_that_it_may_be_applied(tmp_path, ending):
     """The server takes the second transaction, and never responds to it."""
     (tmp_path / "rows.csv").write_text("id\n" + "1\n" * 12_000)
@@ -173,7 +173,7 @@ def test_an_import_without_a_response_says_that_it_may_be_applied(tmp_path, endi
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as fake:
         threading.Thread(target=fake.serve_forever, daemon=True).start()
         shell = subprocess.Popen([BINARY, "sql", "--url", f"http://127.0.0.1:{fake.server_port}", f".import {tmp_path}/rows.csv t"],
-                                 stderr=subprocess.PIPE, text=True, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+                                 stderr=subprocess.PIPE, text=True, preexec_fn=lambda: signal.signal(ending or signal.SIGINT, signal.SIG_DFL))
         assert taken.wait(60)
         fake.shutdown()
         fake.socket.close()
