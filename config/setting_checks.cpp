@@ -23,26 +23,37 @@ void check_witness(const ServeConfig& config, std::vector<std::string>& errors) 
     errors.push_back("A witness needs --cluster or --join, which name nodes of its cluster.");
 }
 
-// Finds files that would be used for two things, including those that SQLite keeps beside a
-// database.
+// Follows symbolic links, even to a file that does not exist yet.
+std::string resolve(const std::string& path) {
+  constexpr int kMaxLinks = 40;
+  std::error_code failed;
+  std::filesystem::path file = std::filesystem::absolute(path);
+  for (int i = 0; i < kMaxLinks && std::filesystem::is_symlink(file, failed); ++i)
+    file = file.parent_path() / std::filesystem::read_symlink(file, failed);
+  const std::filesystem::path resolved = std::filesystem::weakly_canonical(file, failed);
+  return (failed ? file.lexically_normal() : resolved).string();
+}
+
+// Finds files that would be used for two things, including those that are kept beside a database or
+// a log.
 void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
-  std::set<std::filesystem::path> paths;
+  std::set<std::string> paths;
   const auto is_new = [&paths](const std::string& path) {
-    if (path.empty()) return true;
-    std::error_code unresolved;
-    const std::filesystem::path whole = std::filesystem::absolute(path).lexically_normal();
-    const std::filesystem::path resolved = std::filesystem::weakly_canonical(whole, unresolved);
-    return paths.insert(unresolved ? whole : resolved).second;
+    return paths.insert(resolve(path)).second;
   };
   for (const NodeConfig& node : config.cluster.nodes) {
     if (node.log.empty()) continue;
-    std::vector<std::string> files{node.database, node.log};
-    if (!node.database.empty())
-      files.insert(files.end(), {node.database + "-wal", node.database + "-shm"});
+    std::vector<std::string> files;
+    if (!node.database.empty()) {
+      files.push_back(node.database);
+      for (const char* suffix : {"-wal", "-shm", "-journal", ".closed"})
+        files.push_back(resolve(node.database) + suffix);
+    }
+    files.insert(files.end(), {node.log, node.log + ".reserve"});
     const auto shared = std::ranges::find_if_not(files, is_new);
     if (shared != files.end()) errors.push_back("Two nodes cannot share the file " + *shared + ".");
   }
-  if (!is_new(config.audit_log))
+  if (!config.audit_log.empty() && !is_new(config.audit_log))
     errors.push_back("--audit-log names " + config.audit_log + ", which belongs to a database.");
 }
 

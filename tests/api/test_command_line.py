@@ -230,6 +230,7 @@ def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
     (tmp_path / "junk").write_text("{")
     (tmp_path / "a.db").touch()
     (tmp_path / "link.db").symlink_to("a.db")
+    (tmp_path / "dangling").symlink_to("new.db")
     member = ("--peer-listen", "127.0.0.1:7001", "--cluster", "a=127.0.0.1:7001")
     for arguments, message in (
         (("--admin-token-file", "junk"), "at least 20 characters"),
@@ -239,6 +240,9 @@ def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
         (("--db", "a.db", "--audit-log", "a.db-wal"), "belongs to a database"),
         (("--db", "a.db", "--db", "a.db-wal"), "cannot share"),
         (("--db", "a.db", "--db", "link.db"), "cannot share"),
+        (("--db", "new.db", "--audit-log", "dangling"), "belongs to a database"),
+        (("--db", "dangling", "--audit-log", "new.db-wal"), "belongs to a database"),
+        (("--db", "a.db", "--audit-log", "a.db.closed"), "belongs to a database"),
         (("--audit-log", "."), "is a directory"),
         (("--witness", *member, "--audit-log", "audit"), "no option --audit-log"),
         (("--node-id", "a", *member, "--listen", "localhost:7001"), "different ports"),
