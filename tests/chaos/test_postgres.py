@@ -8,6 +8,7 @@ import pytest
 
 from . import postgres
 from .client import ask
+from .hosts import wait_until
 
 pytestmark = pytest.mark.skipif("QUORATE_BINARY" not in os.environ, reason="QUORATE_BINARY names no server")
 
@@ -20,6 +21,8 @@ def test_standbys_are_read_and_shown():
     with tempfile.TemporaryDirectory() as name:
         with postgres.served_cluster(os.environ["QUORATE_BINARY"], pathlib.Path(name)) as (database, processes):
             host = processes.hosts[0]
+            # Patroni calls a standby "running" before it has connected to the leader.
+            wait_until(lambda: len(ask(host, "GET", "/v1/cluster").body["nodes"]) == 3, postgres.WHOLE_TIMEOUT_S, 0.2)
             nodes = ask(host, "GET", "/v1/cluster").body["nodes"]
             assert sorted(node["role"] for node in nodes) == ["follower", "follower", "leader"]
             leader = database.leader()
