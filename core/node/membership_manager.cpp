@@ -81,6 +81,10 @@ std::optional<Result<WriteReceipt>> MembershipManager::transfer(const NodeId& to
   const auto peer = view.peers.find(to);
   if (peer == view.peers.end() || !node_.in_contact(peer->second) || !node_.reaches(to))
     return fail(ErrorCode::node_unavailable, "Node " + to + " does not answer.");
+  if (const auto report = node_.reports.find(to);
+      report != node_.reports.end() && report->second.state != NodeState::running)
+    return fail(ErrorCode::node_unavailable,
+                "Node " + to + " cannot lead now. " + report->second.detail);
   if (handover_) {
     done(fail(ErrorCode::overloaded, "A leadership transfer is already in progress."));
     return std::nullopt;
