@@ -28,6 +28,10 @@ std::uint64_t MultiDbCoordinator::Routing::remember(Sent sent) {
 
 void MultiDbCoordinator::Routing::send(Sent sent, CallBody body, std::int64_t deadline_us) {
   const NodeId to = sent.to;
+  if (auto* write = std::get_if<WriteCall>(&body)) {
+    const std::lock_guard lock(sent_mutex);
+    write->sent_after_us = leaders_clock.first == sent.term ? leaders_clock.second : 0;
+  }
   Call call{.term = sent.term,
             .timeout_us = deadline_us - options.executor.now_us(),
             .body = std::move(body),
@@ -51,6 +55,8 @@ void MultiDbCoordinator::Routing::on_reply(CallReply reply) {
     // The request has been given up.
     if (found.empty()) return;
     sent = std::move(found.mapped());
+    if (std::holds_alternative<Submission>(sent->what))
+      leaders_clock = std::max(leaders_clock, {sent->term, reply.received_us});
   }
   if (auto* submission = std::get_if<Submission>(&sent->what)) {
     return on_write_reply(std::move(*submission), std::move(reply.answer));

@@ -161,6 +161,8 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   std::map<std::uint64_t, Sent> sent_calls;
   // Guarded by sent_mutex.
   bool sweeping = false;
+  // Guarded by sent_mutex. The latest term whose leader has answered a write, and its clock then.
+  std::pair<Term, std::int64_t> leaders_clock;
 
   std::mutex waiting_mutex;
   // Guarded by waiting_mutex. Tasks that wait for a leader, by deadline.

@@ -55,23 +55,23 @@ void CallHandler::serve(CallBody call, RequestContext context, std::int64_t dead
 
 bool CallHandler::serve_at_once(const NodeId& from, Call& call) {
   if (std::holds_alternative<ReadIndexCall>(call.body)) {
-    serve_read_index(replier(outbox_, from, call));
+    serve_read_index(replier(outbox_, from, call, node_.now_us()));
     return true;
   }
   if (!node_.leads) return false;
   const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
   if (std::holds_alternative<KnownAccountsCall>(call.body)) {
-    tell_accounts(deadline_us, replier(outbox_, from, call));
+    tell_accounts(deadline_us, replier(outbox_, from, call, node_.now_us()));
     return true;
   }
   auto* read = std::get_if<QueryCall>(&call.body);
   if (read == nullptr) return false;
-  serve_query(std::move(*read), deadline_us, replier(outbox_, from, call));
+  serve_query(std::move(*read), deadline_us, replier(outbox_, from, call, node_.now_us()));
   return true;
 }
 
 void CallHandler::handle(const NodeId& from, Call& call) {
-  Answer reply = replier(outbox_, from, call);
+  Answer reply = replier(outbox_, from, call, node_.now_us());
   const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
   if (auto* change = std::get_if<MemberCall>(&call.body); change != nullptr && call.term == 0) {
     return node_.options.observer.on_member_call(std::move(*change), deadline_us, std::move(reply));
@@ -155,6 +155,7 @@ void CallHandler::serve_write(WriteCall call, RequestContext context, std::int64
   node_.submit({.kind = EntryKind::batch,
                 .transaction = std::move(call.transaction),
                 .since = call.since,
+                .sent_after_us = call.sent_after_us,
                 .is_forwarded = true,
                 .bytes = bytes,
                 .deadline_us = deadline_us,

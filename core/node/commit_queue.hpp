@@ -32,6 +32,8 @@ struct Submission {
   SharedValue<RestoreRecord> restore = {};
   // See WriteCall::since.
   Index since = 0;
+  // See WriteCall::sent_after_us.
+  std::int64_t sent_after_us = std::numeric_limits<std::int64_t>::max();
   // Forwarded by another process, which retries it if necessary.
   bool is_forwarded = false;
   // Was sent to a leader that has not answered, so it may have been applied.

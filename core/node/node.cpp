@@ -18,18 +18,20 @@ std::string_view name_of(const CallBody& body) {
 }  // namespace
 
 std::move_only_function<void(Result<CallResponse>)> replier(std::shared_ptr<Outbox> outbox,
-                                                            NodeId to, const Call& call) {
-  return [outbox = std::move(outbox), to = std::move(to), call_id = call.id,
+                                                            NodeId to, const Call& call,
+                                                            std::int64_t now_us) {
+  return [outbox = std::move(outbox), to = std::move(to), call_id = call.id, now_us,
           what = name_of(call.body), context = call.context](Result<CallResponse> answer) {
     if (!outbox->open) return;
     outbox->observer.on_call_served({.from = to,
                                      .context = context,
                                      .what = what,
                                      .error = answer ? nullptr : &answer.error()});
-    outbox->transport.send({.from = outbox->id,
-                            .to = to,
-                            .body = CallReply{.id = call_id, .answer = std::move(answer)},
-                            .instance = outbox->instance});
+    outbox->transport.send(
+        {.from = outbox->id,
+         .to = to,
+         .body = CallReply{.id = call_id, .answer = std::move(answer), .received_us = now_us},
+         .instance = outbox->instance});
   };
 }
 

@@ -89,7 +89,8 @@ struct Outbox {
 // Returns a callback that replies to a call from another node and tells the observer. It may be
 // called on any thread, at any time.
 std::move_only_function<void(Result<CallResponse>)> replier(std::shared_ptr<Outbox> outbox,
-                                                            NodeId to, const Call& call);
+                                                            NodeId to, const Call& call,
+                                                            std::int64_t now_us);
 
 // Returns the Raft settings of a node.
 RaftConfig raft_config(const NodeId& id, Instance instance, const Timing& timing,

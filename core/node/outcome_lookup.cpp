@@ -82,6 +82,8 @@ Result<WriteReceipt> OutcomeLookup::refuse(const Transaction& transaction, Error
   if (const auto& key = transaction.key; key && error.outcome == Outcome::not_applied) {
     if (auto kept = outcome_under(*key); kept && *kept) return std::move(**kept);
     refused_keys_.remember(key->key, node_.applied.index, fail(error));
+    // Otherwise, the client is told `unknown`.
+    if (!is_retryable(error.code)) note_failure(transaction);
   }
   if (error.outcome == Outcome::not_applied && transaction.forwarded) {
     if (auto known = recent_.find(transaction.id)) return std::move(*known);
@@ -92,6 +94,25 @@ Result<WriteReceipt> OutcomeLookup::refuse(const Transaction& transaction, Error
     }
   }
   return fail(std::move(error));
+}
+
+void OutcomeLookup::note_failure(const Transaction& transaction) {
+  if (!transaction.key) return;
+  if (failed_us_.size() >= RecentOutcomes::kMaxOutcomes)
+    failed_earlier_us_ = std::exchange(failed_us_, {});
+  failed_us_[std::hash<std::string>{}(transaction.key->key)] = node_.now_us();
+}
+
+bool OutcomeLookup::is_overtaken(const Submission& submission) const {
+  if (!submission.is_forwarded || !submission.transaction.key ||
+      !node_.keeps(Rule::turn_back_overtaken_attempts))
+    return false;
+  const std::size_t hash = std::hash<std::string>{}(submission.transaction.key->key);
+  for (const auto* failed : {&failed_us_, &failed_earlier_us_}) {
+    if (const auto found = failed->find(hash); found != failed->end())
+      return submission.sent_after_us <= found->second;
+  }
+  return false;
 }
 
 void OutcomeLookup::remember(const WriteReceipt& receipt) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "core/node/node_context.hpp"
@@ -43,6 +44,14 @@ class OutcomeLookup {
   // copies, earlier and later ones.
   Result<WriteReceipt> refuse(const Transaction& transaction, Error error, bool is_in_flight);
 
+  // Records that the transaction has failed, before its client is told. From now on, an attempt
+  // with the same key that was sent earlier is overtaken.
+  void note_failure(const Transaction& transaction);
+  // Whether the submission may have been under way when another attempt with its key failed. Its
+  // client may have been told `unknown` for this one, and `not_applied` for the other. So it may
+  // run only if the process that forwarded it still waits for it, and sends it again.
+  bool is_overtaken(const Submission& submission) const;
+
   // Records a transaction that this node has committed as leader.
   void remember(const WriteReceipt& receipt);
   // Records transactions that another leader has committed, in case this node becomes the leader.
@@ -66,6 +75,10 @@ class OutcomeLookup {
   RecentOutcomes recent_;
   // By idempotency key.
   RecentOutcomes refused_keys_{0};
+  // When an attempt last failed, by the hash of its key. Once the first map is full, it replaces
+  // the second.
+  std::unordered_map<std::size_t, std::int64_t> failed_us_;
+  std::unordered_map<std::size_t, std::int64_t> failed_earlier_us_;
 };
 
 // The key under which a restore records itself in the new content.

@@ -96,7 +96,7 @@ void WitnessNode::compact_below(const NodeId& leader, Index index) {
 
 // Passes on membership changes, and serves nothing else.
 void WitnessNode::answer(const NodeId& from, Call& call) {
-  auto reply = replier(outbox_, from, call);
+  auto reply = replier(outbox_, from, call, options_.consensus.now_us());
   if (auto* change = std::get_if<MemberCall>(&call.body); change != nullptr && call.term == 0) {
     const std::int64_t deadline_us = options_.consensus.now_us() + call.timeout_us;
     return options_.observer.on_member_call(std::move(*change), deadline_us, std::move(reply));

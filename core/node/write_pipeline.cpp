@@ -170,6 +170,9 @@ std::vector<Submission> WritePipeline::without_repetitions(std::vector<Submissio
     } else if ((transaction.forwarded && ids.contains(transaction.id)) ||
                (transaction.key && keys.contains(transaction.key->key))) {
       again.push_back(std::move(submission));
+    } else if (outcomes_.is_overtaken(submission)) {
+      submission.done(fail(ErrorCode::no_leader,
+                           "Another attempt with this key has just failed. Send it again."));
     } else {
       // What cannot have changed anything may run again. Nobody may fill the disk with results.
       if (submission.reads_only) submission.transaction.key.reset();
@@ -328,6 +331,7 @@ void WritePipeline::add_prepared(std::vector<Submission> submissions, Batch batc
         queue_.put_back(std::move(submissions[i]));
         continue;
       }
+      outcomes_.note_failure(submissions[i].transaction);
       if (!gathered.submissions.empty() && !node_.keeps(Rule::refuse_once_decided)) {
         refuse(submissions[i], results[i].error());
         continue;

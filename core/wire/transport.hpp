@@ -3,6 +3,8 @@
 // in tests.
 #pragma once
 
+#include <limits>
+
 #include "core/answers.hpp"
 #include "core/consensus/types.hpp"
 #include "core/request_context.hpp"
@@ -150,6 +152,9 @@ struct WriteCall {
   // Commit index known before the call was first sent. The log cannot contain the transaction up to
   // there.
   Index since = 0;
+  // A time on the leader's steady clock before which this call was not sent, from an earlier reply
+  // in the same term. 0 if there was none.
+  std::int64_t sent_after_us = std::numeric_limits<std::int64_t>::max();
 };
 struct ModeCall {
   ConsistencyMode mode = ConsistencyMode::quorum;
@@ -230,6 +235,8 @@ using CallResponse = std::variant<IndexAnswer, WriteReceipt, QueryResponse, Veri
 struct CallReply {
   std::uint64_t id = 0;
   Result<CallResponse> answer;
+  // When the call arrived, by the steady clock of the node that replies.
+  std::int64_t received_us = 0;
 };
 
 using MessageBody =

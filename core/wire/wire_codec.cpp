@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 13};
+const WireVersions kWireVersions{.oldest = 13, .newest = 14};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -116,6 +116,7 @@ void fields(auto& visit, Like<SnapshotChunk> auto& m) {
 
 void fields(auto& visit, Like<WriteCall> auto& m) {
   visit(m.transaction, m.since);
+  if (visit.version() >= 14) visit(m.sent_after_us);
 }
 void fields(auto& visit, Like<ModeCall> auto& m) {
   visit(m.mode);
@@ -207,6 +208,7 @@ void fields(auto& visit, Like<ClusterStatus> auto& m) {
 }
 void fields(auto& visit, Like<CallReply> auto& m) {
   visit(m.id, m.answer);
+  if (visit.version() >= 14) visit(m.received_us);
 }
 void fields(auto& visit, Like<Message> auto& m) {
   visit.node(m.from);

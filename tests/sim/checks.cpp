@@ -244,6 +244,8 @@ void World::check_membership() {
 void World::check_transfer() {
   // Nodes that are behind catch up.
   run_until(scheduler_.now_us() + 2 * kSecond);
+  check_membership();
+  const auto quarantines = summary_.quarantines;
   Host* before = leader();
   Host* target = nullptr;
   for (auto& host : hosts_) {
@@ -262,6 +264,8 @@ void World::check_transfer() {
         if (!index) answer->failure = index.error().message;
       });
   run_until_done(answer->came, 2 * kSecond, "a transfer of leadership");
+  // A wrong row from before the calm may be found only now.
+  if (summary_.quarantines != quarantines) return check_membership();
   if (!answer->failure.empty()) throw Violation("a transfer in calm failed: " + answer->failure);
   run_until(scheduler_.now_us() + 100'000);
   if (leader() != target) throw Violation("leadership did not go to " + target->config.id);
@@ -356,7 +360,7 @@ void World::check_outcome() {
       if (count == 1) fails(" is half there");
       if (count > 2) fails(" happened more than once");
       if (*write.outcome == Outcome::applied && count != 2) fails(" was acknowledged and is lost");
-      if (write.last == Outcome::not_applied && count != 0)
+      if ((write.is_refused || write.outcome == Outcome::not_applied) && count != 0)
         fails(" was reported not_applied and is there");
     }
     const auto counter =

@@ -130,7 +130,10 @@ World::Write& World::new_write(bool changes_register) {
   if (changes_register) {
     const std::int64_t id = scheduler_.random.between(0, kRegisters - 1);
     const std::int64_t latest = register_version(id);
-    expected = {id, scheduler_.random.chance(700) ? latest : scheduler_.random.between(0, latest)};
+    // A version that is yet to come makes a write that fails now and succeeds later.
+    expected = {id, scheduler_.random.chance(700)   ? latest
+                    : scheduler_.random.chance(500) ? latest + 1
+                                                    : scheduler_.random.between(0, latest)};
     transaction.statements.push_back(statement(
         "UPDATE registers SET value = ?, version = version + 1 WHERE id = ? AND version = ?",
         {key, id, expected->second}));
@@ -153,6 +156,8 @@ void World::send_write(Write& write, std::function<void()> then) {
 
 void World::send_write_to(MultiDbCoordinator& coordinator, Write& write, std::function<void()> then,
                           std::int64_t patience_us) {
+  const int earlier = write.answered;
+  write.is_refused = false;
   Transaction transaction = write.transaction;
   transaction.id = "t" + std::to_string(write.key) + "." + std::to_string(++write.sent);
   if (patience_us == 0) {
@@ -166,12 +171,14 @@ void World::send_write_to(MultiDbCoordinator& coordinator, Write& write, std::fu
   const std::int64_t version = write.expected ? register_version(write.expected->first) : 0;
   coordinator.write(
       std::move(transaction), {.deadline = deadline, .lends_thread = write.key % 2 == 0},
-      [this, &write, answered, version,
+      [this, &write, answered, version, earlier,
        then = std::move(then)](const Result<WriteReceipt>& receipt) {
         if (std::exchange(*answered, true))
           throw Violation("write " + std::to_string(write.key) + " was answered twice");
         if (!receipt) check_refusal(write, version, receipt.error());
         see_answer(write, receipt);
+        write.is_refused = write.sent == earlier + 1 && !receipt &&
+                           receipt.error().outcome == Outcome::not_applied;
         if (write.transaction.key && write.sent < kMaxSent && clients_run_ &&
             scheduler_.random.chance(400)) {
           return later(scheduler_.random.between(0, kSecond / 2),
@@ -184,7 +191,7 @@ void World::send_write_to(MultiDbCoordinator& coordinator, Write& write, std::fu
 
 void World::see_answer(Write& write, const Result<WriteReceipt>& receipt) {
   ++write.answered;
-  const Outcome outcome = write.last = receipt ? Outcome::applied : receipt.error().outcome;
+  const Outcome outcome = receipt ? Outcome::applied : receipt.error().outcome;
   trace("write " + std::to_string(write.key) + ": " + std::string(to_string(outcome)) +
         (receipt ? " at " + std::to_string(receipt->index) : " " + receipt.error().message));
   if (!receipt) {

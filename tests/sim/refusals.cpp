@@ -84,6 +84,38 @@ void World::check_sleeping_leader() {
   run_until(scheduler_.now_us() + 5'000'000);
 }
 
+// A forwarded write is held up on its way to the leader. Its client is told `unknown`, tries again,
+// and is refused. By the time the first attempt arrives, it would succeed.
+void World::check_overtaken_attempt() {
+  Host* const head = leader();
+  const auto other = std::ranges::find_if(
+      hosts_, [&](const auto& host) { return host.get() != head && host->node; });
+  if (embedded_ || head == nullptr || other == hosts_.end()) return;
+  const auto write_at = [this](std::int64_t version) -> Write& {
+    Write& write = new_write(true);
+    write.expected = {0, version};
+    write.transaction.statements.back().parameters.positional = {write.key, 0, version};
+    return write;
+  };
+  const auto send = [this](Host& host, Write& write, std::int64_t patience_us) {
+    send_write_to(coordinator_of(host), write, [] {}, patience_us);
+    network_.heal();
+    run_until_true([&] { return write.answered == write.sent; }, 2'000'000);
+  };
+  const std::int64_t version = register_version(0);
+  Write& late = write_at(version + 1);
+  late.transaction.key = {.key = "late", .request = {}, .keep_us = 1'000'000'000};
+  network_.slow_down_to(head->config.id, scheduler_.random.between(50'000, 500'000));
+  send(**other, late, 20'000);
+  send(*head, late, 1'000'000);
+  send(*head, write_at(version), 1'000'000);
+  run_until(scheduler_.now_us() + 1'000'000);
+  // An attempt that comes after the refusal must run, through whichever node.
+  if (scheduler_.random.chance(500) || !late.is_refused || register_version(0) == version) return;
+  send(**other, late, 1'000'000);
+  if (late.is_refused) throw Violation("a write stays refused although it would succeed now");
+}
+
 // Only the database of a leader hangs, not its consensus: another node must take over.
 void World::check_stalled_leader() {
   Host* former = leader();

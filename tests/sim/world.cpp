@@ -358,6 +358,7 @@ Summary World::run() {
   run_until(scheduler_.now_us() + 5 * kSecond);
   check_failed_handover();
   check_sleeping_leader();
+  check_overtaken_attempt();
   if (scheduler_.random.chance(200)) check_stalled_leader();
   check_membership();
   check_restore();

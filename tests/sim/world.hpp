@@ -113,8 +113,9 @@ class World {
     int answered = 0;
     // Combined outcome of all responses: applied if any was, else unknown if any was.
     std::optional<Outcome> outcome = {};
-    // Outcome in the latest response.
-    Outcome last = Outcome::unknown;
+    // Its latest attempt was sent after all others had been answered, and was told not_applied.
+    // Attempts that overlap say nothing about each other: either may reach the leader first.
+    bool is_refused = false;
     // Log index at which it was applied.
     Index index = 0;
     // Counter value that it returned when it was applied.
@@ -182,6 +183,7 @@ class World {
   void question(Host& former);
   void question_again(Host& former);
   void check_sleeping_leader();
+  void check_overtaken_attempt();
   void check_stalled_leader();
   std::int64_t longest_election_timeout_us() const;
 
