@@ -73,6 +73,7 @@ add_library(quorate_engines STATIC
   sqlite/statement_program.cpp
   sqlite/statement_text.cpp
   sqlite/table_descriptions.cpp
+  sqlite/table_list.cpp
   sqlite/table_shape.cpp
   sqlite/transaction_runner.cpp
   sqlite/write_ahead_log.cpp

@@ -27,9 +27,9 @@ bool contains(const std::array<const char*, Size>& names, const char* name) {
 }
 
 // Functions that reach outside the database, or into its file.
-constexpr std::array<const char*, 7> kForbiddenFunctions{
-    "load_extension", "readfile",      "writefile", "edit",
-    "fts3_tokenizer", "sqlite_offset", "sqlite_log"};
+constexpr std::array<const char*, 8> kForbiddenFunctions{
+    "load_extension", "readfile",      "writefile",  "edit",
+    "fts3_tokenizer", "sqlite_offset", "sqlite_log", "subtype"};
 
 // Other table-valued functions that tell something about all tables.
 constexpr std::array<const char*, 3> kSchemaFunctions{"dbstat", "bytecode", "tables_used"};

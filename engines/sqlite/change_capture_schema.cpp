@@ -8,6 +8,7 @@
 #include "engines/sqlite/change_capture.hpp"
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/schema.hpp"
+#include "engines/sqlite/table_list.hpp"
 
 namespace quorate {
 namespace {
@@ -22,15 +23,10 @@ void ChangeCapture::look_up(const std::string& table) {
     found.shape = shape;
     return look_for_last_row_id(found);
   }
-  // A virtual table writes to its shadow tables, whose names begin with its own.
-  SQLite::Statement list(database_, "PRAGMA main.table_list");
-  while (list.executeStep()) {
-    const std::string name = list.getColumn(1).getString();
-    const bool is_its_own =
-        list.getColumn(2).getString() == "shadow" && name.size() > table.size() &&
-        sqlite3_strnicmp(name.c_str(), table.c_str(), static_cast<int>(table.size())) == 0;
-    if (const TableShape* shape = is_its_own ? shapes_.find(name) : nullptr; shape != nullptr)
-      table_named(name).shape = shape;
+  // A virtual table writes to its shadow tables.
+  for (const ListedTable& each : list_tables(database_.getHandle())) {
+    if (each.type != "shadow" || sqlite3_stricmp(each.owner.c_str(), table.c_str()) != 0) continue;
+    if (const TableShape* shape = shapes_.find(each.name)) table_named(each.name).shape = shape;
   }
 }
 

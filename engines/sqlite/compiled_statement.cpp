@@ -9,6 +9,7 @@
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
 #include "engines/sqlite/statement_program.hpp"
+#include "engines/sqlite/table_list.hpp"
 
 namespace quorate {
 namespace {
@@ -87,18 +88,6 @@ bool is_table(sqlite3* database, const std::string& name) {
                                        nullptr, nullptr, nullptr) == SQLITE_OK;
 }
 
-// Returns the virtual table whose data this table holds, or an empty string.
-std::string owner_of(sqlite3* database, const std::string& table) {
-  RawStatement owner(database,
-                     "SELECT name FROM pragma_table_list WHERE type = 'virtual' "
-                     "AND lower(substr(?1, 1, length(name) + 1)) = lower(name) || '_' "
-                     "AND EXISTS (SELECT 1 FROM pragma_table_list(?1) WHERE type = 'shadow') "
-                     "ORDER BY length(name) DESC LIMIT 1");
-  owner.bind(1, std::string_view(table));
-  if (!owner.step()) return {};
-  return reinterpret_cast<const char*>(sqlite3_column_text(owner.handle(), 0));
-}
-
 }  // namespace
 
 void CompiledStatement::Finalize::operator()(sqlite3_stmt* statement) const {
@@ -172,7 +161,7 @@ Result<void> CompiledStatement::check_rights(const SharedValue<Rights>& rights) 
     whole_reach_ = whole_reach(database, text(), reach_);
   }
   return quorate::check_rights(rights, *whole_reach_, [database](const std::string& table) {
-    return owner_of(database, table);
+    return find_table(database, table).value_or(ListedTable{}).owner;
   });
 }
 

@@ -4,7 +4,6 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 
 #include "engines/sqlite/pragmas.hpp"
@@ -38,13 +37,6 @@ std::vector<std::string> index_instructions(SQLite::Database& database, const st
   }
   std::ranges::sort(instructions);
   return instructions;
-}
-
-bool builds_json(std::string_view call) {
-  return call.starts_with("json") &&
-         std::ranges::any_of(
-             std::array{"_array(", "_object(", "_set(", "_insert(", "_replace(", "_quote("},
-             [call](const char* name) { return call.contains(name); });
 }
 
 // Ignores errors. If a limit is reached, the guard knows.
@@ -111,24 +103,22 @@ Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
   if (may_generate_columns(definition)) {
     if (auto fits = check_virtual_columns(database, guard); !fits) return fits;
   }
-  // This compiles all views whose columns are not known yet, whichever table it names.
-  compile(database, guard, "PRAGMA main.table_list(sqlite_master)");
   if (guard.refusal()) return std::unexpected(*guard.refusal());
   return {};
 }
 
-Result<void> check_json_indexes(SQLite::Database& database) {
-  SQLite::Statement candidates(
-      database, "SELECT name FROM main.sqlite_master WHERE type = 'table' AND sql LIKE '%STORED%'");
+Result<void> check_built_json(SQLite::Database& database) {
+  SQLite::Statement candidates(database,
+                               "SELECT name, sql, type = 'index' FROM main.sqlite_master WHERE "
+                               "rootpage > 0 AND sql LIKE '%json%'");
   while (candidates.executeStep()) {
-    const std::string table = candidates.getColumn(0).getString();
-    if (std::ranges::count(columns_of(database, table), kStoredColumn) == 0 ||
-        std::ranges::none_of(index_instructions(database, table), builds_json))
-      continue;
+    const bool is_index = candidates.getColumn(2).getInt() != 0;
+    if (!stores_built_json(candidates.getColumn(1).getText(), is_index)) continue;
     return fail(ErrorCode::forbidden_sql,
-                "The table " + table +
-                    " has a STORED generated column and an index that builds JSON, which SQLite "
-                    "cannot keep consistent. Make the column VIRTUAL, or drop the index.");
+                (is_index ? "The index " : "A generated column of ") +
+                    candidates.getColumn(0).getString() +
+                    " builds JSON, which SQLite does not always do the same way for the same row. "
+                    "Build it in a view or a trigger, or join the values with quote() and ||.");
   }
   return {};
 }

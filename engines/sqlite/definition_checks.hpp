@@ -28,12 +28,13 @@ class AlterCheck {
   const std::vector<std::string> instructions_;
 };
 
-// Error: forbidden_sql, if an index may build JSON from a STORED generated column. SQLite computes
-// such an entry in one way to insert it, and in another way to delete it.
-Result<void> check_json_indexes(SQLite::Database& database);
+// Error: forbidden_sql, if an index or a generated column calls json_array() or the like. For a
+// value that a JSON function has just returned, they build something else than for the same text.
+// So a row could fit its constraints on the leader and not on the other nodes.
+Result<void> check_built_json(SQLite::Database& database);
 
 // Must be called after each definition, before Quorate's own SQL looks at the schema. Compiles the
-// views and generated columns within the request's limits, because other nodes will do so without
+// generated columns within the request's limits, because other nodes will do so without
 // any. Error: limit_exceeded, or the guard's refusal.
 Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
                               std::string_view definition);

@@ -87,7 +87,7 @@ Result<void> try_out(const std::filesystem::path& file) {
 Result<void> check_foreign(SQLite::Database& database) {
   for (const auto check :
        {check_encoding, check_soundness, check_cluster_names, check_virtual_tables,
-        check_rows_have_names, check_json_indexes, check_reads}) {
+        check_rows_have_names, check_built_json, check_reads}) {
     if (auto passed = check(database); !passed) return passed;
   }
   return {};

@@ -12,6 +12,9 @@ namespace {
 // A request may use this much without taking it from the shared budget, so that small requests
 // still work when others have used that up.
 constexpr std::size_t kFreeBytes = 1024UL * 1024;
+// How long a request that is over still gets memory. Some of SQLite's loops allocate little, and
+// would take minutes to use up overtime_memory_bytes.
+constexpr std::int64_t kOvertimeUs = 200'000;
 
 thread_local RequestGuard* counting = nullptr;
 // Where this thread's stack was when it began its first request.
@@ -28,6 +31,7 @@ void RequestGuard::begin(RequestLimits limits) {
   limits_ = std::move(limits);
   has_request_ = true;
   looked_at_ = 0;
+  overtime_ends_us_ = 0;
   refusal_.reset();
   used_ = 0;
   phrases = 0;
@@ -75,12 +79,21 @@ bool RequestGuard::take(std::size_t bytes) {
   used_ += static_cast<std::ptrdiff_t>(bytes);
   const auto own = static_cast<std::size_t>(std::max<std::ptrdiff_t>(used_, 0));
   if (!is_over_throttled() && hold(share_, own - std::min(own, kFreeBytes), own)) return true;
-  if (bytes <= limits_.last_bytes) {
+  if (bytes <= limits_.last_bytes && has_overtime_left()) {
     limits_.last_bytes -= bytes;
     return true;
   }
   give_back(bytes);
   return false;
+}
+
+// Counts the thread's own time, so that a busy machine does not use it up.
+bool RequestGuard::has_overtime_left() {
+  timespec now{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+  const std::int64_t now_us = now.tv_sec * 1'000'000 + now.tv_nsec / 1'000;
+  if (overtime_ends_us_ == 0) overtime_ends_us_ = now_us + kOvertimeUs;
+  return now_us < overtime_ends_us_;
 }
 
 bool RequestGuard::hold(MemoryShare& share, std::size_t bytes, std::size_t own) {

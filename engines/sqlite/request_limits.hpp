@@ -97,6 +97,7 @@ class RequestGuard {
   friend struct CountedMemory;
 
   bool take(std::size_t bytes);
+  bool has_overtime_left();
   void give_back(std::size_t bytes) { used_ -= static_cast<std::ptrdiff_t>(bytes); }
 
   RequestLimits limits_;
@@ -108,6 +109,8 @@ class RequestGuard {
   MemoryShare share_;
   // Time of the last check by is_over_throttled(), from a coarse clock.
   std::int64_t looked_at_ = 0;
+  // In the thread's CPU time; 0 while the request is not over.
+  std::int64_t overtime_ends_us_ = 0;
 };
 
 // Begins a request on a connection, and ends it at the end of the scope.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engines/sqlite/authorizer.hpp"
+#include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
 
 namespace quorate {
@@ -77,7 +78,7 @@ std::string ordered_rows(SQLite::Database& database, const ListedTable& table) {
 
 // Returns the tables that have the same content on all replicas.
 std::vector<ListedTable> tables_with_rows(SQLite::Database& database) {
-  std::vector<ListedTable> tables = list_tables(database);
+  std::vector<ListedTable> tables = list_tables(database.getHandle());
   std::erase_if(tables, [](const ListedTable& table) {
     const char* name = table.name.c_str();
     const bool is_left_out = (is_cluster_object(name) && table.name != "_cluster_keys") ||

@@ -6,7 +6,7 @@
 
 #include "core/storage/replicated_engine.hpp"
 #include "engines/common/value_digest.hpp"
-#include "engines/sqlite/pragmas.hpp"
+#include "engines/sqlite/table_list.hpp"
 
 namespace quorate {
 

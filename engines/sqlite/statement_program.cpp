@@ -7,7 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/raw_statement.hpp"
+#include "engines/sqlite/table_list.hpp"
 
 namespace quorate {
 namespace {
@@ -41,14 +43,12 @@ void add(std::vector<std::string>& tables, std::string_view table) {
 
 // Finds the names of virtual tables by opening each there is.
 void add_virtual_tables(sqlite3* database, std::set<std::string> marks, StatementReach& reach) {
-  RawStatement names(
-      database,
-      "SELECT name, '\"' || replace(name, '\"', '\"\"') || '\"' FROM pragma_table_list "
-      "WHERE schema = 'main' AND type = 'virtual'");
-  while (!marks.empty() && names.step()) {
-    const std::string quoted(std::get<std::string_view>(names.column(1)));
-    for (const std::string& mark : opened_by(database, "SELECT 1 FROM " + quoted).virtual_tables) {
-      if (marks.erase(mark) != 0) add(reach.reads, std::get<std::string_view>(names.column(0)));
+  if (marks.empty()) return;
+  for (const ListedTable& table : list_tables(database)) {
+    if (table.type != "virtual" || marks.empty()) continue;
+    const Opened opened = opened_by(database, "SELECT 1 FROM " + quorate::quoted(table.name));
+    for (const std::string& mark : opened.virtual_tables) {
+      if (marks.erase(mark) != 0) add(reach.reads, table.name);
     }
   }
   // These functions read no table. Any other one may tell something about all of them.

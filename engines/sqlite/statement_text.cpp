@@ -13,7 +13,8 @@ bool is_space(char c) {
   return c == ' ' || (c >= '\t' && c <= '\r');
 }
 bool is_word(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || (c & 0x80) != 0;
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '$' ||
+         (c & 0x80) != 0;
 }
 
 bool equals(std::string_view word, std::string_view upper) {
@@ -68,6 +69,14 @@ class Scanner {
 
   std::string_view rest_;
 };
+
+// Returns a name without its quotes, in lower case.
+std::string lower_name(std::string_view token) {
+  if (token.size() > 1 && !is_word(token[0])) token = token.substr(1, token.size() - 2);
+  std::string name(token);
+  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return name;
+}
 
 StatementKind kind_of_verb(std::string_view verb) {
   static constexpr std::array<std::pair<std::string_view, StatementKind>, 8> kVerbs{{
@@ -174,6 +183,46 @@ bool may_generate_columns(std::string_view sql) {
     if (word == "(" && equals(before, "AS")) return true;
   }
   return false;
+}
+
+bool stores_built_json(std::string_view sql, bool is_index) {
+  constexpr std::array kBuilders{"array", "insert", "object", "quote", "replace", "set"};
+  const auto builds = [&](const std::string& name) {
+    return std::ranges::any_of(kBuilders, [&](const std::string& ending) {
+      return name == "json_" + ending || name == "jsonb_" + ending;
+    });
+  };
+  Scanner scanner(sql);
+  std::string_view before;
+  // Open parentheses in the expression of a generated column.
+  int depth = 0;
+  for (std::string_view word = scanner.next(); !word.empty();
+       before = word, word = scanner.next()) {
+    if (word == ")" && depth > 0) --depth;
+    if (word != "(") continue;
+    if ((is_index || depth > 0) && builds(lower_name(before))) return true;
+    if (depth > 0 || equals(before, "AS")) ++depth;
+  }
+  return false;
+}
+
+TableOptions options_of(std::string_view definition) {
+  TableOptions options;
+  Scanner scanner(definition);
+  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
+    if (word == ")") options = {};
+    options.without_rowid |= equals(word, "WITHOUT");
+    options.is_strict |= equals(word, "STRICT");
+  }
+  return options;
+}
+
+std::string module_of(std::string_view definition) {
+  Scanner scanner(definition);
+  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
+    if (equals(word, "USING")) return lower_name(scanner.next());
+  }
+  return {};
 }
 
 std::size_t count_tokens(std::string_view sql) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace quorate {
@@ -51,6 +52,20 @@ std::size_t comparisons_of(std::string_view sql);
 
 // Returns true if the text has "AS (", as each generated column does.
 bool may_generate_columns(std::string_view sql);
+
+// Whether the definition of an index, or a generated column in that of a table, calls a function
+// that builds JSON from values.
+bool stores_built_json(std::string_view sql, bool is_index);
+
+struct TableOptions {
+  bool without_rowid = false;
+  bool is_strict = false;
+};
+// Takes the definition of a table, as SQLite has stored it.
+TableOptions options_of(std::string_view definition);
+
+// Returns the module that the definition of a virtual table names, in lower case.
+std::string module_of(std::string_view definition);
 
 // Counts words, quoted strings and other characters, apart from blanks and comments.
 std::size_t count_tokens(std::string_view sql);

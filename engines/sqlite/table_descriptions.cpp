@@ -11,6 +11,8 @@
 
 #include "engines/sqlite/authorizer.hpp"
 #include "engines/sqlite/pragmas.hpp"
+#include "engines/sqlite/request_limits.hpp"
+#include "engines/sqlite/table_list.hpp"
 
 namespace quorate {
 namespace {
@@ -20,8 +22,8 @@ namespace {
 std::vector<ListedTable> user_tables(SQLite::Database& database, const std::string& table) {
   std::vector<ListedTable> tables;
   if (table.empty()) {
-    tables = list_tables(database);
-  } else if (auto found = find_table(database, table)) {
+    tables = list_tables(database.getHandle());
+  } else if (auto found = find_table(database.getHandle(), table)) {
     tables.push_back(std::move(*found));
   }
   std::erase_if(tables, [](const ListedTable& each) {
@@ -94,7 +96,7 @@ void add_references(SQLite::Database& database, TableDescription& table) {
                                             .references_column = list.getColumn("to").getString()});
   }
   for (auto& [id, key] : keys) {
-    const std::optional<ListedTable> other = find_table(database, key.references_table);
+    const std::optional<ListedTable> other = find_table(database.getHandle(), key.references_table);
     if (!other || key.name.empty()) continue;
     if (key.references_column.empty()) key.references_column = only_key_of(database, other->name);
     for (ColumnDescription& column : table.columns) {
@@ -107,13 +109,23 @@ void add_references(SQLite::Database& database, TableDescription& table) {
 }
 
 // Returns no columns for a view whose tables are gone, or for a virtual table whose module is
-// missing. Both still exist.
+// missing. Both still exist. The same goes for a view that is too large to compile.
 std::vector<ColumnDescription> columns_if_usable(SQLite::Database& database,
-                                                 const std::string& name) {
+                                                 const std::string& name, Deadline deadline) {
+  constexpr std::size_t kMaxBytes = 64UL * 1024 * 1024;
+  constexpr std::chrono::seconds kMaxTime{5};
+  RequestGuard guard;
+  const GuardedRequest request(
+      guard, {.deadline = std::min(deadline, std::chrono::steady_clock::now() + kMaxTime),
+              .memory_bytes = kMaxBytes});
   try {
+    const RequestGuard::Scope counted(guard);
     return columns_of(database, name);
   } catch (const SQLite::Exception& exception) {
-    if (exception.getErrorCode() != SQLITE_ERROR) throw;
+    if (guard.refusal() && guard.refusal()->code != ErrorCode::limit_exceeded &&
+        deadline != Deadline::max())
+      throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
+    if (exception.getErrorCode() != SQLITE_ERROR && !guard.refusal()) throw;
     return {};
   }
 }
@@ -155,8 +167,8 @@ std::vector<TableDescription> describe_tables(SQLite::Database& database, const 
                                              .kind = kind_of(listed.type),
                                              .without_rowid = listed.without_rowid});
     const bool is_table = each.kind == TableDescription::Kind::table;
-    each.columns =
-        is_table ? columns_of(database, each.name) : columns_if_usable(database, each.name);
+    each.columns = is_table ? columns_of(database, each.name)
+                            : columns_if_usable(database, each.name, deadline);
     if (is_table) add_references(database, each);
     each.row_id = row_id_of(database, each);
     each.has_triggers = has_triggers(database, each.name);

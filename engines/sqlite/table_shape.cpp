@@ -10,6 +10,7 @@
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/row_hash.hpp"
+#include "engines/sqlite/table_list.hpp"
 
 namespace quorate {
 namespace {
@@ -110,7 +111,7 @@ const TableShape* TableShapes::find(const std::string& table) {
 
 std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
   auto shape = std::make_unique<TableShape>();
-  const std::optional<ListedTable> listed = find_table(database_, table);
+  const std::optional<ListedTable> listed = find_table(database_.getHandle(), table);
   if (!listed || (listed->type != "table" && listed->type != "shadow")) return nullptr;
   shape->name = listed->name;
   const bool has_row_id = !listed->without_rowid;
@@ -150,22 +151,7 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
           place && !index.is_partial ? TableShape::bit(*place) : TableShape::kAllColumns;
     }
   }
-  if (shape->has_generated_columns || !indexes.empty())
-    shape->must_be_applied |= builds_json(*shape);
   return shape;
-}
-
-bool TableShapes::builds_json(const TableShape& shape) {
-  SQLite::Statement definitions(
-      database_,
-      "SELECT EXISTS (SELECT 1 FROM main.sqlite_schema WHERE tbl_name = ?1 AND (type = 'index' OR "
-      "(type = 'table' AND ?2)) AND (sql LIKE '%json%_array%' OR sql LIKE '%json%_object%' OR sql "
-      "LIKE "
-      "'%json%_set%' "
-      "OR sql LIKE '%json%_insert%' OR sql LIKE '%json%_replace%' OR sql LIKE '%json_quote%'))");
-  definitions.bind(1, shape.name);
-  definitions.bind(2, shape.has_generated_columns ? 1 : 0);
-  return definitions.executeStep() && definitions.getColumn(0).getInt() != 0;
 }
 
 // Returns the positions of the key's columns in the table definition. Sets row_id to a name that no
@@ -195,7 +181,6 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       }
       shape.columns.push_back(std::move(column));
     }
-    shape.has_generated_columns |= kind != kOrdinaryColumn;
     if (kind == kVirtualColumn) {
       shape.has_virtual_columns = true;
       continue;

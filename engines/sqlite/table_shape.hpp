@@ -68,14 +68,10 @@ struct TableShape {
   std::vector<std::string> collations;
   std::vector<CheckedColumn> checked;
   bool has_virtual_columns = false;
-  // Either VIRTUAL or STORED.
-  bool has_generated_columns = false;
   // Whether the table uses AUTOINCREMENT.
   bool is_autoincrement = false;
-  // SQL may leave other index entries or generated values here than applying its changes does.
-  // Either these build JSON from columns, and SQLite builds something else for a value that a JSON
-  // function has just returned than for the same text. Or a default changes its type when an older
-  // row is written.
+  // SQL may leave other index entries here than applying its changes does, because a default
+  // changes its type when an older row is written.
   bool must_be_applied = false;
   // Columns that are part of a unique constraint, including through an expression. When rows change
   // these, one may have to make room for another.
@@ -106,7 +102,6 @@ class TableShapes {
  private:
   std::unique_ptr<TableShape> describe(const std::string& table);
   std::vector<int> describe_columns(TableShape& shape, bool is_strict);
-  bool builds_json(const TableShape& shape);
   std::string value_of_default(const std::string& type, const std::string& expression,
                                bool is_strict);
   bool is_unfit_default(const std::string& bytes);

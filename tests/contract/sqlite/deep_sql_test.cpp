@@ -1,4 +1,7 @@
 // Tests SQL that would make SQLite recurse until the stack overflows.
+#include <SQLiteCpp/Database.h>
+
+#include "engines/sqlite/table_list.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {
@@ -30,8 +33,68 @@ TEST_CASE("sqlite: queries and views that build on one another do not overflow t
     }
     query += " SELECT * FROM c80";
     CHECK(failure_of(engine, query) == ErrorCode::limit_exceeded);
-    CHECK(failure_of(engine, "CREATE VIEW v AS " + query) == ErrorCode::limit_exceeded);
+    engine.apply({"DROP VIEW IF EXISTS v", "CREATE VIEW v AS " + query});
+    CHECK(failure_of(engine, "SELECT * FROM v") == ErrorCode::limit_exceeded);
   }
+}
+
+TEST_CASE("sqlite: no write has to compile views that it does not use") {
+  TestEngine engine("sqlite");
+  // Compiling v40 fails only after a long time, and PRAGMA table_list tries it once for each table.
+  for (int i = 40; i > 0; --i) {
+    const std::string before = "v" + std::to_string(i - 1);
+    engine.apply({"CREATE VIEW v" + std::to_string(i) + " AS SELECT a.x FROM " + before + " a, " +
+                  before + " b"});
+  }
+  const auto write = [&engine](const std::string& sql) {
+    const BatchOutcome outcome = expect_value(
+        engine->prepare({transaction({statement(sql)})}, {.memory_bytes = 4UL * 1024 * 1024}));
+    engine->rollback();
+    REQUIRE(outcome.transactions[0].has_value());
+    engine.apply({sql});
+  };
+  write("CREATE VIEW v0 AS SELECT 1 x");
+  write("CREATE VIRTUAL TABLE f USING fts5 (a)");
+  write("INSERT INTO f VALUES ('a')");
+  const auto reader = expect_value(engine->open_reader());
+  CHECK(expect_value(reader->describe_tables("v40", Deadline::max())).tables[0].columns.empty());
+  CHECK(expect_value(reader->describe_tables("v4", Deadline::max())).tables[0].columns.size() == 1);
+  write("DROP VIEW v0");
+}
+
+TEST_CASE("sqlite: tables are listed as by PRAGMA table_list") {
+  SQLite::Database database(":memory:", SQLite::OPEN_READWRITE);
+  database.exec(R"sql(
+      CREATE TABLE "strict" ("without" PRIMARY KEY, strict /* ) STRICT */);
+      CREATE TABLE w (a INT PRIMARY KEY CHECK (a != ')')) strict /* ) */, Without RowId;
+      CREATE TABLE copied AS SELECT 1 AS strict;
+      CREATE VIEW v AS SELECT 1 strict;
+      CREATE TABLE three_stat (a); CREATE TABLE five_stat (a); CREATE TABLE w_data (a);
+      CREATE VIRTUAL TABLE three USING fts3 (strict);
+      CREATE VIRTUAL TABLE a$using USING "FTS4";
+      CREATE VIRTUAL TABLE Five USING [fts5] (a);
+      CREATE VIRTUAL TABLE five_b USING fts5 (a, content = '');
+      CREATE VIEW five_b_content AS SELECT 1;
+      CREATE VIRTUAL TABLE words USING fts5vocab (five, row); CREATE TABLE words_data (a);
+      CREATE VIRTUAL TABLE r USING rtree (id, a, b);
+      CREATE VIRTUAL TABLE "r""i" USING rtree_i32 (id, a, b))sql");
+  std::size_t count = 0;
+  SQLite::Statement list(database,
+                         "SELECT name, type, wr, strict, upper(name) FROM pragma_table_list "
+                         "WHERE name NOT LIKE 'sqlite%schema'");
+  for (; list.executeStep(); ++count) {
+    INFO(list.getColumn(0).getString());
+    const auto table = find_table(database.getHandle(), list.getColumn(4).getString());
+    REQUIRE(table);
+    CHECK(table->name == list.getColumn(0).getString());
+    CHECK(table->type == list.getColumn(1).getString());
+    CHECK(table->without_rowid == (list.getColumn(2).getInt() != 0));
+    CHECK(table->is_strict == (list.getColumn(3).getInt() != 0));
+  }
+  CHECK(list_tables(database.getHandle()).size() == count);
+  CHECK(find_table(database.getHandle(), "five_b_data")->owner == "five_b");
+  CHECK_FALSE(find_table(database.getHandle(), "five_content_"));
+  CHECK_FALSE(find_table(database.getHandle(), "r_x"));
 }
 
 TEST_CASE("sqlite: VIRTUAL columns that build on one another do not overflow the stack") {

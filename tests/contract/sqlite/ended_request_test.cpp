@@ -115,6 +115,23 @@ TEST_CASE("sqlite: a request that is over still gets the memory to end as usual"
   for (void* part : parts) sqlite3_free(part);
 }
 
+TEST_CASE("sqlite: a request that is over and goes on gets no more memory") {
+  const TestEngine engine("sqlite");
+  RequestGuard guard;
+  const GuardedRequest request(guard, {.memory_bytes = 1'000});
+  guard.stop(ErrorCode::statement_timeout, "over");
+  const RequestGuard::Scope counted(guard);
+  // Like the parser of FTS4, which reads the rest of the query for each word.
+  int words = 0;
+  for (void* word = nullptr; words < 1'000 && (word = sqlite3_malloc(100)) != nullptr; ++words) {
+    sqlite3_free(word);
+    for (const auto until = std::clock() + CLOCKS_PER_SEC / 100; std::clock() < until;) {
+    }
+  }
+  CHECK(words > 1);
+  CHECK(words < 1'000);
+}
+
 TEST_CASE("sqlite: wherever a read is ended, it fails or is right, and so is the next one") {
   const NoOvertimeMemory none;
   TestEngine engine("sqlite");

@@ -211,17 +211,6 @@ TEST_CASE("sqlite: copies are compared although a VIRTUAL column cannot be compu
        "ALTER TABLE t ADD COLUMN v AS (json_extract(a, '$.x'))", "INSERT INTO t VALUES ('{}')"});
 }
 
-TEST_CASE("sqlite: JSON that is made of what a JSON function has returned") {
-  run({"CREATE TABLE t (a, v AS (json_object('a', a)))",
-       "CREATE INDEX i ON t (json_set('{}', '$.a', a))", "CREATE INDEX k ON t (v)",
-       "INSERT INTO t VALUES (json_array(1))", "UPDATE t SET a = json(' [2] ')",
-       "DELETE FROM t WHERE a = '[2]'"});
-  run({"CREATE TABLE t (a, s AS (json_array(a)) STORED)", "INSERT INTO t VALUES (json_array(1))",
-       "UPDATE t SET a = json(' [2] ')", "INSERT INTO t VALUES (json('3'))",
-       "DELETE FROM t WHERE a = '[2]'",
-       "SELECT CASE WHEN s = '[\"3\"]' THEN 1 ELSE abs(1 << 63) END FROM t"});
-}
-
 TEST_CASE("sqlite: a table made of a SELECT goes along with its rows") {
   run({"CREATE TABLE t (a INT, b TEXT, c REAL, d)",
        "INSERT INTO t VALUES ('1', '2', '3', x'00'), ('z', 2, 1e300, NULL)",

@@ -119,12 +119,21 @@ TEST_CASE("sqlite: a column cannot take a name that an index uses for something 
   check_sound(engine);
 }
 
-TEST_CASE("sqlite: an index cannot build JSON from a STORED column") {
+TEST_CASE("sqlite: indexes and generated columns cannot build JSON") {
   TestEngine engine("sqlite");
-  engine.apply({"CREATE TABLE t (a, g AS (json(a)) STORED, v AS (json_array(g)))",
-                "CREATE INDEX i ON t (json_extract(g, '$.a'))"});
-  CHECK(engine.failure("CREATE INDEX j ON t (json_quote(g))").code == ErrorCode::forbidden_sql);
-  CHECK(engine.failure("CREATE INDEX j ON t (v)").code == ErrorCode::forbidden_sql);
+  engine.apply(
+      {"CREATE TABLE t (a DEFAULT (json_array()), g AS (json(a)) STORED, "
+       "n AS (json_array_length(a)) CHECK (json_quote(a) != 'json_set('))",
+       "CREATE INDEX i ON t (json_extract(g, '$.a'))",
+       "CREATE VIEW v AS SELECT json_object('a', a) FROM t"});
+  for (const char* sql :
+       {"CREATE UNIQUE INDEX j ON t (json_array(a))", "CREATE INDEX j ON t (\"JSON_quote\" (g))",
+        "CREATE INDEX j ON t (a) WHERE [json_set]/**/('{}', '$.a', a) > ''",
+        "CREATE INDEX j ON t (subtype(a))", "ALTER TABLE t ADD v AS (('') || json_object('a', a))",
+        "CREATE TABLE u (a, s AS(nullif(json_array(a), '[]')) STORED NOT NULL)"}) {
+    INFO(sql);
+    CHECK(engine.failure(sql).code == ErrorCode::forbidden_sql);
+  }
 }
 
 TEST_CASE("sqlite: changes are applied even if an index does not fit its table") {
