@@ -1,6 +1,7 @@
 #include "server/api_client.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/url/parse.hpp>
 #include <chrono>
 #include <fstream>
@@ -32,6 +33,20 @@ ErrorCode code_of(const JsonTree& problem, long status) {
       return static_cast<ErrorCode>(code);
   }
   return status == 404 ? ErrorCode::not_found : ErrorCode::malformed_request;
+}
+
+// A proxy may respond with a success of its own, whatever has become of the request.
+bool is_response_to(std::string_view path, const JsonTree& json) {
+  constexpr std::array<std::pair<std::string_view, const char*>, 5> kLists{
+      {{"/v1/transactions", "results"},
+       {"/v1/scripts", "results"},
+       {"/v1/query", "rows"},
+       {"/v1/tables/", "columns"},
+       {"/v1/tables", "tables"}}};
+  for (const auto& [start, list] : kLists) {
+    if (path.starts_with(start)) return json.contains(list) && json[list].is_array();
+  }
+  return json.is_object();
 }
 
 std::string new_key() {
@@ -139,7 +154,8 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
             .may_repeat = is_safe || is_unsent};
   }
   JsonTree json = JsonTree::parse(response->body, nullptr, false);
-  if (response->status / 100 == 2 && json.is_object()) return {.json = std::move(json)};
+  if (response->status / 100 == 2 && is_response_to(request.path, json))
+    return {.json = std::move(json)};
   const bool may_repeat = is_safe && response->status == 503;
   if (json.is_object() && json.contains("detail") && json["detail"].is_string()) {
     const bool is_unknown = json.value("outcome", "") == "unknown";

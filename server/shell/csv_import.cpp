@@ -30,17 +30,23 @@ std::string join(const std::vector<std::string>& texts) {
   return joined;
 }
 
-// Returns the names of the columns, or none if there is no such table.
-Result<std::vector<std::string>> find_columns(ApiClient& server, const std::string& table) {
+struct Target {
+  // Empty if there is no such table.
   std::vector<std::string> columns;
+  bool is_view = false;
+};
+
+Result<Target> find_target(ApiClient& server, const std::string& table) {
+  Target target;
   const Result<JsonTree> answer =
       server.send("GET", "/v1/tables/" + boost::urls::encode(table, boost::urls::unreserved_chars));
-  if (!answer && answer.error().code == ErrorCode::not_found) return columns;
+  if (!answer && answer.error().code == ErrorCode::not_found) return target;
   if (!answer) return fail(answer);
   for (const JsonTree& column : (*answer)["columns"]) {
-    if (!column.value("generated", false)) columns.push_back(column.value("name", ""));
+    if (!column.value("generated", false)) target.columns.push_back(column.value("name", ""));
   }
-  return columns;
+  target.is_view = answer->value("kind", "") == "view";
+  return target;
 }
 
 // Returns the columns that a header names, in any case and with any spaces around them.
@@ -73,10 +79,10 @@ Result<void> check_record(const CsvReader& reader) {
 
 class Importer {
  public:
-  Importer(ApiClient& server, const std::string& table, const std::vector<std::string>& columns)
-      : server_(server), columns_(columns.size()) {
+  Importer(ApiClient& server, const std::string& table, const Target& target)
+      : server_(server), columns_(target.columns.size()), is_view_(target.is_view) {
     std::vector<std::string> names;
-    for (const std::string& column : columns) names.push_back(quoted(column));
+    for (const std::string& column : target.columns) names.push_back(quoted(column));
     sql_ = "INSERT INTO " + quoted(table) + " (" + join(names) + ") VALUES (" +
            join(std::vector<std::string>(columns_, "?")) + ")";
   }
@@ -125,7 +131,10 @@ class Importer {
     auto done = server_.send_once("/v1/transactions", {{"statements", {statement}}});
     if (done) {
       inserted_ += count;
-      ignored_ += count - std::min(count, (*done)["results"][0].value("rows_affected", count));
+      // For a view, the server counts the rows that its triggers write.
+      const std::size_t taken =
+          done->value(JsonTree::json_pointer("/results/0/rows_affected"), count);
+      if (!is_view_) ignored_ += count - std::min(count, taken);
       lines_ = {lines_.back() + 1};
       return {};
     }
@@ -141,6 +150,7 @@ class Importer {
  private:
   ApiClient& server_;
   const std::size_t columns_;
+  const bool is_view_;
   std::string sql_;
   JsonTree rows_ = JsonTree::array();
   // The line on which each of them begins.
@@ -165,27 +175,29 @@ Result<Imported> import_csv(ApiClient& server, const std::string& file, const st
   std::optional<CsvRecord> record = reader.next();
   if (!record) return Imported{};
   if (auto valid = check_record(reader); !valid) return fail(valid);
-  Result<std::vector<std::string>> columns = find_columns(server, table);
-  if (!columns) return fail(columns);
-  const bool is_new = columns->empty();
+  Result<Target> target = find_target(server, table);
+  if (!target) return fail(target);
+  std::vector<std::string>& columns = target->columns;
+  const bool is_new = columns.empty();
   if (is_new && !has_header)
     return fail(ErrorCode::not_found, "There is no table " + table + ". Create it first.");
   if (is_new) {
-    for (const CsvField& field : *record) columns->push_back(field.text);
+    for (const CsvField& field : *record) columns.push_back(field.text);
   }
   if (has_header) {
-    columns = read_header(*record, *columns);
-    if (!columns) return fail(columns);
+    auto named = read_header(*record, columns);
+    if (!named) return fail(named);
+    columns = std::move(*named);
     record = reader.next();
   }
   if (is_new) {
     std::vector<std::string> definitions;
-    for (const std::string& column : *columns) definitions.push_back(quoted(column) + " TEXT");
+    for (const std::string& column : columns) definitions.push_back(quoted(column) + " TEXT");
     const auto created = server.send_script(
         "/v1/scripts", "CREATE TABLE " + quoted(table) + " (" + join(definitions) + ")");
     if (!created) return fail(created);
   }
-  Importer importer(server, table, *columns);
+  Importer importer(server, table, *target);
   Progress progress("importing", unknown_size ? 0 : size);
   Result<void> done;
   for (; record && done; record = reader.next()) {

@@ -131,6 +131,15 @@ def test_ignored_rows_are_not_counted_as_imported(server, sql, tmp_path):
     server.must_write("DROP TABLE once")
 
 
+def test_rows_imported_into_a_view_are_counted_once(server, sql, tmp_path):
+    (tmp_path / "rows.csv").write_text("a\n1\n2\n3\n")
+    server.must_write("CREATE TABLE kept (a)", "CREATE VIEW entrance AS SELECT a FROM kept",
+                      "CREATE TRIGGER enter INSTEAD OF INSERT ON entrance WHEN new.a = '1' "
+                      "BEGIN INSERT INTO kept VALUES (new.a), (new.a); END")
+    assert sql(f".import {tmp_path}/rows.csv entrance").stdout == "imported 3 rows\n"
+    server.must_write("DROP VIEW entrance", "DROP TABLE kept")
+
+
 def test_only_a_byte_order_mark_is_skipped(server, sql, tmp_path):
     """A full-width letter begins with the same byte."""
     path = tmp_path / "marks.csv"
@@ -185,6 +194,31 @@ def test_an_import_without_a_response_says_that_it_may_be_applied(tmp_path, endi
         over.set()
     assert shell.returncode == (-ending if ending else 1)
     assert "Lines 5002 to 10001: " in said and "It may have been applied. The 5000 rows before line 5002 were inserted." in said
+
+
+@pytest.mark.parametrize("command, says", [
+    ("INSERT INTO t VALUES (1)", "It may have been applied."), ("BEGIN; DELETE FROM t; COMMIT;", "It may have been applied."),
+    (".import rows.csv t", "It may have been applied."), ("SELECT 1", ""), (".tables", ""), (".schema", "")])
+def test_the_success_of_a_proxy_is_not_believed(tmp_path, command, says):
+    (tmp_path / "rows.csv").write_text("id\n1\n")
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.respond(json.dumps({"nodes": [], "leader": "n1", "columns": [{"name": "id"}]}).encode())
+
+        def do_POST(self):
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.respond(b"{}")
+
+        def respond(self, body):
+            self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as fake:
+        threading.Thread(target=fake.serve_forever, daemon=True).start()
+        shell = subprocess.run([BINARY, "sql", "--url", f"http://127.0.0.1:{fake.server_port}", command], cwd=tmp_path,
+                               capture_output=True, text=True, timeout=60, check=False)
+        fake.shutdown()
+    assert shell.returncode == 1 and "answered with status 200" in shell.stderr and says in shell.stderr
 
 
 def test_json_keeps_columns_of_one_name(sql):
