@@ -39,7 +39,11 @@ std::string resolve(const std::string& path) {
 void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
   std::set<std::string> paths;
   const auto is_new = [&paths](const std::string& path) {
-    return paths.insert(resolve(path)).second;
+    const auto is_hard_link = [&path](const std::string& other) {
+      std::error_code absent;
+      return std::filesystem::equivalent(path, other, absent);
+    };
+    return std::ranges::none_of(paths, is_hard_link) && paths.insert(resolve(path)).second;
   };
   for (const NodeConfig& node : config.cluster.nodes) {
     if (node.log.empty()) continue;
