@@ -255,10 +255,11 @@ TEST_CASE("what is out of range does not pass") {
 }
 
 TEST_CASE("a count that nothing stands behind reserves nothing") {
-  // The message ends with the number of nodes.
+  // The message ends with the number of nodes and a time.
   std::string bytes = bytes_of(CallReply{.id = 1, .answer = VerifyReport{}});
   const std::uint32_t count = 0xFFFFFFFF;
-  std::memcpy(bytes.data() + bytes.size() - sizeof(count), &count, sizeof(count));
+  std::memcpy(bytes.data() + bytes.size() - sizeof(std::int64_t) - sizeof(count), &count,
+              sizeof(count));
   CHECK_FALSE(decode_message(bytes).has_value());
 }
 
