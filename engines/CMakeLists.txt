@@ -58,6 +58,7 @@ add_library(quorate_engines STATIC
   sqlite/pattern_match.cpp
   sqlite/point_read.cpp
   sqlite/pragmas.cpp
+  sqlite/rewrite.cpp
   sqlite/row_hash.cpp
   sqlite/references.cpp
   sqlite/repeatable.cpp

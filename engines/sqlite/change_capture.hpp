@@ -93,6 +93,8 @@ class ChangeCapture {
   // first take(), or because SQLite may have written them wrongly (change_capture_damage.cpp).
   // COMMIT then fails, and nothing is committed.
   bool must_be_applied() const { return must_be_applied_; }
+  // Whether that is known before the first take().
+  bool needs_rewrite() const { return must_be_applied_ && !is_sealed_; }
 
   // Whether damage that the last statement has reported may be the work of this write transaction.
   bool may_have_caused_damage() const {

@@ -2,8 +2,8 @@
 // of this was seen with SQLite 3.40, and most of it with 3.53 too.
 //
 // If only indexes are at risk, the rows that are read back are right. The leader then discards what
-// SQLite has written, and applies the changes like a follower. That only costs time, so the rules
-// for it are generous. If the table itself is at risk, the transaction is refused.
+// SQLite has written, and applies the changes like a follower (rewrite.hpp). That only costs time,
+// so the rules for it are generous. If the table itself is at risk, the transaction is refused.
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
 

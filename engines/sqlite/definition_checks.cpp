@@ -69,6 +69,58 @@ Result<void> check_virtual_columns(SQLite::Database& database, RequestGuard& gua
   return {};
 }
 
+// For a value that a JSON function has just returned, json_array() and the like build something
+// else than for the same text.
+Result<void> check_built_json(SQLite::Database& database) {
+  SQLite::Statement candidates(database,
+                               "SELECT name, sql, type = 'index' FROM main.sqlite_master WHERE "
+                               "rootpage > 0 AND sql LIKE '%json%'");
+  while (candidates.executeStep()) {
+    const bool is_index = candidates.getColumn(2).getInt() != 0;
+    if (!stores_built_json(candidates.getColumn(1).getText(), is_index)) continue;
+    return fail(ErrorCode::forbidden_sql,
+                (is_index ? "The index " : "A generated column of ") +
+                    candidates.getColumn(0).getString() +
+                    " builds JSON, which SQLite does not always do the same way for the same row. "
+                    "Build it in a view or a trigger, or join the values with quote() and ||.");
+  }
+  return {};
+}
+
+// Whether an index of the table has a WHERE clause, an expression or a VIRTUAL column.
+bool has_computed_index(SQLite::Database& database, const std::string& table) {
+  const std::vector<int> columns = columns_of(database, table);
+  for (SQLite::Statement list = pragma(database, "index_list", table); list.executeStep();) {
+    if (list.getColumn("partial").getInt() != 0) return true;
+    SQLite::Statement parts = pragma(database, "index_info", list.getColumn("name").getString());
+    while (parts.executeStep()) {
+      const int column = parts.getColumn("cid").getInt();
+      if (column < 0 || columns[static_cast<std::size_t>(column)] == kVirtualColumn) return true;
+    }
+  }
+  return false;
+}
+
+// See TableShape::whole_reals.
+Result<void> check_whole_reals(SQLite::Database& database) {
+  SQLite::Statement candidates(database,
+                               "SELECT name FROM main.sqlite_master WHERE rootpage > 0 AND "
+                               "type = 'table' AND sql LIKE '%STORED%'");
+  TableShapes shapes(database);
+  while (candidates.executeStep()) {
+    const std::string table = candidates.getColumn(0).getString();
+    const TableShape* const shape = shapes.find(table);
+    if (shape == nullptr || !shape->may_store_whole_reals || !has_computed_index(database, table))
+      continue;
+    return fail(ErrorCode::forbidden_sql,
+                "The table " + table +
+                    " has a VIRTUAL column of type REAL, a STORED column of another type, and an "
+                    "index that computes something, which SQLite cannot keep consistent. Make both "
+                    "columns VIRTUAL, or both STORED.");
+  }
+  return {};
+}
+
 }  // namespace
 
 AlterCheck::AlterCheck(SQLite::Database& database, std::string table)
@@ -107,20 +159,9 @@ Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
   return {};
 }
 
-Result<void> check_built_json(SQLite::Database& database) {
-  SQLite::Statement candidates(database,
-                               "SELECT name, sql, type = 'index' FROM main.sqlite_master WHERE "
-                               "rootpage > 0 AND sql LIKE '%json%'");
-  while (candidates.executeStep()) {
-    const bool is_index = candidates.getColumn(2).getInt() != 0;
-    if (!stores_built_json(candidates.getColumn(1).getText(), is_index)) continue;
-    return fail(ErrorCode::forbidden_sql,
-                (is_index ? "The index " : "A generated column of ") +
-                    candidates.getColumn(0).getString() +
-                    " builds JSON, which SQLite does not always do the same way for the same row. "
-                    "Build it in a view or a trigger, or join the values with quote() and ||.");
-  }
-  return {};
+Result<void> check_computed_values(SQLite::Database& database) {
+  if (auto fits = check_built_json(database); !fits) return fits;
+  return check_whole_reals(database);
 }
 
 }  // namespace quorate

@@ -28,10 +28,9 @@ class AlterCheck {
   const std::vector<std::string> instructions_;
 };
 
-// Error: forbidden_sql, if an index or a generated column calls json_array() or the like. For a
-// value that a JSON function has just returned, they build something else than for the same text.
-// So a row could fit its constraints on the leader and not on the other nodes.
-Result<void> check_built_json(SQLite::Database& database);
+// Error: forbidden_sql, if SQLite may compute an index entry or a generated column in one way when
+// it writes a row, and in another way from the stored row.
+Result<void> check_computed_values(SQLite::Database& database);
 
 // Must be called after each definition, before Quorate's own SQL looks at the schema. Compiles the
 // generated columns within the request's limits, because other nodes will do so without

@@ -68,7 +68,10 @@ Result<void> check_rows_have_names(SQLite::Database& database) {
 }
 
 Result<void> check_reads(SQLite::Database& database) {
-  describe_tables(database, "", Deadline::max());
+  // A view harms only the statements that use it, and may take long to compile.
+  for (const ListedTable& table : list_tables(database.getHandle())) {
+    if (table.type != "view") describe_tables(database, table.name, Deadline::max());
+  }
   check_readable(database);
   return {};
 }
@@ -87,7 +90,7 @@ Result<void> try_out(const std::filesystem::path& file) {
 Result<void> check_foreign(SQLite::Database& database) {
   for (const auto check :
        {check_encoding, check_soundness, check_cluster_names, check_virtual_tables,
-        check_rows_have_names, check_built_json, check_reads}) {
+        check_rows_have_names, check_computed_values, check_reads}) {
     if (auto passed = check(database); !passed) return passed;
   }
   return {};

@@ -2,6 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
 
 #include "engines/sqlite/statement_text.hpp"
 
@@ -12,6 +15,10 @@ struct KnownWrites {
   std::uint64_t schema_version = 0;
   // Those of the statement and, once they are looked up, of its tables and their triggers.
   Resolutions resolutions;
+  // The columns that it reads, with their tables.
+  std::set<std::pair<std::string, std::string>> reads;
+  // See TableShape::whole_reals.
+  bool reads_whole_reals = false;
 };
 
 }  // namespace quorate

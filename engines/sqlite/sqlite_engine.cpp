@@ -86,6 +86,7 @@ Result<void> SqliteEngine::check_foreign() {
 
 Result<BatchOutcome> SqliteEngine::prepare(const Batch& batch, const PrepareLimits& limits) {
   if (!writer_) return not_open();
+  if (!writer_->is_holding()) rewrite_.reset();
   if (!batch.empty()) {
     if (auto taken = take_role(Writer::Role::runs); !taken) return fail(taken);
   }
@@ -100,7 +101,18 @@ Result<std::optional<BatchOutcome>> SqliteEngine::extend(const Batch& more,
 
 Result<ChangesPart> SqliteEngine::changes(std::size_t max_bytes) {
   if (!writer_) return not_open();
-  return writer_->changes(max_bytes);
+  if (!rewrite_ && !writer_->needs_rewrite()) return writer_->changes(max_bytes);
+  Result<ChangesPart> part = guarded([&]() -> Result<ChangesPart> {
+    if (!rewrite_) {
+      rewrite_.emplace(file_->path);
+      if (auto taken = rewrite_->take_changes(*writer_, max_bytes); !taken) return fail(taken);
+      writer_->rollback();
+      if (auto taken = take_role(Writer::Role::applies); !taken) return fail(taken);
+    }
+    return rewrite_->apply_next(*writer_);
+  });
+  if (!part) rollback();
+  return part;
 }
 
 Result<Differences> SqliteEngine::apply(std::string_view changes) {
@@ -110,6 +122,7 @@ Result<Differences> SqliteEngine::apply(std::string_view changes) {
 
 Result<bool> SqliteEngine::commit_at(Position position, const MetaChange& change) {
   if (!writer_) return not_open();
+  rewrite_.reset();
   return writer_->commit(position, change);
 }
 
@@ -119,6 +132,7 @@ Result<std::optional<std::string>> SqliteEngine::find_outcome(const std::string&
 }
 
 void SqliteEngine::rollback() noexcept {
+  rewrite_.reset();
   if (writer_) writer_->rollback();
 }
 

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "core/storage/replicated_engine.hpp"
+#include "engines/sqlite/rewrite.hpp"
 #include "engines/sqlite/sqlite_reader.hpp"
 #include "engines/sqlite/writer.hpp"
 
@@ -53,6 +54,8 @@ class SqliteEngine : public ReplicatedEngine {
   std::shared_ptr<DatabaseFile> file_;
   // Null if the file could not be opened after a restore.
   std::unique_ptr<Writer> writer_;
+  // Of the prepared batch, if it needs one.
+  std::optional<Rewrite> rewrite_;
 };
 
 // Factory for the registry. options.uri is the path of the database file.

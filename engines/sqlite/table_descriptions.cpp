@@ -112,18 +112,14 @@ void add_references(SQLite::Database& database, TableDescription& table) {
 // missing. Both still exist. The same goes for a view that is too large to compile.
 std::vector<ColumnDescription> columns_if_usable(SQLite::Database& database,
                                                  const std::string& name, Deadline deadline) {
-  constexpr std::size_t kMaxBytes = 64UL * 1024 * 1024;
-  constexpr std::chrono::seconds kMaxTime{5};
+  constexpr std::size_t kMaxBytes = 8UL * 1024 * 1024;
   RequestGuard guard;
-  const GuardedRequest request(
-      guard, {.deadline = std::min(deadline, std::chrono::steady_clock::now() + kMaxTime),
-              .memory_bytes = kMaxBytes});
+  const GuardedRequest request(guard, {.deadline = deadline, .memory_bytes = kMaxBytes});
   try {
     const RequestGuard::Scope counted(guard);
     return columns_of(database, name);
   } catch (const SQLite::Exception& exception) {
-    if (guard.refusal() && guard.refusal()->code != ErrorCode::limit_exceeded &&
-        deadline != Deadline::max())
+    if (guard.refusal() && guard.refusal()->code != ErrorCode::limit_exceeded)
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
     if (exception.getErrorCode() != SQLITE_ERROR && !guard.refusal()) throw;
     return {};

@@ -160,6 +160,7 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
   std::vector<int> key;
   std::vector<std::string> row_ids{"rowid", "_rowid_", "oid"};
   int stored = 0;
+  bool has_virtual_real = false;
   SQLite::Statement info = pragma(database_, "table_xinfo", shape.name);
   while (info.executeStep()) {
     const int kind = info.getColumn(6).getInt();
@@ -181,8 +182,13 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       }
       shape.columns.push_back(std::move(column));
     }
+    const bool is_real = has_real_affinity(info.getColumn(2).getString());
+    shape.may_store_whole_reals |=
+        kind == kStoredColumn && !is_real && !is_same_name(info.getColumn(2).getString(), "TEXT");
     if (kind == kVirtualColumn) {
       shape.has_virtual_columns = true;
+      shape.whole_reals.insert(name);
+      has_virtual_real |= is_real;
       continue;
     }
     if (is_strict &&
@@ -194,6 +200,8 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
     }
     ++stored;
   }
+  if (!has_virtual_real) shape.whole_reals.clear();
+  shape.may_store_whole_reals &= has_virtual_real;
   if (!row_ids.empty()) shape.row_id = row_ids.front();
   return key;
 }

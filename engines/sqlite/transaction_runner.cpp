@@ -368,7 +368,7 @@ void TransactionRunner::after_definition(const CompiledStatement& statement) {
 Result<void> TransactionRunner::check_definitions() const {
   if (const std::string table = find_unaddressable_table(connection_.database()); !table.empty())
     return unaddressable(table);
-  if (auto fits = check_built_json(connection_.database()); !fits) return fits;
+  if (auto fits = check_computed_values(connection_.database()); !fits) return fits;
   return check_cluster_names(connection_.database());
 }
 

@@ -38,6 +38,10 @@ class Writer {
   // As last committed; nullopt if there is none.
   const std::optional<ClusterMeta>& meta() const { return meta_; }
   bool is_holding() const { return held_; }
+  // Whether the prepared batch needs a Rewrite, for which none of its changes may have been taken.
+  bool needs_rewrite() const {
+    return held_ && !has_all_changes_ && runner_ && runner_->capture().needs_rewrite();
+  }
   Connection& connection() { return connection_; }
   WriteAheadLog& log() { return log_; }
 

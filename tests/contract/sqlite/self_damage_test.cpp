@@ -136,6 +136,33 @@ TEST_CASE("sqlite: indexes and generated columns cannot build JSON") {
   }
 }
 
+TEST_CASE("sqlite: a whole number from a VIRTUAL column counts as it is stored") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE s (r REAL, v REAL AS (r), w AS (v))", "INSERT INTO s VALUES (1)",
+                "CREATE TABLE d (x, half AS (x / 2) STORED)", "CREATE INDEX i ON d (x || '')",
+                "CREATE TABLE u (x)", "CREATE UNIQUE INDEX j ON u (x || '')",
+                "INSERT INTO u VALUES (1)",
+                "CREATE TABLE n (x, y AS (nullif(x / 2, 0)) NOT NULL)"});
+  engine.apply({"INSERT INTO d SELECT v FROM s"});
+  engine.apply({"INSERT INTO d SELECT w FROM s"});
+  CHECK(engine.value("SELECT count(*) FROM d WHERE half != x / 2") == integer(0));
+  engine.check_follower();
+  // Later versions of SQLite may store 1.0, which does fit.
+  for (const std::string table : {"u", "n"}) {
+    INFO(table);
+    auto prepared = expect_value(prepare_batch(
+        *engine, {transaction({statement("INSERT INTO " + table + " SELECT v FROM s")})}, {}));
+    const auto changes = prepared.next_chunk(1'000'000);
+    if (!changes) CHECK(changes.error().code == ErrorCode::replica_mismatch);
+    CHECK((!changes || engine.value("SELECT typeof(x) FROM d") == text("real")));
+  }
+  engine.apply({"DELETE FROM d"});
+  CHECK(engine.value("SELECT count(*) FROM u") == integer(1));
+
+  engine.apply({"CREATE TABLE t (a, v REAL AS (a), g AS (v) STORED)", "CREATE INDEX k ON t (g)"});
+  CHECK(engine.failure("CREATE INDEX l ON t (g || '')").code == ErrorCode::forbidden_sql);
+}
+
 TEST_CASE("sqlite: changes are applied even if an index does not fit its table") {
   TestEngine leader("sqlite");
   TestEngine other("sqlite");
