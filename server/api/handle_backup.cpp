@@ -130,8 +130,9 @@ boost::asio::awaitable<Result<std::uint64_t>> read_index(const Services& service
                                                          std::uint64_t min_index,
                                                          Deadline deadline) {
   auto start = [&](Database::Callback<QueryResponse> done) {
+    // Describing all tables can take long, so this names one that is never described.
     services.database.query(
-        {.kind = QueryKind::schema, .sql = {}},
+        {.kind = QueryKind::schema, .sql = "_cluster_meta"},
         {.consistency = consistency, .min_index = min_index, .deadline = deadline},
         std::move(done));
   };

@@ -67,6 +67,15 @@ def test_a_backup_is_a_plain_database_with_the_content_of_its_index(own, tmp_pat
     assert not list(own.folder.rglob("*.backup*")), "it leaves nothing behind"
 
 
+def test_views_that_cannot_be_compiled_are_backed_up_and_restored(own, tmp_path):
+    views = [f"CREATE VIEW v{i} AS SELECT a.x FROM v{i - 1} a, v{i - 1} b" for i in range(1_000, 0, -1)]
+    own.must_write(*views, "CREATE VIEW v0 AS SELECT 1 x")
+    backup(own, tmp_path / "backup.db")
+    response = restore(own, (tmp_path / "backup.db").read_bytes())
+    assert response.status_code == 200, response.text
+    assert own.rows("SELECT x FROM v2") == [[1]]
+
+
 def test_a_backup_while_writes_go_on_has_whole_transactions(own, tmp_path):
     own.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY, v)", "CREATE TABLE u (id INTEGER PRIMARY KEY, v)")
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
