@@ -88,7 +88,6 @@ Authorizer::ClientScope::ClientScope(Authorizer& authorizer) : authorizer_(autho
   authorizer_.altered_.clear();
   authorizer_.created_from_select_.clear();
   authorizer_.reach_ = {};
-  authorizer_.columns_.clear();
   authorizer_.uses_patterns_ = false;
 }
 
@@ -158,7 +157,6 @@ int Authorizer::decide_read(const Action& action) {
                            begins_with(kPragmaPrefix, action.first) ||
                            contains(kSchemaFunctions, action.first);
     add(reach_.reads, action.first);
-    if (role_ == Role::writer) columns_.emplace(action.first, action.second);
     return SQLITE_OK;
   }
   // What is ignored reads as NULL.

@@ -6,9 +6,7 @@
 // a backup, where the table is missing. Queries may read _cluster_meta, but not the accounts in it.
 #pragma once
 
-#include <set>
 #include <string>
-#include <utility>
 
 #include "engines/common/statement_reach.hpp"
 
@@ -52,8 +50,6 @@ class Authorizer {
 
   // What the last compiled statement touches.
   const StatementReach& reach() const { return reach_; }
-  // With their tables. Only a writer collects them.
-  const std::set<std::pair<std::string, std::string>>& read_columns() const { return columns_; }
   // Whether the last compiled statement uses LIKE or GLOB.
   bool uses_patterns() const { return uses_patterns_; }
 
@@ -83,7 +79,6 @@ class Authorizer {
   std::string dropped_;
   std::string altered_;
   StatementReach reach_;
-  std::set<std::pair<std::string, std::string>> columns_;
   bool uses_patterns_ = false;
 };
 

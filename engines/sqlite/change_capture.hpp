@@ -185,6 +185,7 @@ class ChangeCapture {
   void watch_statement(const std::vector<std::string>& tables, const Resolutions& resolutions);
   void watch_row(int operation, int depth, Table& table, std::int64_t new_id);
   void watch_row_id(Table& table, std::int64_t new_id);
+  bool may_miscompute(const std::vector<std::string>& tables);
   void look_for_last_row_id(Table& table);
   Resolutions resolutions_in_schema(const std::string& table);
 

@@ -7,6 +7,8 @@
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
 
+#include <algorithm>
+
 #include "engines/sqlite/change_capture.hpp"
 #include "engines/sqlite/pragmas.hpp"
 
@@ -28,6 +30,26 @@ Resolutions ChangeCapture::resolutions_in_schema(const std::string& table) {
   Resolutions found;
   while (definitions.executeStep()) found |= resolutions_of(definitions.getColumn(0).getText());
   return found;
+}
+
+// A VIRTUAL column of type REAL yields whole numbers that a column of another type stores as 1,
+// while indexes and generated columns are computed from 1.0. Such a number can take many paths to
+// any table, so this does not ask what the statement reads.
+bool ChangeCapture::may_miscompute(const std::vector<std::string>& tables) {
+  const auto computes = [this](const std::string& table) {
+    const TableShape* const shape = shapes_.find(table);
+    return shape != nullptr && (shape->has_generated_columns || shape->has_computed_index);
+  };
+  if (std::ranges::none_of(tables, computes)) return false;
+  SQLite::Statement candidates(database_,
+                               "SELECT name, sql FROM main.sqlite_schema WHERE type = 'table' AND "
+                               "rootpage > 0 AND sql LIKE '%AS%(%'");
+  while (candidates.executeStep()) {
+    if (!may_generate_columns(candidates.getColumn(1).getText())) continue;
+    const TableShape* const shape = shapes_.find(candidates.getColumn(0).getString());
+    if (shape != nullptr && shape->has_virtual_real) return true;
+  }
+  return false;
 }
 
 void ChangeCapture::look_for_last_row_id(Table& table) {

@@ -39,13 +39,10 @@ void ChangeCapture::expect(const std::vector<std::string>& tables, KnownWrites& 
       }
       known.resolutions |= expected_.at(table);
     }
-    known.reads_whole_reals = std::ranges::any_of(known.reads, [this](const auto& read) {
-      const TableShape* const shape = shapes_.find(read.first);
-      return shape != nullptr && shape->whole_reals.contains(read.second);
-    });
+    known.may_miscompute = may_miscompute(tables);
     known.schema_version = schema_version_;
   }
-  must_be_applied_ |= known.reads_whole_reals;
+  must_be_applied_ |= known.may_miscompute;
   watch_statement(tables, known.resolutions);
 }
 

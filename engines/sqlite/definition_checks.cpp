@@ -87,21 +87,7 @@ Result<void> check_built_json(SQLite::Database& database) {
   return {};
 }
 
-// Whether an index of the table has a WHERE clause, an expression or a VIRTUAL column.
-bool has_computed_index(SQLite::Database& database, const std::string& table) {
-  const std::vector<int> columns = columns_of(database, table);
-  for (SQLite::Statement list = pragma(database, "index_list", table); list.executeStep();) {
-    if (list.getColumn("partial").getInt() != 0) return true;
-    SQLite::Statement parts = pragma(database, "index_info", list.getColumn("name").getString());
-    while (parts.executeStep()) {
-      const int column = parts.getColumn("cid").getInt();
-      if (column < 0 || columns[static_cast<std::size_t>(column)] == kVirtualColumn) return true;
-    }
-  }
-  return false;
-}
-
-// See TableShape::whole_reals.
+// See ChangeCapture::may_miscompute(). Within one row, applying the changes does not help.
 Result<void> check_whole_reals(SQLite::Database& database) {
   SQLite::Statement candidates(database,
                                "SELECT name FROM main.sqlite_master WHERE rootpage > 0 AND "
@@ -110,7 +96,8 @@ Result<void> check_whole_reals(SQLite::Database& database) {
   while (candidates.executeStep()) {
     const std::string table = candidates.getColumn(0).getString();
     const TableShape* const shape = shapes.find(table);
-    if (shape == nullptr || !shape->may_store_whole_reals || !has_computed_index(database, table))
+    if (shape == nullptr || !shape->has_virtual_real || !shape->has_stored_number ||
+        !shape->has_computed_index)
       continue;
     return fail(ErrorCode::forbidden_sql,
                 "The table " + table +

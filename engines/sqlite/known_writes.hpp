@@ -2,9 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
-#include <string>
-#include <utility>
 
 #include "engines/sqlite/statement_text.hpp"
 
@@ -15,10 +12,8 @@ struct KnownWrites {
   std::uint64_t schema_version = 0;
   // Those of the statement and, once they are looked up, of its tables and their triggers.
   Resolutions resolutions;
-  // The columns that it reads, with their tables.
-  std::set<std::pair<std::string, std::string>> reads;
-  // See TableShape::whole_reals.
-  bool reads_whole_reals = false;
+  // See ChangeCapture::may_miscompute().
+  bool may_miscompute = false;
 };
 
 }  // namespace quorate

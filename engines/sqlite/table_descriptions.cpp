@@ -112,9 +112,10 @@ void add_references(SQLite::Database& database, TableDescription& table) {
 // missing. Both still exist. The same goes for a view that is too large to compile.
 std::vector<ColumnDescription> columns_if_usable(SQLite::Database& database,
                                                  const std::string& name, Deadline deadline) {
-  constexpr std::size_t kMaxBytes = 8UL * 1024 * 1024;
+  constexpr std::size_t kMaxBytes = 4UL * 1024 * 1024;
   RequestGuard guard;
-  const GuardedRequest request(guard, {.deadline = deadline, .memory_bytes = kMaxBytes});
+  const GuardedRequest request(
+      guard, {.deadline = deadline, .memory_bytes = kMaxBytes, .last_bytes = kMaxBytes / 16});
   try {
     const RequestGuard::Scope counted(guard);
     return columns_of(database, name);

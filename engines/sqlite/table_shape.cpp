@@ -77,6 +77,20 @@ std::vector<Index> indexes_of(SQLite::Database& database, const std::string& tab
   return indexes;
 }
 
+// Whether the index has an expression or a VIRTUAL column.
+bool is_computed(SQLite::Database& database, const std::string& table, const std::string& index) {
+  std::vector<int> columns;
+  for (SQLite::Statement parts = pragma(database, "index_info", index); parts.executeStep();)
+    columns.push_back(parts.getColumn("cid").getInt());
+  if (std::ranges::any_of(columns, [](int column) { return column < 0; })) return true;
+  for (SQLite::Statement info = pragma(database, "table_xinfo", table); info.executeStep();) {
+    if (info.getColumn("hidden").getInt() == kVirtualColumn &&
+        std::ranges::count(columns, info.getColumn("cid").getInt()) != 0)
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 // If a key column compares 'a' equal to 'A', it is also compared exactly, so that the key 'a' does
@@ -145,6 +159,7 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
     return nullptr;
   }
   for (const Index& index : indexes) {
+    shape->has_computed_index |= index.is_partial || is_computed(database_, table, index.name);
     if (!index.is_unique || (index.is_key && !has_row_id)) continue;
     for (const auto& place : key_of_index(database_, *shape, index.name).places) {
       shape->unique |=
@@ -160,7 +175,6 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
   std::vector<int> key;
   std::vector<std::string> row_ids{"rowid", "_rowid_", "oid"};
   int stored = 0;
-  bool has_virtual_real = false;
   SQLite::Statement info = pragma(database_, "table_xinfo", shape.name);
   while (info.executeStep()) {
     const int kind = info.getColumn(6).getInt();
@@ -183,12 +197,12 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       shape.columns.push_back(std::move(column));
     }
     const bool is_real = has_real_affinity(info.getColumn(2).getString());
-    shape.may_store_whole_reals |=
+    shape.has_generated_columns |= kind != kOrdinaryColumn;
+    shape.has_stored_number |=
         kind == kStoredColumn && !is_real && !is_same_name(info.getColumn(2).getString(), "TEXT");
     if (kind == kVirtualColumn) {
       shape.has_virtual_columns = true;
-      shape.whole_reals.insert(name);
-      has_virtual_real |= is_real;
+      shape.has_virtual_real |= is_real;
       continue;
     }
     if (is_strict &&
@@ -200,8 +214,6 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
     }
     ++stored;
   }
-  if (!has_virtual_real) shape.whole_reals.clear();
-  shape.may_store_whole_reals &= has_virtual_real;
   if (!row_ids.empty()) shape.row_id = row_ids.front();
   return key;
 }

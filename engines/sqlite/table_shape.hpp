@@ -10,7 +10,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -69,12 +68,14 @@ struct TableShape {
   std::vector<std::string> collations;
   std::vector<CheckedColumn> checked;
   bool has_virtual_columns = false;
-  // Its VIRTUAL columns, if one of them is REAL. A whole number that is copied from there into a
-  // column that is not REAL is stored as 1, but indexes and generated columns are computed
-  // from 1.0.
-  std::set<std::string> whole_reals;
-  // Whether that can happen to one of its own STORED columns.
-  bool may_store_whole_reals = false;
+  // Either VIRTUAL or STORED.
+  bool has_generated_columns = false;
+  // A VIRTUAL column of type REAL, see ChangeCapture::may_miscompute().
+  bool has_virtual_real = false;
+  // A STORED column that is neither REAL nor TEXT.
+  bool has_stored_number = false;
+  // An index with a WHERE clause, an expression or a VIRTUAL column.
+  bool has_computed_index = false;
   // Whether the table uses AUTOINCREMENT.
   bool is_autoincrement = false;
   // SQL may leave other index entries here than applying its changes does, because a default

@@ -145,6 +145,13 @@ TEST_CASE("sqlite: a whole number from a VIRTUAL column counts as it is stored")
                 "CREATE TABLE n (x, y AS (nullif(x / 2, 0)) NOT NULL)"});
   engine.apply({"INSERT INTO d SELECT v FROM s"});
   engine.apply({"INSERT INTO d SELECT w FROM s"});
+  // SQLite does not tell that these read a VIRTUAL column.
+  engine.apply({"CREATE TABLE other (v)", "CREATE VIRTUAL TABLE f USING fts5 (v, content = s)",
+                "CREATE TABLE p (r, v REAL AS (r), g AS (v) STORED)",
+                "CREATE TRIGGER copy AFTER INSERT ON p BEGIN INSERT INTO d VALUES (new.g); END"});
+  for (const char* sql : {"INSERT INTO d SELECT v FROM other FULL JOIN s USING (v)",
+                          "INSERT INTO d SELECT v FROM f", "INSERT INTO p VALUES (1)"})
+    engine.apply({sql});
   CHECK(engine.value("SELECT count(*) FROM d WHERE half != x / 2") == integer(0));
   engine.check_follower();
   // Later versions of SQLite may store 1.0, which does fit.
