@@ -62,6 +62,10 @@ void ConsensusDriver::read_index(ReadCallback done) {
 void ConsensusDriver::read(Index index, std::move_only_function<void(Entry)> done) {
   options_.executor.post([this, index, done = std::move(done)]() mutable {
     if (stopped_) return;
+    if (index <= raft_.log().base().index) {
+      return fail_log({.code = ErrorCode::io_error,
+                       .message = "entry " + std::to_string(index) + " is needed, and is gone"});
+    }
     try {
       done(raft_.log().read(index, index, 1).front());
     } catch (const std::exception& failure) {
