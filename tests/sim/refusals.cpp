@@ -10,6 +10,8 @@ namespace {
 
 constexpr std::size_t kVersionColumn = 2;
 
+constexpr std::int64_t kDamaged = -1;
+
 // Returns 0 if the register does not exist yet.
 std::int64_t version_on(const MemoryDisk& disk, std::int64_t id) {
   const MemoryDisk::Version content = disk.current();
@@ -17,8 +19,7 @@ std::int64_t version_on(const MemoryDisk& disk, std::int64_t id) {
   const MemoryTable::SharedRow* row = registers == nullptr ? nullptr : registers->rows.find(id);
   if (row == nullptr) return 0;
   const auto* version = std::get_if<std::int64_t>(&(*row)->at(kVersionColumn));
-  // A damaged copy may hold anything.
-  return version == nullptr ? 0 : *version;
+  return version == nullptr ? kDamaged : *version;
 }
 
 }  // namespace
@@ -35,6 +36,11 @@ void World::check_refusal(const Write& write, std::int64_t version_before, const
   if (error.code != ErrorCode::version_conflict || !write.expected) return;
   const auto [id, version] = *write.expected;
   if (version != version_before || version != register_version(id)) return;
+  // The saboteur's wrong row may be this register.
+  const auto is_damaged = [&](const auto& host) {
+    return version_on(*host->disk, write.expected->first) == kDamaged;
+  };
+  if (std::ranges::any_of(hosts_, is_damaged)) return;
   throw Violation("write " + std::to_string(write.key) + " was refused, but register " +
                   std::to_string(id) + " had the version " + std::to_string(version) +
                   " that it names all the time");
