@@ -57,7 +57,9 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
     const auto shared = std::ranges::find_if_not(files, is_new);
     if (shared != files.end()) errors.push_back("Two nodes cannot share the file " + *shared + ".");
   }
-  if (!config.audit_log.empty() && !is_new(config.audit_log))
+  if (config.audit_log.empty()) return;
+  const std::string folder = std::filesystem::path(resolve(config.audit_log)).parent_path();
+  if (paths.contains(folder) || !is_new(config.audit_log))
     errors.push_back("--audit-log names " + config.audit_log + ", which belongs to a database.");
 }
 

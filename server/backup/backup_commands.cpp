@@ -38,7 +38,9 @@ int report(const std::string& message) {
 }
 
 std::string no_backup(const Flags& flags) {
-  return "There is no backup at " + flags.from + ", or none that this user may read.";
+  return "There is no backup at " + flags.from +
+         ", or none that this user may read. A server that has just started needs a moment for its "
+         "first one.";
 }
 
 // An index, or a time in UTC such as 2026-05-01T12:30:00Z.

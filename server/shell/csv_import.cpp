@@ -209,8 +209,10 @@ Result<Imported> import_csv(ApiClient& server, const std::string& file, const st
     done = fail(ErrorCode::io_error, "Cannot read the rest of " + file + ".");
   if (done) done = importer.send();
   if (done)
-    return Imported{
-        .rows = importer.inserted(), .ignored = importer.ignored(), .is_new_table = is_new};
+    return Imported{.rows = importer.inserted(),
+                    .ignored = importer.ignored(),
+                    .is_new_table = is_new,
+                    .is_view = target->is_view};
   done.error().message += importer.progress_text();
   return fail(done);
 }

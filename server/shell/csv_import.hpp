@@ -13,6 +13,8 @@ struct Imported {
   // Rows that a constraint or trigger has left out.
   std::size_t ignored = 0;
   bool is_new_table = false;
+  // What its triggers have done with the rows is not known.
+  bool is_view = false;
 };
 
 // Sends some thousand rows with each transaction. A header

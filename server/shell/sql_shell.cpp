@@ -240,6 +240,8 @@ bool SqlShell::run_in_transaction(const std::string& sql, const SqlScan& scan) {
     out_ << "committed\n";
     return true;
   }
+  if (!answer && answer.error().code != ErrorCode::sql_error)
+    return fail_with(answer.error().message + " The transaction goes on without this statement.");
   if (answer) transaction_->state = (*answer)["state"];
   return show(answer);
 }
@@ -325,7 +327,8 @@ bool SqlShell::import_file(std::vector<std::string> arguments) {
   names_.clear();
   const Result<Imported> done = import_csv(server_, arguments[0], arguments[1], has_header);
   if (!done) return fail_with(done.error().message);
-  out_ << "imported " << rows_text(done->rows);
+  out_ << (done->is_view ? "passed " : "imported ") << rows_text(done->rows);
+  if (done->is_view) out_ << " to the triggers of the view";
   if (done->ignored != 0) out_ << "; the table ignored " << rows_text(done->ignored);
   if (done->is_new_table) out_ << " into the new table " << on_one_line(arguments[1]);
   out_ << "\n";

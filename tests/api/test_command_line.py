@@ -239,6 +239,7 @@ def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
         (("--db", "junk"), "not a SQLite database"),
         (("--db", "."), "not a SQLite database"),
         (("--db", "a.db", "--audit-log", "a.db-wal"), "belongs to a database"),
+        (("--db", "a.db", "--audit-log", "a.db-log/0000000000000000.segment"), "belongs to a database"),
         (("--db", "a.db", "--audit-log", "hard.db"), "belongs to a database"),
         (("--db", "a.db", "--db", "a.db-wal"), "cannot share"),
         (("--db", "a.db", "--db", "link.db"), "cannot share"),

@@ -136,7 +136,7 @@ def test_rows_imported_into_a_view_are_counted_once(server, sql, tmp_path):
     server.must_write("CREATE TABLE kept (a)", "CREATE VIEW entrance AS SELECT a FROM kept",
                       "CREATE TRIGGER enter INSTEAD OF INSERT ON entrance WHEN new.a = '1' "
                       "BEGIN INSERT INTO kept VALUES (new.a), (new.a); END")
-    assert sql(f".import {tmp_path}/rows.csv entrance").stdout == "imported 3 rows\n"
+    assert sql(f".import {tmp_path}/rows.csv entrance").stdout == "passed 3 rows to the triggers of the view\n"
     server.must_write("DROP VIEW entrance", "DROP TABLE kept")
 
 
