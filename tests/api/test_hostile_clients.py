@@ -218,10 +218,11 @@ def test_many_transactions_that_end_the_whole_batch(start):
     assert {(answer.status_code, answer.json()["code"]) for answer in answers} == {(422, "constraint_failed")}
 
 
-def test_large_changes_that_the_leader_applies_as_the_others_do(start):
-    """As with columns that make JSON: it has run the SQL, and cannot commit what came of it."""
+@pytest.mark.parametrize("column", ["b TEXT DEFAULT true", "b REAL AS (1)"], ids=["from the log", "before the log"])
+def test_large_changes_that_the_leader_applies_as_the_others_do(start, column):
+    """With such a column, it has run the SQL, and cannot commit what came of it."""
     server = start()
-    server.must_write("CREATE TABLE j (a, b TEXT GENERATED ALWAYS AS (json_array(a)) STORED)")
+    server.must_write(f"CREATE TABLE j (a, {column})")
     term = server.get("/v1/cluster").json()["term"]
     for _ in range(2):
         server.must_write("INSERT INTO j (a) VALUES (printf('%09000000d', 1))")
