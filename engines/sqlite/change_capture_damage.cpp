@@ -32,9 +32,9 @@ Resolutions ChangeCapture::resolutions_in_schema(const std::string& table) {
   return found;
 }
 
-// A VIRTUAL column of type REAL yields whole numbers that a column of another type stores as 1,
-// while indexes and generated columns are computed from 1.0. Such a number can take many paths to
-// any table, so this does not ask what the statement reads.
+// A table with both a generated and a REAL column yields whole numbers that a column of another
+// type stores as 1, while indexes and generated columns are computed from 1.0. Such a number can
+// take many paths to any table, so this does not ask what the statement reads.
 bool ChangeCapture::may_miscompute(const std::vector<std::string>& tables) {
   const auto computes = [this](const std::string& table) {
     const TableShape* const shape = shapes_.find(table);
@@ -47,7 +47,7 @@ bool ChangeCapture::may_miscompute(const std::vector<std::string>& tables) {
   while (candidates.executeStep()) {
     if (!may_generate_columns(candidates.getColumn(1).getText())) continue;
     const TableShape* const shape = shapes_.find(candidates.getColumn(0).getString());
-    if (shape != nullptr && shape->has_virtual_real) return true;
+    if (shape != nullptr && shape->has_real && shape->has_generated_columns) return true;
   }
   return false;
 }

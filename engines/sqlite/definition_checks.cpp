@@ -96,14 +96,14 @@ Result<void> check_whole_reals(SQLite::Database& database) {
   while (candidates.executeStep()) {
     const std::string table = candidates.getColumn(0).getString();
     const TableShape* const shape = shapes.find(table);
-    if (shape == nullptr || !shape->has_virtual_real || !shape->has_stored_number ||
+    if (shape == nullptr || !shape->has_generated_real || !shape->has_stored_number ||
         !shape->has_computed_index)
       continue;
     return fail(ErrorCode::forbidden_sql,
                 "The table " + table +
-                    " has a VIRTUAL column of type REAL, a STORED column of another type, and an "
-                    "index that computes something, which SQLite cannot keep consistent. Make both "
-                    "columns VIRTUAL, or both STORED.");
+                    " has a generated column of type REAL, a STORED column of another type, and an "
+                    "index that computes something, which SQLite cannot keep consistent. Make that "
+                    "STORED column VIRTUAL, REAL or TEXT.");
   }
   return {};
 }

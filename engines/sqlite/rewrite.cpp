@@ -1,19 +1,15 @@
 #include "engines/sqlite/rewrite.hpp"
 
+#include <sqlite3.h>
+
 #include <set>
 #include <utility>
 
 #include "core/changes.hpp"
-#include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/table_shape.hpp"
 
 namespace quorate {
 namespace {
-
-std::int64_t count_rows(Writer& writer, const std::string& table) {
-  const std::string sql = "SELECT count(*) FROM main." + quorate::quoted(table) + " NOT INDEXED";
-  return writer.connection().database().execAndGet(sql).getInt64();
-}
 
 std::unexpected<Error> unfit(const std::string& why) {
   return fail(ErrorCode::replica_mismatch,
@@ -25,35 +21,52 @@ std::unexpected<Error> unfit(const std::string& why) {
 }  // namespace
 
 Result<void> Rewrite::take_changes(Writer& runner, std::size_t max_bytes) {
-  std::set<std::string> tables;
+  // The changes do not tell how many of their rows go away.
+  std::set<std::string> cleared;
   for (bool is_last = false; !is_last;) {
     Result<ChangesPart> part = runner.changes(max_bytes);
     if (!part) return fail(part);
+    auto table = missing_rows_.end();
     for (ChangesReader reader(part->bytes); reader.next();) {
-      if (reader.change().kind == ChangeKind::table) tables.emplace(reader.change().text);
+      const Change& change = reader.change();
+      if (change.kind == ChangeKind::table) table = missing_rows_.emplace(change.text, 0).first;
+      if (change.kind == ChangeKind::insert) ++table->second;
+      if (change.kind == ChangeKind::remove) --table->second;
+      if (change.kind == ChangeKind::clear) cleared.insert(table->first);
     }
     is_last = part->is_last;
     parts_.push(std::move(part->bytes));
   }
   TableShapes shapes(runner.connection().database());
-  for (const std::string& table : tables) {
-    const TableShape* const shape = shapes.find(table);
-    if (shape != nullptr && shape->unique == TableShape::kAllColumns)
-      rows_[table] = count_rows(runner, table);
-  }
+  std::erase_if(missing_rows_, [&](const auto& table) {
+    const TableShape* const shape = shapes.find(table.first);
+    return shape == nullptr || shape->unique != TableShape::kAllColumns ||
+           cleared.contains(table.first);
+  });
   return {};
+}
+
+void Rewrite::on_change(void* self, sqlite3*, int operation, const char*, const char* table,
+                        long long, long long) {
+  auto& missing_rows = static_cast<Rewrite*>(self)->missing_rows_;
+  const auto found = missing_rows.find(std::string_view(table));
+  if (found == missing_rows.end() || operation == SQLITE_UPDATE) return;
+  found->second += operation == SQLITE_DELETE ? 1 : -1;
 }
 
 Result<ChangesPart> Rewrite::apply_next(Writer& applier) {
   if (parts_.empty()) return ChangesPart{.is_last = true};
   ChangesPart part{.bytes = parts_.pop(), .is_last = parts_.empty()};
-  if (const auto applied = applier.apply(part.bytes); !applied) {
+  sqlite3* const database = applier.connection().handle();
+  sqlite3_preupdate_hook(database, &Rewrite::on_change, this);
+  const auto applied = applier.apply(part.bytes);
+  sqlite3_preupdate_hook(database, nullptr, nullptr);
+  if (!applied) {
     const Error& error = applied.error();
     return is_database_failure(error.code) ? fail(applied) : unfit(error.message);
   }
-  if (!part.is_last) return part;
-  for (const auto& [table, rows] : rows_) {
-    if (count_rows(applier, table) != rows)
+  for (const auto& [table, rows] : missing_rows_) {
+    if (part.is_last && rows > 0)
       return unfit("Two rows of " + table + " would have the same value in a unique index.");
   }
   return part;

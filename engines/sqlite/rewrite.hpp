@@ -24,10 +24,13 @@ class Rewrite {
   Result<ChangesPart> apply_next(Writer& applier);
 
  private:
+  static void on_change(void* self, sqlite3*, int operation, const char*, const char* table,
+                        long long, long long);
+
   ChangesSpool parts_;
-  // How many rows the SQL has left in each table that has a unique index on something computed.
+  // For each table that has a unique index on something computed: how many more rows it must gain.
   // Applying a row removes the rows that are in its way.
-  std::map<std::string, std::int64_t> rows_;
+  std::map<std::string, std::int64_t, std::less<>> missing_rows_;
 };
 
 }  // namespace quorate

@@ -198,11 +198,12 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
     }
     const bool is_real = has_real_affinity(info.getColumn(2).getString());
     shape.has_generated_columns |= kind != kOrdinaryColumn;
+    shape.has_real |= is_real;
+    shape.has_generated_real |= is_real && kind != kOrdinaryColumn;
     shape.has_stored_number |=
         kind == kStoredColumn && !is_real && !is_same_name(info.getColumn(2).getString(), "TEXT");
     if (kind == kVirtualColumn) {
       shape.has_virtual_columns = true;
-      shape.has_virtual_real |= is_real;
       continue;
     }
     if (is_strict &&

@@ -70,8 +70,9 @@ struct TableShape {
   bool has_virtual_columns = false;
   // Either VIRTUAL or STORED.
   bool has_generated_columns = false;
-  // A VIRTUAL column of type REAL, see ChangeCapture::may_miscompute().
-  bool has_virtual_real = false;
+  // See ChangeCapture::may_miscompute().
+  bool has_real = false;
+  bool has_generated_real = false;
   // A STORED column that is neither REAL nor TEXT.
   bool has_stored_number = false;
   // An index with a WHERE clause, an expression or a VIRTUAL column.

@@ -170,6 +170,37 @@ TEST_CASE("sqlite: a whole number from a VIRTUAL column counts as it is stored")
   CHECK(engine.failure("CREATE INDEX l ON t (g || '')").code == ErrorCode::forbidden_sql);
 }
 
+TEST_CASE("sqlite: no table with a generated and a REAL column makes another row go away") {
+  const std::vector<std::vector<std::string>> cases{
+      {"CREATE TABLE d (id INTEGER PRIMARY KEY, x, v TEXT AS (x), r REAL)",
+       "INSERT INTO d (id, r) VALUES (2, 1) ON CONFLICT (id) DO UPDATE SET x = excluded.r"},
+      {"CREATE TABLE d (id PRIMARY KEY, x, v TEXT AS (x), r REAL) WITHOUT ROWID",
+       "INSERT INTO d (id, r) VALUES (2, 1) ON CONFLICT (id) DO UPDATE SET x = excluded.r"},
+      {"CREATE TABLE d (id INTEGER PRIMARY KEY, x)",
+       "CREATE TABLE s (r, v REAL AS (r) STORED, g AS (v))",
+       "CREATE TRIGGER t AFTER INSERT ON s BEGIN INSERT INTO d VALUES (4, new.g); END",
+       "INSERT INTO s VALUES (1)"}};
+  for (const std::vector<std::string>& steps : cases) {
+    INFO(steps.front());
+    TestEngine engine("sqlite");
+    for (std::size_t i = 0; i + 1 < steps.size(); ++i) engine.apply({steps[i]});
+    engine.apply({"CREATE UNIQUE INDEX i ON d (x || '')",
+                  "INSERT INTO d (id, x) VALUES (1, 1), (2, 2), (3, 3)"});
+    // Rows that take each other's place, or are replaced, are no loss.
+    engine.apply({"UPDATE d SET x = -x", "UPDATE d SET x = 4 + x", "DELETE FROM d WHERE id = 2",
+                  "REPLACE INTO d (id, x) VALUES (2, 2), (1, 1)"});
+    auto prepared =
+        expect_value(prepare_batch(*engine, {transaction({statement(steps.back())})}, {}));
+    const auto changes = prepared.next_chunk(1'000'000);
+    if (!changes) CHECK(changes.error().code == ErrorCode::replica_mismatch);
+    // Later versions of SQLite may get these right.
+    if (sqlite3_libversion_number() < 3'041'000) CHECK_FALSE(changes.has_value());
+  }
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (r, g REAL AS (r) STORED, x AS (g) STORED)"});
+  CHECK(engine.failure("CREATE INDEX i ON t (x || '')").code == ErrorCode::forbidden_sql);
+}
+
 TEST_CASE("sqlite: changes are applied even if an index does not fit its table") {
   TestEngine leader("sqlite");
   TestEngine other("sqlite");
