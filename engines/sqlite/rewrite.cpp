@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "core/changes.hpp"
-#include "engines/sqlite/table_shape.hpp"
 
 namespace quorate {
 namespace {
@@ -37,12 +36,7 @@ Result<void> Rewrite::take_changes(Writer& runner, std::size_t max_bytes) {
     is_last = part->is_last;
     parts_.push(std::move(part->bytes));
   }
-  TableShapes shapes(runner.connection().database());
-  std::erase_if(missing_rows_, [&](const auto& table) {
-    const TableShape* const shape = shapes.find(table.first);
-    return shape == nullptr || shape->unique != TableShape::kAllColumns ||
-           cleared.contains(table.first);
-  });
+  for (const std::string& table : cleared) missing_rows_.erase(table);
   return {};
 }
 

@@ -28,8 +28,7 @@ class Rewrite {
                         long long, long long);
 
   ChangesSpool parts_;
-  // For each table that has a unique index on something computed: how many more rows it must gain.
-  // Applying a row removes the rows that are in its way.
+  // How many more rows each table must gain. Applying a row removes the rows that are in its way.
   std::map<std::string, std::int64_t, std::less<>> missing_rows_;
 };
 

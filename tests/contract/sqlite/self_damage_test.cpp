@@ -189,8 +189,9 @@ TEST_CASE("sqlite: no table with a generated and a REAL column makes another row
     // Rows that take each other's place, or are replaced, are no loss.
     engine.apply({"UPDATE d SET x = -x", "UPDATE d SET x = 4 + x", "DELETE FROM d WHERE id = 2",
                   "REPLACE INTO d (id, x) VALUES (2, 2), (1, 1)"});
-    auto prepared =
-        expect_value(prepare_batch(*engine, {transaction({statement(steps.back())})}, {}));
+    // The index is gone when the batch ends, but not when the row is applied.
+    auto prepared = expect_value(prepare_batch(
+        *engine, {transaction({statement(steps.back()), statement("DROP INDEX i")})}, {}));
     const auto changes = prepared.next_chunk(1'000'000);
     if (!changes) CHECK(changes.error().code == ErrorCode::replica_mismatch);
     // Later versions of SQLite may get these right.
