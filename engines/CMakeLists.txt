@@ -48,6 +48,7 @@ add_library(quorate_engines STATIC
   sqlite/database_copy.cpp
   sqlite/database_inspection.cpp
   sqlite/definition_checks.cpp
+  sqlite/displaced_rows.cpp
   sqlite/foreign_database.cpp
   sqlite/fts5.cpp
   sqlite/functions.cpp

@@ -49,6 +49,7 @@ ChangeApplier::ChangeApplier(SQLite::Database& database) : database_(database), 
 void ChangeApplier::begin() {
   if (std::exchange(has_definitions_, false)) forget_schema();
   differences_ = {};
+  displaced_.reset();
   has_made_room_ = false;
   skips_rows_ = false;
   has_other_schema_ = false;
@@ -114,6 +115,7 @@ Result<void> ChangeApplier::apply(const Change& change) {
 }
 
 void ChangeApplier::write_row(const Change& change) {
+  if (displaced_) displaced_->before(*table_->shape, change);
   switch (change.kind) {
     case ChangeKind::insert: insert(*table_, change); break;
     case ChangeKind::replace: replace(*table_, change); break;
@@ -121,11 +123,13 @@ void ChangeApplier::write_row(const Change& change) {
     case ChangeKind::clear: clear(*table_, change); break;
     default: remove(*table_, change);
   }
+  if (displaced_) displaced_->after(*table_->shape, change);
 }
 
 void ChangeApplier::define(const std::string& sql) {
   // Set this even if the definition fails, because it is then rolled back.
   has_definitions_ = true;
+  if (displaced_) displaced_->settle();
   try {
     // A virtual table renames the shadow tables that it remembers. Make it look again, because the
     // leader's may have created more.

@@ -12,6 +12,7 @@
 
 #include "core/changes.hpp"
 #include "core/storage/replicated_engine.hpp"
+#include "engines/sqlite/displaced_rows.hpp"
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/row_hash.hpp"
 #include "engines/sqlite/table_shape.hpp"
@@ -33,6 +34,10 @@ class ChangeApplier {
   // too: the leader's copy may be the wrong one. Errors: corrupt (invalid changes). Throws
   // SQLite::Exception, including when a definition fails although the schema was as on the leader.
   Result<void> apply(std::string_view changes);
+
+  // Until the next call of begin(), notes the rows that changes remove without naming them.
+  void watch_displaced_rows() { displaced_.emplace(database_.getHandle()); }
+  std::optional<DisplacedRows>& displaced_rows() { return displaced_; }
 
   const Differences& differences() const { return differences_; }
 
@@ -75,6 +80,7 @@ class ChangeApplier {
   std::optional<RawStatement> set_sequence_;
   std::optional<RawStatement> add_sequence_;
   std::optional<RawStatement> remove_sequence_;
+  std::optional<DisplacedRows> displaced_;
   RowHash hash_;
   // Hash of the row that is_there() last read.
   std::uint64_t row_hash_ = 0;

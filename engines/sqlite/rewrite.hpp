@@ -5,9 +5,7 @@
 // Threads: the engine's.
 #pragma once
 
-#include <cstdint>
-#include <map>
-#include <string>
+#include <filesystem>
 
 #include "engines/sqlite/changes_spool.hpp"
 #include "engines/sqlite/writer.hpp"
@@ -21,15 +19,10 @@ class Rewrite {
   // Takes all changes from the writer that has run the SQL. These may throw SQLite::Exception.
   Result<void> take_changes(Writer& runner, std::size_t max_bytes);
   // Applies the next part, and returns it. Error: replica_mismatch, if the changes do not fit.
-  Result<ChangesPart> apply_next(Writer& applier);
+  Result<ChangesPart> apply_next(Writer& writer);
 
  private:
-  static void on_change(void* self, sqlite3*, int operation, const char*, const char* table,
-                        long long, long long);
-
   ChangesSpool parts_;
-  // How many more rows each table must gain. Applying a row removes the rows that are in its way.
-  std::map<std::string, std::int64_t, std::less<>> missing_rows_;
 };
 
 }  // namespace quorate

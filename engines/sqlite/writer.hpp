@@ -42,6 +42,8 @@ class Writer {
   bool needs_rewrite() const {
     return held_ && !has_all_changes_ && runner_ && runner_->capture().needs_rewrite();
   }
+  // Null unless it has the role that applies, and a meta.
+  ChangeApplier* applier() { return applier_.get(); }
   Connection& connection() { return connection_; }
   WriteAheadLog& log() { return log_; }
 

@@ -176,6 +176,13 @@ TEST_CASE("sqlite: no table with a generated and a REAL column makes another row
        "INSERT INTO d (id, r) VALUES (2, 1) ON CONFLICT (id) DO UPDATE SET x = excluded.r"},
       {"CREATE TABLE d (id PRIMARY KEY, x, v TEXT AS (x), r REAL) WITHOUT ROWID",
        "INSERT INTO d (id, r) VALUES (2, 1) ON CONFLICT (id) DO UPDATE SET x = excluded.r"},
+      // A row is added, too, and the changes cannot tell that it is new.
+      {"CREATE TABLE d (id INTEGER PRIMARY KEY, x, v TEXT AS (x), r REAL)",
+       "REPLACE INTO d (id, x, r) VALUES (9, 9, 0), (2, 0, 1) ON CONFLICT (id) DO UPDATE SET x = "
+       "excluded.r"},
+      {"CREATE TABLE d (v AS (1), id PRIMARY KEY, x, r REAL) WITHOUT ROWID",
+       "INSERT INTO d (id, x, r) VALUES (9007199254740992.0, 9, 0), (2, 0, 1) ON CONFLICT (id) DO "
+       "UPDATE SET x = excluded.r"},
       {"CREATE TABLE d (id INTEGER PRIMARY KEY, x)",
        "CREATE TABLE s (r, v REAL AS (r) STORED, g AS (v))",
        "CREATE TRIGGER t AFTER INSERT ON s BEGIN INSERT INTO d VALUES (4, new.g); END",
