@@ -115,7 +115,7 @@ Result<void> ChangeApplier::apply(const Change& change) {
 }
 
 void ChangeApplier::write_row(const Change& change) {
-  if (displaced_) displaced_->before(*table_->shape, change);
+  if (displaced_) displaced_->expect(*table_->shape, change, is_there(*table_, change));
   switch (change.kind) {
     case ChangeKind::insert: insert(*table_, change); break;
     case ChangeKind::replace: replace(*table_, change); break;
@@ -123,7 +123,6 @@ void ChangeApplier::write_row(const Change& change) {
     case ChangeKind::clear: clear(*table_, change); break;
     default: remove(*table_, change);
   }
-  if (displaced_) displaced_->after(*table_->shape, change);
 }
 
 void ChangeApplier::define(const std::string& sql) {

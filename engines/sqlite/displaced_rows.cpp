@@ -15,9 +15,23 @@ DisplacedRows::~DisplacedRows() {
   sqlite3_preupdate_hook(database_, nullptr, nullptr);
 }
 
-void DisplacedRows::before(const TableShape& shape, const Change& change) {
+void DisplacedRows::expect(const TableShape& shape, const Change& change, bool is_there) {
   const bool removes = change.kind == ChangeKind::remove || change.kind == ChangeKind::clear;
   writes_to_ = removes ? nullptr : &shape;
+  own_.reset();
+  // Neither stands for a row that is gone: one is new, and the other does not bring it back.
+  if (change.kind == ChangeKind::insert || change.kind == ChangeKind::update) return;
+  Row row(shape.name, "");
+  for (const ValueView& value : change.key)
+    shape.row_id.empty() ? put_canonical(row.second, value) : put_view(row.second, value);
+  if (change.kind == ChangeKind::clear) {
+    rows_.erase(row);
+    cleared_.insert(std::move(row));
+  } else if (is_there) {
+    own_ = std::move(row);
+  } else if (!cleared_.contains(row)) {
+    rows_.extract(row);
+  }
 }
 
 void DisplacedRows::on_change(void* self, sqlite3* database, int operation, const char*,
@@ -32,26 +46,14 @@ void DisplacedRows::on_change(void* self, sqlite3* database, int operation, cons
     sqlite3_preupdate_old(database, shape->columns[column].declared, &value);
     put_canonical(key, value == nullptr ? ValueView() : view_of(value));
   }
-  displaced.rows_.emplace(shape->name, std::move(key));
-}
-
-void DisplacedRows::after(const TableShape& shape, const Change& change) {
-  writes_to_ = nullptr;
-  // Neither stands for a row that is gone: one is new, and the other does not bring it back.
-  if (rows_.empty() || change.kind == ChangeKind::insert || change.kind == ChangeKind::update)
-    return;
-  std::pair<std::string, std::string> row(shape.name, "");
-  for (const ValueView& value : change.key)
-    shape.row_id.empty() ? put_canonical(row.second, value) : put_view(row.second, value);
-  if (change.kind == ChangeKind::clear) {
-    rows_.erase(row);
-  } else {
-    rows_.extract(row);
-  }
+  Row row(shape->name, std::move(key));
+  if (displaced.own_ == row) return displaced.own_.reset();
+  displaced.rows_.insert(std::move(row));
 }
 
 void DisplacedRows::settle() {
   writes_to_ = nullptr;
+  cleared_.clear();
   if (!rows_.empty()) lost_in_ = rows_.begin()->first;
 }
 

@@ -2,6 +2,7 @@
 // its own later in the same batch. This finds those that have none.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -21,9 +22,8 @@ class DisplacedRows {
   DisplacedRows(const DisplacedRows&) = delete;
   DisplacedRows& operator=(const DisplacedRows&) = delete;
 
-  // Must be called before and after each change of a row is applied.
-  void before(const TableShape& shape, const Change& change);
-  void after(const TableShape& shape, const Change& change);
+  // Must be called before each change of a row is applied. `is_there` tells whether its row exists.
+  void expect(const TableShape& shape, const Change& change, bool is_there);
   // Must be called before a definition, after which a key may mean another row.
   void settle();
 
@@ -42,7 +42,12 @@ class DisplacedRows {
   const TableShape* writes_to_ = nullptr;
   // Tables and keys. Large integers in the key of a WITHOUT ROWID table are rounded, so several
   // rows may seem to have the same key.
-  std::multiset<std::pair<std::string, std::string>> rows_;
+  using Row = std::pair<std::string, std::string>;
+  std::multiset<Row> rows_;
+  // The row that is being replaced, until SQLite has deleted it.
+  std::optional<Row> own_;
+  // Such rows are missing because a change has removed them.
+  std::set<Row> cleared_;
   std::string lost_in_;
 };
 

@@ -183,6 +183,11 @@ TEST_CASE("sqlite: no table with a generated and a REAL column makes another row
       {"CREATE TABLE d (v AS (1), id PRIMARY KEY, x, r REAL) WITHOUT ROWID",
        "INSERT INTO d (id, x, r) VALUES (9007199254740992.0, 9, 0), (2, 0, 1) ON CONFLICT (id) DO "
        "UPDATE SET x = excluded.r"},
+      // Both keys are rounded to the same REAL.
+      {"CREATE TABLE d (v AS (1), id PRIMARY KEY, x, r REAL) WITHOUT ROWID",
+       "INSERT INTO d (id, x) VALUES (9007199254740993, 70), (9007199254740992.0, 80)",
+       "INSERT INTO d (id, r) VALUES (9007199254740992.0, -66) ON CONFLICT (id) DO UPDATE SET x = "
+       "excluded.r"},
       {"CREATE TABLE d (id INTEGER PRIMARY KEY, x)",
        "CREATE TABLE s (r, v REAL AS (r) STORED, g AS (v))",
        "CREATE TRIGGER t AFTER INSERT ON s BEGIN INSERT INTO d VALUES (4, new.g); END",
