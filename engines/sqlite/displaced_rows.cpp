@@ -35,10 +35,10 @@ void DisplacedRows::expect(const TableShape& shape, const Change& change, bool i
 }
 
 void DisplacedRows::on_change(void* self, sqlite3* database, int operation, const char*,
-                              const char*, long long old_id, long long) {
+                              const char* table, long long old_id, long long) {
   auto& displaced = *static_cast<DisplacedRows*>(self);
   const TableShape* const shape = displaced.writes_to_;
-  if (shape == nullptr || operation != SQLITE_DELETE) return;
+  if (shape == nullptr || operation != SQLITE_DELETE || shape->name != table) return;
   std::string key;
   if (!shape->row_id.empty()) put_view(key, std::int64_t{old_id});
   for (const std::size_t column : shape->key) {

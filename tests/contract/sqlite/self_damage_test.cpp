@@ -214,6 +214,14 @@ TEST_CASE("sqlite: no table with a generated and a REAL column makes another row
   CHECK(engine.failure("CREATE INDEX i ON t (x || '')").code == ErrorCode::forbidden_sql);
 }
 
+TEST_CASE("sqlite: a sequence that is removed is no displaced row") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE s (id INTEGER PRIMARY KEY AUTOINCREMENT, r REAL, v AS (r))",
+                "INSERT INTO s (r) VALUES (1)"});
+  engine.apply({"INSERT INTO s (r) VALUES (2)", "DELETE FROM sqlite_sequence"});
+  engine.check_follower();
+}
+
 TEST_CASE("sqlite: changes are applied even if an index does not fit its table") {
   TestEngine leader("sqlite");
   TestEngine other("sqlite");
