@@ -66,7 +66,8 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
     {"replica_mismatch", 500, "Replica mismatch",
      "A replica holds other data than the leader, so dual_write could not apply the transaction on "
      "every node. Nothing was applied. Quorate repairs the wrong copy by itself; POST "
-     "/v1/cluster/verify shows what differs."},
+     "/v1/cluster/verify shows what differs. Or SQLite has accepted rows that no replica could "
+     "store; the detail then says so."},
     {"deadline_exceeded", 503, "Deadline exceeded",
      "The request was not decided within `timeout_ms`. Check `outcome`: after not_applied you can "
      "safely retry; after unknown, retry with the same Idempotency-Key, or read first."},
