@@ -223,17 +223,19 @@ std::string World::state_of_hosts() {
 }
 
 // When all is calm, every host must soon be a voter, whatever it had lost, and the preferred leader
-// must lead.
+// must lead and know that they all run.
 void World::check_membership() {
   const auto settled = [this] {
     const Host* now = leader();
     const auto is_behind = [now](const auto& host) {
       return host->node && host->node->applied_index() + 10 < now->node->applied_index();
     };
+    const auto runs = [](const auto& report) { return report.second.state == NodeState::running; };
     return now != nullptr && std::ranges::none_of(hosts_, is_behind) && is_whole() &&
            std::ranges::none_of(hosts_, &Host::is_out) &&
            committed_membership()->members.size() == hosts_.size() &&
-           (now->config.preferred_leader || !committed_membership()->has_voter("n1"));
+           (now->config.preferred_leader || !committed_membership()->has_voter("n1")) &&
+           std::ranges::all_of(now->node->view().reports, runs);
   };
   if (!run_until_true(settled, 30 * kSecond))
     throw Violation("the cluster does not become whole although all is calm: " + state_of_hosts());

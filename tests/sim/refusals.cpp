@@ -122,14 +122,17 @@ void World::check_overtaken_attempt() {
   if (late.is_refused) throw Violation("a write stays refused although it would succeed now");
 }
 
-// Only the database of a leader hangs, not its consensus: another node must take over.
+// Only the database of a leader hangs, not its consensus: another node must take over. That
+// takes a node with the data, so a snapshot that is still on its way has to arrive first.
 void World::check_stalled_leader() {
+  check_membership();
   Host* former = leader();
   if (committed_membership()->voters() < 3 || former == nullptr) return;
   const std::int64_t wakes_us = scheduler_.now_us() + 20'000'000;
   former->writer->block_until(wakes_us);
   if (!run_until_true([&] { return leader() != nullptr && leader() != former; }, 15'000'000))
-    throw Violation("no progress: a leader whose database hangs keeps the leadership");
+    throw Violation("no progress: a leader whose database hangs keeps the leadership: " +
+                    state_of_hosts());
   run_until(wakes_us + 1'000'000);
 }
 
