@@ -34,6 +34,16 @@ std::string resolve(const std::string& path) {
   return (failed ? file.lexically_normal() : resolved).string();
 }
 
+// Returns whether `file` is in `folder`, or is a hard link to a file that is.
+bool is_in_folder(const std::string& file, const std::string& folder) {
+  if (std::filesystem::path(resolve(file)).parent_path() == folder) return true;
+  std::error_code absent;
+  const auto is_same = [&](const std::filesystem::path& other) {
+    return std::filesystem::equivalent(file, other, absent);
+  };
+  return std::ranges::any_of(std::filesystem::directory_iterator(folder, absent), is_same);
+}
+
 // Finds files that would be used for two things, including those that are kept beside a database or
 // a log.
 void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
@@ -58,8 +68,10 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
     if (shared != files.end()) errors.push_back("Two nodes cannot share the file " + *shared + ".");
   }
   if (config.audit_log.empty()) return;
-  const std::string folder = std::filesystem::path(resolve(config.audit_log)).parent_path();
-  if (paths.contains(folder) || !is_new(config.audit_log))
+  const auto holds_it = [&](const std::string& path) {
+    return is_in_folder(config.audit_log, path);
+  };
+  if (std::ranges::any_of(paths, holds_it) || !is_new(config.audit_log))
     errors.push_back("--audit-log names " + config.audit_log + ", which belongs to a database.");
 }
 

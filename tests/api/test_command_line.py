@@ -232,6 +232,9 @@ def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
     (tmp_path / "link.db").symlink_to("a.db")
     (tmp_path / "dangling").symlink_to("new.db")
     (tmp_path / "hard.db").hardlink_to(tmp_path / "a.db")
+    (tmp_path / "a.db-log").mkdir()
+    (tmp_path / "a.db-log/1.segment").touch()
+    (tmp_path / "hard.segment").hardlink_to(tmp_path / "a.db-log/1.segment")
     member = ("--peer-listen", "127.0.0.1:7001", "--cluster", "a=127.0.0.1:7001")
     for arguments, message in (
         (("--admin-token-file", "junk"), "at least 20 characters"),
@@ -241,6 +244,7 @@ def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
         (("--db", "a.db", "--audit-log", "a.db-wal"), "belongs to a database"),
         (("--db", "a.db", "--audit-log", "a.db-log/0000000000000000.segment"), "belongs to a database"),
         (("--db", "a.db", "--audit-log", "hard.db"), "belongs to a database"),
+        (("--db", "a.db", "--audit-log", "hard.segment"), "belongs to a database"),
         (("--db", "a.db", "--db", "a.db-wal"), "cannot share"),
         (("--db", "a.db", "--db", "link.db"), "cannot share"),
         (("--db", "new.db", "--audit-log", "dangling"), "belongs to a database"),
