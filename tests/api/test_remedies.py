@@ -117,6 +117,12 @@ def test_an_audit_log_that_cannot_be_written(tmp_path):
     assert f"Cannot write to {tmp_path}/audit.log" in run("config", "check", "--audit-log", tmp_path / "audit.log").stderr
 
 
+@pytest.mark.parametrize("command", ["list", "verify"])
+def test_a_backup_that_is_not_there_yet(tmp_path, command):
+    done = run("backup", command, "--from", tmp_path)
+    assert done.returncode == 1 and f"no backup at {tmp_path}" in done.stderr and "needs a moment" in done.stderr
+
+
 def test_mistakes_are_reported_together(tmp_path):
     (tmp_path / "file").touch()
     checked = run("config", "check", "--admin-token-file", tmp_path / "token", "--tls-cert", tmp_path / "no.crt", "--tls-key", "no.key",
