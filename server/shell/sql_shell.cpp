@@ -240,9 +240,9 @@ bool SqlShell::run_in_transaction(const std::string& sql, const SqlScan& scan) {
     out_ << "committed\n";
     return true;
   }
-  if (!answer && answer.error().code != ErrorCode::sql_error)
-    return fail_with(answer.error().message + " The transaction goes on without this statement.");
-  if (answer) transaction_->state = (*answer)["state"];
+  if (!answer)
+    return fail_with(answer.error().message + "\nThe transaction goes on without this statement.");
+  transaction_->state = (*answer)["state"];
   return show(answer);
 }
 

@@ -232,6 +232,8 @@ def test_somebody_at_a_terminal(server, sql, tmp_path):
     shell.type("VALUES (1, 'a'); BEGIN;\n", "quorate*> ")
     shell.type("UPDATE person SET name = 'b';\n", "1 row changed")
     shell.type("SELECT nope;\n", "no such column")
+    shell.wait_for("The transaction goes on without this statement.")
+    shell.type("INSERT INTO person (id) VALUES (2), (1);\n", "The transaction goes on without this statement.")
     assert server.rows("SELECT name FROM person") == [["a"]]
     shell.type("COMMIT;\n", "committed")
     assert server.rows("SELECT name FROM person") == [["b"]]
