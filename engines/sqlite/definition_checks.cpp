@@ -134,7 +134,8 @@ Result<void> AlterCheck::finish() const {
     return {};
   return fail(ErrorCode::forbidden_sql,
               "The default does not have the column's type, so SQLite would give wrong values to "
-              "the rows that are there. For TEXT, write '1' instead of true, for example.");
+              "the rows that are there. For example, write '1' instead of true for TEXT, and "
+              "give a large number a decimal point for REAL.");
 }
 
 Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,

@@ -244,11 +244,14 @@ std::string TableShapes::value_of_default(const std::string& type, const std::st
 }
 
 // Must follow value_of_default(). An older row shows TEXT DEFAULT true as the integer 1, for
-// example, until it is written again.
+// example, until it is written again. An index may even get another value than a query: for a REAL
+// column, an integer that has not been rounded yet.
 bool TableShapes::is_unfit_default(const std::string& bytes) {
   if (bytes.empty()) return false;
-  if (const int code = scratch_->tryExec("UPDATE d SET x = 2"); code != SQLITE_OK)
+  if (const int code = scratch_->tryExec("CREATE INDEX i ON d (c); UPDATE d SET x = 2");
+      code != SQLITE_OK)
     return code == SQLITE_CONSTRAINT;
+  if (scratch_->execAndGet("PRAGMA integrity_check").getString() != "ok") return true;
   std::string written;
   RawStatement stored(scratch_->getHandle(), "SELECT c FROM d");
   if (stored.step()) put_canonical(written, stored.column(0));

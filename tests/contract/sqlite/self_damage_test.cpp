@@ -105,6 +105,22 @@ TEST_CASE("sqlite: a default that changes its type cannot damage an index") {
   check_sound(engine);
 }
 
+TEST_CASE("sqlite: a default that would be rounded cannot damage an index") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a)", "INSERT INTO t VALUES (1)"});
+  for (const std::string value : {"9007199254740993", "9223372036854775807", "'-9007199254740993'",
+                                  "(CAST(9007199254740993 AS INT))"}) {
+    INFO(value);
+    CHECK(engine.failure("ALTER TABLE t ADD b REAL DEFAULT " + value).code ==
+          ErrorCode::forbidden_sql);
+  }
+  engine.apply({"ALTER TABLE t ADD b REAL DEFAULT 9007199254740992",
+                "ALTER TABLE t ADD c REAL DEFAULT 9007199254740993.0",
+                "ALTER TABLE t ADD d INT DEFAULT 9007199254740993", "CREATE INDEX i ON t (b, c, d)",
+                "UPDATE t SET a = 2"});
+  check_sound(engine);
+}
+
 TEST_CASE("sqlite: a column cannot take a name that an index uses for something else") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (a, b)", "INSERT INTO t VALUES (1, 1)",
