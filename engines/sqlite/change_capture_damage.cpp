@@ -36,6 +36,12 @@ Resolutions ChangeCapture::resolutions_in_schema(const std::string& table) {
 // type stores as 1, while indexes and generated columns are computed from 1.0. Such a number can
 // take many paths to any table, so this does not ask what the statement reads.
 bool ChangeCapture::may_miscompute(const std::vector<std::string>& tables) {
+  // A restored table may have rows that are older than such a column.
+  const auto has_unfit_default = [this](const std::string& table) {
+    const TableShape* const shape = shapes_.find(table);
+    return shape != nullptr && std::ranges::any_of(shape->columns, &ColumnShape::has_unfit_default);
+  };
+  if (std::ranges::any_of(tables, has_unfit_default)) return true;
   const auto computes = [this](const std::string& table) {
     const TableShape* const shape = shapes_.find(table);
     return shape != nullptr && (shape->has_generated_columns || shape->has_computed_index);

@@ -132,7 +132,6 @@ void ChangeCapture::name_table(const Table& table) {
   if (std::exchange(named_table_, &table) == &table) return;
   writer_.table(table.shape->name, table.shape->key_values(), table.shape->columns.size());
   if (table.shape->is_autoincrement) sequences_.note_rows(table.shape->name);
-  must_be_applied_ |= table.shape->must_be_applied;
 }
 
 void ChangeCapture::write_key(const Table& table, const Touch& touch) {

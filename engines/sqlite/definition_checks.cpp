@@ -21,24 +21,6 @@ std::vector<int> columns_of(SQLite::Database& database, const std::string& table
   return kinds;
 }
 
-// Returns the instructions that build the table's indexes, in alphabetical order and without their
-// operands, except for the names of functions.
-std::vector<std::string> index_instructions(SQLite::Database& database, const std::string& table) {
-  std::vector<std::string> instructions;
-  for (SQLite::Statement list = pragma(database, "index_list", table); list.executeStep();) {
-    // It has no expressions, and may hold all columns.
-    if (list.getColumn("origin").getString() == "pk") continue;
-    SQLite::Statement program(
-        database, "EXPLAIN REINDEX main." + quorate::quoted(list.getColumn("name").getString()));
-    while (program.executeStep()) {
-      const std::string name = program.getColumn("opcode").getString();
-      instructions.push_back(name == "PureFunc" ? program.getColumn("p4").getString() : name);
-    }
-  }
-  std::ranges::sort(instructions);
-  return instructions;
-}
-
 // Ignores errors. If a limit is reached, the guard knows.
 void compile(SQLite::Database& database, RequestGuard& guard, const std::string& sql) {
   const RequestGuard::Scope counted(guard);
@@ -111,22 +93,47 @@ Result<void> check_whole_reals(SQLite::Database& database) {
 }  // namespace
 
 AlterCheck::AlterCheck(SQLite::Database& database, std::string table)
-    : database_(database),
-      table_(std::move(table)),
-      columns_(columns_of(database, table_).size()),
-      instructions_(index_instructions(database, table_)) {}
+    : database_(database), table_(std::move(table)), before_(read_definitions()) {}
+
+AlterCheck::Definitions AlterCheck::read_definitions() const {
+  Definitions found;
+  for (SQLite::Statement info = pragma(database_, "table_xinfo", table_); info.executeStep();)
+    found.columns.insert(lower_case(info.getColumn("name").getString()));
+  SQLite::Statement rows(database_,
+                         "SELECT sql, type = 'index' FROM main.sqlite_master WHERE rootpage > 0 "
+                         "AND tbl_name = ? COLLATE NOCASE");
+  rows.bind(1, table_);
+  while (rows.executeStep()) {
+    const bool is_index = rows.getColumn(1).getInt() != 0;
+    (is_index ? found.indexes.emplace_back() : found.table) = rows.getColumn(0).getString();
+  }
+  return found;
+}
+
+// What has been computed from a name stays as it is when the name begins or ceases to be a column.
+Result<void> AlterCheck::check_names(const Definitions& with, const Definitions& without) {
+  for (const std::string& name : with.columns) {
+    if (without.columns.contains(name)) continue;
+    const auto uses = [&](const std::string& sql) { return computes_with_name(sql, true, name); };
+    if (!computes_with_name(without.table, false, name) &&
+        std::ranges::none_of(without.indexes, uses))
+      continue;
+    return fail(ErrorCode::forbidden_sql,
+                "This would change what " + name +
+                    " means in an index or a generated column of the table. Drop that first.");
+  }
+  return {};
+}
 
 Result<void> AlterCheck::finish() const {
-  const std::vector<int> columns = columns_of(database_, table_);
-  // The table was renamed, or has lost a column.
-  if (columns.size() < columns_) return {};
-  // An index may use rowid, true or "text" as long as no column has that name.
-  if (index_instructions(database_, table_) != instructions_) {
-    return fail(ErrorCode::forbidden_sql, "An index of " + table_ +
-                                              " uses the column's new name for something else. "
-                                              "Drop the index first, or choose another name.");
-  }
-  if (columns.size() == columns_ || columns.back() != kOrdinaryColumn) return {};
+  const Definitions after = read_definitions();
+  // The table was renamed.
+  if (after.columns.empty()) return {};
+  if (auto kept = check_names(after, before_); !kept) return kept;
+  if (auto kept = check_names(before_, after); !kept) return kept;
+  if (after.columns.size() <= before_.columns.size() ||
+      columns_of(database_, table_).back() != kOrdinaryColumn)
+    return {};
   TableShapes shapes(database_);
   const TableShape* const shape = shapes.find(table_);
   if (shape == nullptr || !shape->columns.back().has_unfit_default) return {};

@@ -4,6 +4,7 @@
 
 #include <SQLiteCpp/Database.h>
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,10 +23,19 @@ class AlterCheck {
   Result<void> finish() const;
 
  private:
+  struct Definitions {
+    // In lower case.
+    std::set<std::string> columns;
+    std::string table;
+    std::vector<std::string> indexes;
+  };
+
+  Definitions read_definitions() const;
+  static Result<void> check_names(const Definitions& with, const Definitions& without);
+
   SQLite::Database& database_;
   const std::string table_;
-  const std::size_t columns_;
-  const std::vector<std::string> instructions_;
+  const Definitions before_;
 };
 
 // Error: forbidden_sql, if SQLite may compute an index entry or a generated column in one way when

@@ -35,8 +35,10 @@ class Scanner {
     if (is_word(rest_[0])) {
       while (size < rest_.size() && is_word(rest_[size])) ++size;
     } else if (rest_[0] == '\'' || rest_[0] == '"' || rest_[0] == '`' || rest_[0] == '[') {
-      // A doubled quote reads as two adjacent strings, which makes no difference here.
-      const std::size_t end = rest_.find(rest_[0] == '[' ? ']' : rest_[0], 1);
+      std::size_t end = rest_.find(rest_[0] == '[' ? ']' : rest_[0], 1);
+      // A doubled quote stands for the quote itself.
+      while (rest_[0] != '[' && end < rest_.size() - 1 && rest_[end + 1] == rest_[0])
+        end = rest_.find(rest_[0], end + 2);
       size = end == std::string_view::npos ? rest_.size() : end + 1;
     }
     const std::string_view token = rest_.substr(0, size);
@@ -72,10 +74,28 @@ class Scanner {
 
 // Returns a name without its quotes, in lower case.
 std::string lower_name(std::string_view token) {
-  if (token.size() > 1 && !is_word(token[0])) token = token.substr(1, token.size() - 2);
-  std::string name(token);
-  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return name;
+  if (token.size() < 2 || is_word(token[0])) return lower_case(token);
+  std::string name;
+  for (std::size_t i = 1; i + 1 < token.size(); ++i) {
+    name += token[i];
+    if (token[i] == token[0] && token[0] != '[') ++i;
+  }
+  return lower_case(name);
+}
+
+// Returns the tokens of an index's columns and WHERE clause, or of a table's generated columns.
+std::vector<std::string_view> computing_tokens(std::string_view sql, bool is_index) {
+  std::vector<std::string_view> tokens;
+  Scanner scanner(sql);
+  std::string_view before;
+  int depth = 0;
+  for (std::string_view word = scanner.next(); !word.empty();
+       before = word, word = scanner.next()) {
+    if (word == "(" && (depth > 0 || is_index || equals(before, "AS"))) ++depth;
+    if (depth > 0) tokens.push_back(word);
+    if (word == ")" && depth > 0 && !is_index) --depth;
+  }
+  return tokens;
 }
 
 StatementKind kind_of_verb(std::string_view verb) {
@@ -102,6 +122,12 @@ std::string_view first_word(Scanner& scanner) {
 }
 
 }  // namespace
+
+std::string lower_case(std::string_view name) {
+  std::string lower(name);
+  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return lower;
+}
 
 bool is_alter_table(std::string_view sql) {
   Scanner scanner(sql);
@@ -192,16 +218,22 @@ bool stores_built_json(std::string_view sql, bool is_index) {
       return name == "json_" + ending || name == "jsonb_" + ending;
     });
   };
-  Scanner scanner(sql);
-  std::string_view before;
-  // Open parentheses in the expression of a generated column.
-  int depth = 0;
-  for (std::string_view word = scanner.next(); !word.empty();
-       before = word, word = scanner.next()) {
-    if (word == ")" && depth > 0) --depth;
-    if (word != "(") continue;
-    if ((is_index || depth > 0) && builds(lower_name(before))) return true;
-    if (depth > 0 || equals(before, "AS")) ++depth;
+  const std::vector<std::string_view> tokens = computing_tokens(sql, is_index);
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    if (tokens[i] == "(" && builds(lower_name(tokens[i - 1]))) return true;
+  }
+  return false;
+}
+
+bool computes_with_name(std::string_view sql, bool is_index, std::string_view name) {
+  constexpr std::array<std::string_view, 5> kBuiltIn{"rowid", "_rowid_", "oid", "true", "false"};
+  const bool is_built_in = std::ranges::count(kBuiltIn, name) != 0;
+  const std::vector<std::string_view> tokens = computing_tokens(sql, is_index);
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    const bool is_string = tokens[i][0] == '\'' && tokens[i - 1] != ".";
+    const bool is_table = i + 1 < tokens.size() && tokens[i + 1] == ".";
+    const bool may_be_value = tokens[i][0] == '"' || (is_built_in && !is_string);
+    if (may_be_value && !is_table && lower_name(tokens[i]) == name) return true;
   }
   return false;
 }

@@ -57,6 +57,13 @@ bool may_generate_columns(std::string_view sql);
 // that builds JSON from values.
 bool stores_built_json(std::string_view sql, bool is_index);
 
+// SQLite ignores the case of ASCII letters in names.
+std::string lower_case(std::string_view name);
+
+// Whether an index or a generated column uses a name, given in lower case, that is valid although
+// the table has no such column: rowid, true or "text", for example.
+bool computes_with_name(std::string_view sql, bool is_index, std::string_view name);
+
 struct TableOptions {
   bool without_rowid = false;
   bool is_strict = false;

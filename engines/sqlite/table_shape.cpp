@@ -192,7 +192,6 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
         column.default_bytes = value_of_default(info.getColumn(2).getString(),
                                                 info.getColumn(4).getString(), is_strict);
         column.has_unfit_default = is_unfit_default(column.default_bytes);
-        shape.must_be_applied |= column.has_unfit_default;
       }
       shape.columns.push_back(std::move(column));
     }

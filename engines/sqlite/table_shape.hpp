@@ -79,9 +79,6 @@ struct TableShape {
   bool has_computed_index = false;
   // Whether the table uses AUTOINCREMENT.
   bool is_autoincrement = false;
-  // SQL may leave other index entries here than applying its changes does, because a default
-  // changes its type when an older row is written.
-  bool must_be_applied = false;
   // Columns that are part of a unique constraint, including through an expression. When rows change
   // these, one may have to make room for another.
   std::uint64_t unique = 0;

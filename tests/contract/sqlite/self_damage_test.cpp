@@ -135,6 +135,40 @@ TEST_CASE("sqlite: a column cannot take a name that an index uses for something 
   check_sound(engine);
 }
 
+TEST_CASE("sqlite: no change to a table changes what a name in a computed value means") {
+  TestEngine engine("sqlite");
+  engine.apply({R"(CREATE TABLE "t" (a, b, g AS ("e" || true || "q""q") STORED UNIQUE))",
+                R"(CREATE INDEX "i" ON "t" ("a" DESC) WHERE "t".'oid' > 0 AND a != 'false')",
+                R"(CREATE TABLE d (a, oid, "true", b, g AS (true)))",
+                "CREATE INDEX j ON d (g) WHERE oid > 0", "INSERT INTO t VALUES (1, 1)",
+                "INSERT INTO d VALUES (1, 0, 5, 1)"});
+  for (const std::string change : {"t ADD E", "t ADD [true]", "t ADD 'q\"q'", "t ADD oid",
+                                   "t RENAME b TO \"true\"", "d DROP oid", "d DROP \"true\""}) {
+    INFO(change);
+    CHECK(engine.failure("ALTER TABLE " + change).code == ErrorCode::forbidden_sql);
+  }
+  for (const std::string change : {"t ADD t", "t ADD i", "t ADD q", "t ADD \"desc\"",
+                                   "t ADD \"false\"", "d RENAME oid TO c", "d DROP b"})
+    engine.apply({"ALTER TABLE " + change});
+  engine.apply({"UPDATE t SET a = 2", "UPDATE d SET a = 2"});
+  check_sound(engine);
+}
+
+TEST_CASE("sqlite: a default that changes its type in a restored table makes no row go away") {
+  TestEngine engine("sqlite");
+  engine.detach_follower();
+  expect_ok(
+      engine->execute("CREATE TABLE t (a); INSERT INTO t VALUES (1); "
+                      "ALTER TABLE t ADD b REAL DEFAULT 9007199254740993"));
+  engine.reopen();
+  engine.apply({"CREATE UNIQUE INDEX i ON t (b)", "INSERT INTO t (a) VALUES (2)"});
+  auto prepared = expect_value(
+      prepare_batch(*engine, {transaction({statement("UPDATE t SET a = 3 WHERE a = 1")})}, {}));
+  const auto changes = prepared.next_chunk(1'000'000);
+  REQUIRE(!changes);
+  CHECK(changes.error().code == ErrorCode::replica_mismatch);
+}
+
 TEST_CASE("sqlite: indexes and generated columns cannot build JSON") {
   TestEngine engine("sqlite");
   engine.apply(
