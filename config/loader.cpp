@@ -158,7 +158,8 @@ void make_nodes(ServeConfig& config) {
   for (const std::string& database : config.databases) add(database);
 }
 
-// A contradiction names settings as options. This tells where those are that were given otherwise.
+}  // namespace
+
 std::string with_places(const std::string& error, const GivenSettings& given) {
   std::string places;
   for (const auto& [name, setting] : given) {
@@ -169,10 +170,7 @@ std::string with_places(const std::string& error, const GivenSettings& given) {
   return places.empty() ? error : error + places + ".";
 }
 
-}  // namespace
-
-std::expected<LoadedConfig, ConfigErrors> load_config(const ConfigSources& sources) {
-  ConfigErrors errors;
+LoadedConfig load_config(const ConfigSources& sources, ConfigErrors& errors) {
   const std::vector<Setting>& settings = sources.witness ? witness_settings() : serve_settings();
   const GivenSettings file =
       sources.file ? read_file(*sources.file, settings, errors) : GivenSettings{};
@@ -192,10 +190,16 @@ std::expected<LoadedConfig, ConfigErrors> load_config(const ConfigSources& sourc
   sources.witness ? make_witness(config) : make_nodes(config);
   for (const std::string& error : find_contradictions(config, sources.witness))
     errors.push_back(with_places(error, loaded.given));
-  if (!errors.empty()) return std::unexpected(std::move(errors));
   loaded.warnings = find_ignored(config, loaded.given);
   std::ranges::move(find_unknown(sources.environment, settings),
                     std::back_inserter(loaded.warnings));
+  return loaded;
+}
+
+std::expected<LoadedConfig, ConfigErrors> load_config(const ConfigSources& sources) {
+  ConfigErrors errors;
+  LoadedConfig loaded = load_config(sources, errors);
+  if (!errors.empty()) return std::unexpected(std::move(errors));
   return loaded;
 }
 

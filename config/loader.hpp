@@ -37,5 +37,10 @@ struct LoadedConfig {
 
 // Reads the file, if there is one, and changes nothing on disk.
 std::expected<LoadedConfig, ConfigErrors> load_config(const ConfigSources& sources);
+// The same, for those who look for more errors. A setting with a wrong value keeps its default.
+LoadedConfig load_config(const ConfigSources& sources, ConfigErrors& errors);
+
+// An error names settings as options. This adds where those are that were given otherwise.
+std::string with_places(const std::string& error, const GivenSettings& given);
 
 }  // namespace quorate

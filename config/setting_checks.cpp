@@ -65,7 +65,12 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
     }
     files.insert(files.end(), {node.log, node.log + ".reserve"});
     const auto shared = std::ranges::find_if_not(files, is_new);
-    if (shared != files.end()) errors.push_back("Two nodes cannot share the file " + *shared + ".");
+    if (shared != files.end())
+      errors.push_back("--db: Two nodes cannot share the file " + *shared + ".");
+    // A node's log is set aside or emptied when the node is repaired.
+    if (!config.backup.to.empty() &&
+        (resolve(config.backup.to) + '/').starts_with(resolve(node.log) + '/'))
+      errors.push_back("--backup-to names " + config.backup.to + ", which belongs to a database.");
   }
   if (config.audit_log.empty()) return;
   const auto holds_it = [&](const std::string& path) {

@@ -348,10 +348,8 @@ int run_command_line(int argc, char** argv) {
   }
   if (serve.parsed()) return serve_command(std::move(serve_flags));
   if (witness.parsed()) return serve_command(std::move(witness_flags));
-  if (config_check.parsed()) {
-    const auto loaded = load_or_report(sources_of(std::move(config_flags)));
-    return loaded ? check_config(*loaded, std::cout, std::cerr) : loaded.error();
-  }
+  if (config_check.parsed())
+    return check_config(sources_of(std::move(config_flags)), std::cout, std::cerr);
   if (health.parsed()) return health_command(std::move(health_flags));
   if (recover.parsed()) return recover_command(std::move(recover_flags));
   if (client_command) {

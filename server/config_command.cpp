@@ -72,50 +72,63 @@ Result<void> check_database(const std::string& path) {
   return fail(ErrorCode::corrupt, "--db " + path + " is not a SQLite database.");
 }
 
-// Returns what is wrong with the databases, tokens, keys and certificates that the settings name.
-std::vector<std::string> check_files(const ServeConfig& config) {
-  std::vector<std::string> mistakes;
-  const auto passes = [&mistakes](const auto& result) {
-    if (!result) mistakes.push_back(result.error().message);
-    return result.has_value();
+// Adds what is wrong with the databases, tokens, keys and certificates that the settings name.
+void check_files(const LoadedConfig& loaded, ConfigErrors& mistakes) {
+  const ServeConfig& config = loaded.config;
+  const auto passes = [&](const std::string& option, const auto& result) {
+    if (result) return true;
+    const std::string& why = result.error().message;
+    const std::string mistake = why.starts_with(option) ? why : option + ": " + why;
+    mistakes.push_back(with_places(mistake, loaded.given));
+    return false;
   };
-  passes(access_options(config));
+  passes("--audit-log", check_audit_log(config));
+  passes("--jwt-keys", open_jwt_keys(config));
+  passes("--admin-token-file", read_admin_token(config));
   for (const NodeConfig& node : config.cluster.nodes) {
-    if (config.cluster.engine == "sqlite" && !node.witness) passes(check_database(node.database));
+    if (config.cluster.engine == "sqlite" && !node.witness)
+      passes("--db", check_database(node.database));
   }
-  if (!config.backup.to.empty()) passes(BackupStore::open(config.backup.to));
-  if (const TlsOptions& own = config.http.tls; !own.certificate.empty()) {
+  if (!config.backup.to.empty()) passes("--backup-to", BackupStore::open(config.backup.to));
+  if (const TlsOptions& own = config.http.tls; !own.certificate.empty() && !own.key.empty()) {
     const auto opened = TlsContext::open(
         {.certificate = own.certificate, .key = own.key, .authorities = own.client_authorities},
         TlsContext::Peer::offered);
-    if (passes(opened)) passes((*opened)->check_expiry());
-    if (opened) passes((*opened)->check_server());
+    if (passes("--tls-cert, --tls-key", opened)) passes("--tls-cert", (*opened)->check_expiry());
+    if (opened) passes("--tls-cert", (*opened)->check_server());
   }
-  if (const MemberConfig& member = config.cluster.member; !member.certificate.empty()) {
+  const MemberConfig& member = config.cluster.member;
+  if (!member.certificate.empty() && !member.key.empty() && !member.authority.empty()) {
     const auto opened = TlsContext::open(
         {.certificate = member.certificate, .key = member.key, .authorities = member.authority},
         TlsContext::Peer::needs_certificate);
-    if (passes(opened)) passes((*opened)->check_expiry());
-    if (opened && !member.id.empty()) passes((*opened)->check_node(member.id));
+    if (passes("--peer-cert, --peer-key, --peer-ca", opened))
+      passes("--peer-cert", (*opened)->check_expiry());
+    if (opened && !member.id.empty()) passes("--peer-cert", (*opened)->check_node(member.id));
   }
-  return mistakes;
 }
 
-}  // namespace
-
-int check_config(const LoadedConfig& loaded, std::ostream& out, std::ostream& errors) {
+void print_settings(const GivenSettings& settings, std::ostream& out) {
   for (const Setting& setting : serve_settings()) {
-    const auto given = loaded.given.find(setting.name);
-    if (given == loaded.given.end()) continue;
+    const auto given = settings.find(setting.name);
+    if (given == settings.end()) continue;
     out << setting.name << " = " << to_toml(given->second, setting.is_list) << "  # "
         << given->second.place << "\n";
   }
   out << "# Everything else has its default (see quorate serve --help)." << std::endl;
+}
+
+}  // namespace
+
+int check_config(const ConfigSources& sources, std::ostream& out, std::ostream& errors) {
+  ConfigErrors mistakes;
+  const LoadedConfig loaded = load_config(sources, mistakes);
+  if (mistakes.empty()) print_settings(loaded.given, out);
   for (const std::string& warning : loaded.warnings) errors << "quorate: " << warning << "\n";
   warn_of_paths(loaded.config, errors);
   // The log would repeat what is reported here.
   spdlog::set_level(spdlog::level::off);
-  const std::vector<std::string> mistakes = check_files(loaded.config);
+  check_files(loaded, mistakes);
   for (const std::string& mistake : mistakes) errors << "quorate: " << mistake << "\n";
   return mistakes.empty() ? EXIT_SUCCESS : kConfigurationMistake;
 }

@@ -7,8 +7,9 @@
 
 namespace quorate {
 
-// Prints the settings that were given, in the form of a configuration file, and what is wrong with
-// the files that they name. Returns the exit code: 0, or 2 if the server would not start.
-int check_config(const LoadedConfig& loaded, std::ostream& out, std::ostream& errors);
+// Prints the settings that were given, in the form of a configuration file, or what is wrong with
+// them, and what is wrong with the files that they name. Returns the exit code: 0, or 2 if the
+// server would not start.
+int check_config(const ConfigSources& sources, std::ostream& out, std::ostream& errors);
 
 }  // namespace quorate

@@ -245,6 +245,7 @@ def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
         (("--db", "a.db", "--audit-log", "a.db-log/0000000000000000.segment"), "belongs to a database"),
         (("--db", "a.db", "--audit-log", "hard.db"), "belongs to a database"),
         (("--db", "a.db", "--audit-log", "hard.segment"), "belongs to a database"),
+        (("--db", "a.db", "--backup-to", "a.db-log/backups"), "belongs to a database"),
         (("--db", "a.db", "--db", "a.db-wal"), "cannot share"),
         (("--db", "a.db", "--db", "link.db"), "cannot share"),
         (("--db", "new.db", "--audit-log", "dangling"), "belongs to a database"),

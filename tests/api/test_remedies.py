@@ -131,6 +131,16 @@ def test_mistakes_are_reported_together(tmp_path):
         assert part in checked.stderr
 
 
+def test_mistakes_in_values_and_in_files_are_reported_together_with_their_places(tmp_path):
+    config = tmp_path / "q.toml"
+    config.write_text('mode = "x"\ntls-cert = "/no.crt"\ntls-key = "/no.key"\nadmin-token-file = "/no.token"\n'
+                      'db = ["z/a.db", "z/./a.db"]\nbackup-to = "ftp://x/y"\njwt-keys = "/no.json"\n')
+    checked = run("config", "check", "--config", config)
+    assert checked.returncode == 2
+    for line, part in enumerate(("quorum", "no.crt", "no.crt", "no.token", "cannot share", "ftp://", "no.json"), 1):
+        assert any(part in each and f"{config}:{line}:" in each for each in checked.stderr.splitlines()), checked.stderr
+
+
 def test_settings_that_contradict_each_other_are_named_with_their_places(tmp_path):
     config = tmp_path / "q.toml"
     config.write_text("heartbeat-ms = 900\nelection-timeout-ms = 1000\n")
