@@ -252,6 +252,8 @@ Result<void> MultiDbCoordinator::check_ready() const {
     } else {
       lacks += "Node " + id + " is catching up with " + leader + ", the leader.";
     }
+    const std::string detail = slot.data == nullptr ? "" : slot.data->view().detail;
+    if (!detail.empty()) lacks += ' ' + detail;
   }
   return fail(code, std::move(lacks));
 }

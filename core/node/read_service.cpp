@@ -170,10 +170,11 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
     }
   }
   for (auto& [index, waiter] : late) {
-    waiter.then(fail(ErrorCode::stale_read, "Node " + node_.id() + " has applied index " +
-                                                std::to_string(node_.applied.index) +
-                                                " and did not reach " + std::to_string(index) +
-                                                " in time."));
+    std::string why = "Node " + node_.id() + " has applied index " +
+                      std::to_string(node_.applied.index) + " and did not reach " +
+                      std::to_string(index) + " in time.";
+    if (is_disk_full) why += " Its disk is full. Free some disk space.";
+    waiter.then(fail(ErrorCode::stale_read, std::move(why)));
   }
   streams_.end_expired(now_us, is_disk_full);
 }

@@ -108,8 +108,10 @@ Result<Position> copy_database(const fs::path& source, const fs::path& target) {
   const std::uintmax_t free = fs::space(fs::absolute(target).parent_path(), ignored).available;
   if (free < bytes + SpaceReserve::kCopiesLeaveBytes) {
     return fail(ErrorCode::disk_full,
-                "A copy of the database takes " + std::to_string(bytes >> 20) + " MiB, and only " +
-                    std::to_string(free >> 20) + " MiB are free beside " + target.string() + ".");
+                "A copy of the database takes " + std::to_string(bytes >> 20) +
+                    " MiB and must leave " + std::to_string(SpaceReserve::kCopiesLeaveBytes >> 20) +
+                    " MiB for the node, but only " + std::to_string(free >> 20) +
+                    " MiB are free beside " + target.string() + ". Free some disk space.");
   }
   const Position position = copy_pages(source, beside);
   if (auto synced = sync_path(beside, O_RDONLY); !synced) return fail(synced);

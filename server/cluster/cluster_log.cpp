@@ -18,7 +18,19 @@ void ClusterLog::note(const ClusterStatus& status) {
   if (status.mode != last_.mode && !last_.nodes.empty())
     spdlog::info("the mode is now {}", to_string(status.mode));
   if (!last_.nodes.empty()) note_members(status.nodes);
+  note_troubles(status.nodes);
   last_ = status;
+}
+
+// Tells what keeps a node from catching up. One that stops reports that by itself.
+void ClusterLog::note_troubles(const std::vector<NodeStatus>& nodes) {
+  for (const NodeStatus& node : nodes) {
+    const auto before = std::ranges::find(last_.nodes, node.id, &NodeStatus::id);
+    const bool is_new =
+        before == last_.nodes.end() || before->detail != node.detail || before->state != node.state;
+    if (is_new && node.state == "catching_up" && !node.detail.empty())
+      spdlog::warn("node {} is behind: {}", node.id, node.detail);
+  }
 }
 
 void ClusterLog::note_members(const std::vector<NodeStatus>& nodes) {

@@ -12,6 +12,7 @@ class ClusterLog {
   void note(const ClusterStatus& status);
 
  private:
+  void note_troubles(const std::vector<NodeStatus>& nodes);
   void note_members(const std::vector<NodeStatus>& nodes);
 
   // Empty before the first leader is known.

@@ -159,18 +159,20 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
   const fs::path directory = kept.node.log + ".new";
   std::error_code ignored;
   fs::remove_all(directory, ignored);
-  {
+  const auto write_log = [&]() -> Result<void> {
     auto log = FileLogStore::open(directory);
     if (!log) return fail(log);
     const Member member = only_member(kept, (*log)->load()->instance);
     const LogIdentity identity{.cluster_id = cluster_id, .node = member.id};
     if (auto done = (*log)->set_identity(identity); !done) return done;
     if (auto done = (*log)->install(kept.meta.applied, {.members = {member}}); !done) return done;
-    if (!without_log) {
-      if (auto done = copy_entries(kept.log, **log); !done) return done;
-    }
-  }
-  return rename_durably(directory, recovered_log(kept.node));
+    return without_log ? Result<void>() : copy_entries(kept.log, **log);
+  };
+  const Result<void> written = write_log();
+  if (written) return rename_durably(directory, recovered_log(kept.node));
+  // It may have filled the disk.
+  fs::remove_all(directory, ignored);
+  return written;
 }
 
 Result<Recovered> finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies) {

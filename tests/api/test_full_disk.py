@@ -8,7 +8,7 @@ import subprocess
 import time
 
 import pytest
-from conftest import assert_problem
+from conftest import BINARY, Server, assert_problem
 
 DISK_BYTES = 48 * 1024 * 1024
 FEW_INODES = 100
@@ -57,6 +57,22 @@ def fill_with_rows(server):
             refused += 1
         assert count * 100_000 < DISK_BYTES
     return count
+
+
+def fill_up(file):
+    """Also takes what the nodes had held back for themselves."""
+    for _ in range(20):
+        with contextlib.suppress(OSError):
+            while True:
+                file.write(bytes(4096))
+        time.sleep(0.1)
+
+
+def wait_for(condition, server):
+    deadline = time.monotonic() + 30
+    while not condition():
+        assert time.monotonic() < deadline, server.log()
+        time.sleep(0.1)
 
 
 def check_full_disk(server, before):
@@ -164,19 +180,52 @@ def test_a_server_starts_on_a_full_disk(own, small_disk):
 def test_a_server_that_starts_while_somebody_else_keeps_its_disk_full_says_so(own, small_disk):
     own.must_write("INSERT INTO t (v) VALUES (1)")
     with (small_disk / "filler").open("wb", buffering=0) as filler:
-        def fill():
-            with contextlib.suppress(OSError):
-                while True:
-                    filler.write(bytes(4096))
-        for _ in range(20):  # also what the nodes had held back for themselves
-            fill()
-            time.sleep(0.1)
+        fill_up(filler)
         own.stop()
-        fill()
+        fill_up(filler)
         own.start()
         assert_problem(own.write("DELETE FROM t"), 507, "disk_full", outcome="not_applied")
     (small_disk / "filler").unlink()
     write_soon(own, "DELETE FROM t")
+
+
+def test_a_node_that_cannot_begin_to_lead_blames_its_disk(small_disk, tmp_path):
+    (tmp_path / "elsewhere").mkdir()
+    server = Server(tmp_path / "elsewhere", "--db", small_disk / "a.db").start()
+    try:
+        server.must_write("CREATE TABLE t AS SELECT 1")
+        with (small_disk / "filler").open("wb", buffering=0) as filler:
+            fill_up(filler)
+            server.stop()
+            fill_up(filler)
+            server.start(wait_ready=False)
+        wait_for(lambda: "has no room" in server.get("/readyz").text and "has no room" in server.log(), server)
+        assert "Its disk is full" in assert_problem(server.query("SELECT * FROM t", timeout_ms=1000), 503, "stale_read")["detail"]
+    finally:
+        server.kill()
+
+
+def test_a_backup_that_has_no_room_says_how_much_it_needs(small_disk, make_server, tmp_path):
+    server = make_server("--backup-to", tmp_path / "backups", "--backup-every-ms", "200")
+    wait_for(lambda: "must leave 32 MiB for the node" in server.log(), server)
+
+
+def test_a_restore_that_has_no_room_leaves_nothing(small_disk, make_server, tmp_path):
+    server = make_server("--db", tmp_path / "a.db", "--backup-to", tmp_path / "backups", "--backup-every-ms", "100")
+
+    def restore(database):
+        return subprocess.run([BINARY, "restore", "--from", tmp_path / "backups", "--db", database],
+                              capture_output=True, text=True, timeout=60, check=False)
+
+    wait_for(lambda: restore(tmp_path / "b.db").returncode == 0, server)
+    for _ in range(3):
+        server.must_write("CREATE TABLE t AS SELECT randomblob(2000000)")
+        server.must_write("DROP TABLE t")
+    assert server.stop() == 0
+    subprocess.run(["mount", "-o", "remount,size=4m", small_disk], check=True)
+    failed = restore(small_disk / "b.db")
+    assert failed.returncode == 1 and "space" in failed.stderr
+    assert not list(small_disk.glob("b.db*"))
 
 
 def test_a_file_that_is_too_large_for_the_disk_is_refused_and_leaves_nothing(own, small_disk, tmp_path):
