@@ -108,7 +108,8 @@ Result<JsonTree> ApiClient::send(const Request& request) {
     may_be_applied = error.outcome == Outcome::unknown;
     if (!answer.may_repeat || is_cancelled || std::chrono::steady_clock::now() > latest) {
       if (is_cancelled && answer.may_repeat) error.message = kCancelled;
-      if (may_be_applied && !request.idempotency_key.empty())
+      const bool is_said = error.message.ends_with("may have been applied.");
+      if (may_be_applied && !is_said && !request.idempotency_key.empty())
         error.message += " It may have been applied.";
       return std::move(answer.json);
     }

@@ -177,7 +177,7 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(const HttpOptions& options
         ErrorCode::io_error,
         "Cannot listen on " + options.address + ":" + std::to_string(options.port) + ": " +
             error.code().message() +
-            ". Choose another address with --listen, or stop what uses this one (see ss -ltnp).");
+            ". Choose another address with --listen, or stop what uses this one (see ss -tanp).");
   }
 }
 

@@ -93,7 +93,7 @@ Result<std::unique_ptr<PeerEndpoint>> PeerEndpoint::start(PeerOptions options,
     return fail(ErrorCode::io_error, "Cannot listen for peers on " + address + ": " +
                                          error.code().message() +
                                          ". Choose another address with --peer-listen, or stop "
-                                         "what uses this one (see ss -ltnp).");
+                                         "what uses this one (see ss -tanp).");
   }
 }
 
