@@ -244,7 +244,8 @@ void add_http_settings(std::vector<Setting>& settings) {
       "The largest upload to ingest."));
   add(count(
       "max-ingests", limits, 10'000, [](ServeConfig& c) -> auto& { return c.http.limits.ingests; },
-      "The most uploads that are ingested at once; above it, 429."));
+      "The most uploads and streams of transactions at once, including WebSockets; above it, "
+      "429."));
   add(bytes(
       "max-header-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.http.limits.header_bytes; },

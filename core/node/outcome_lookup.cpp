@@ -55,7 +55,8 @@ std::optional<Result<WriteReceipt>> OutcomeLookup::outcome_of(const Submission& 
   if (transaction.forwarded && !recent_.reaches_back_to(submission.since)) {
     return fail(
         ErrorCode::leadership_lost,
-        "The leader changed, and the new leader no longer knows the outcome of the transaction.",
+        "The leader cannot tell whether the transaction has run: it has restarted, or applied too "
+        "much else, since the transaction was sent.",
         Outcome::unknown);
   }
   return std::nullopt;

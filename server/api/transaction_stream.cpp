@@ -104,9 +104,17 @@ boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string
 }
 
 bool TransactionStream::has_room() const {
-  const std::size_t most =
-      std::max<std::size_t>(services_.limits.queue_transactions / services_.http_limits.ingests, 1);
-  return pending_.size() < most && pending_bytes_ < kMostPendingBytes;
+  const std::size_t share = services_.limits.queue_transactions / services_.http_limits.ingests;
+  return pending_.empty() ||
+         (pending_.size() < std::min(window_, share) &&
+          pending_bytes_ + pending_.size() * outcome_bytes_ < kMostPendingBytes);
+}
+
+// A transaction's time runs while it waits behind the stream's other ones, and its results take
+// memory until they are sent.
+void TransactionStream::adjust_window(bool is_late, std::size_t outcome_bytes) {
+  window_ = is_late ? window_ / 2 : std::min(window_ + 1, services_.limits.queue_transactions);
+  outcome_bytes_ = std::max(outcome_bytes, outcome_bytes_ - outcome_bytes_ / 16);
 }
 
 // Begins the transactions that have arrived. Returns false if there is none.
@@ -135,6 +143,7 @@ void TransactionStream::begin(std::string_view line) {
   }
   pending.has_key = request->transaction.key.has_value();
   pending.deadline = deadline_after(request->timeout);
+  pending.late_at = pending.deadline - request->timeout * 3 / 4;
   services_.database.write(
       std::move(request->transaction), {.deadline = pending.deadline, .context = request_.context},
       [arrivals = arrivals_, number](Result<WriteReceipt> outcome) {
@@ -162,8 +171,10 @@ void TransactionStream::collect() {
 }
 
 void TransactionStream::append_outcomes(std::string& out) {
+  const Deadline now = std::chrono::steady_clock::now();
   while (!pending_.empty() && pending_.front().outcome && out.size() < kChunkBytes) {
     const Pending& pending = pending_.front();
+    const std::size_t before = out.size();
     if (*pending.outcome) {
       append_outcome(out, **pending.outcome, integers_);
       ++applied_;
@@ -177,6 +188,7 @@ void TransactionStream::append_outcomes(std::string& out) {
       out += '}';
     }
     out += '\n';
+    adjust_window(now > pending.late_at, out.size() - before);
     pending_bytes_ -= pending.bytes;
     pending_.pop_front();
     ++first_;

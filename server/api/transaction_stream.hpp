@@ -35,12 +35,15 @@ class TransactionStream final : public BodyStream {
     std::uint64_t line = 0;
     std::size_t bytes = 0;
     Deadline deadline;
+    // If its outcome comes later, too many were begun at once.
+    Deadline late_at = Deadline::max();
     bool has_key = false;
     std::optional<Result<WriteReceipt>> outcome = {};
   };
   struct Arrivals;
 
   bool has_room() const;
+  void adjust_window(bool is_late, std::size_t outcome_bytes);
   bool begin_lines();
   void begin(std::string_view line);
   void collect();
@@ -59,6 +62,11 @@ class TransactionStream final : public BodyStream {
   std::deque<Pending> pending_;
   std::uint64_t first_ = 1;
   std::size_t pending_bytes_ = 0;
+  // How many may be pending. Nobody knows in advance how long they take or how much they return,
+  // so it starts small.
+  std::size_t window_ = 16;
+  // About the size of the largest recent outcome.
+  std::size_t outcome_bytes_ = 0;
   std::uint64_t applied_ = 0;
   const std::shared_ptr<Arrivals> arrivals_;
   // Nothing more is read.

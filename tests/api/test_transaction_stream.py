@@ -3,7 +3,9 @@
 import http.client
 import json
 import threading
+import time
 
+import pytest
 import requests
 from raw_http import Connection
 
@@ -194,3 +196,15 @@ def test_everything_may_be_sent_before_anything_is_read(server, table):
         assert len(outcomes) == 15_002
     assert json.loads(outcomes[-1]) == {"end": True, "applied": 15_000, "failed": 1}
     connection.close()
+
+
+@pytest.mark.sqlite_only
+def test_slow_lines_do_not_use_up_each_others_time(server):
+    """Together, they take many times as long as each of them may."""
+    slow = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 30000) SELECT count(*) FROM n"
+    began = time.monotonic()
+    stream(server, line(slow) * 10)
+    each_ms = (time.monotonic() - began) * 100
+    outcomes = stream(server, line(slow, timeout_ms=int(100 * each_ms)) * 500)
+    # All of them, unless the machine suddenly slows down.
+    assert outcomes[-1]["applied"] > 350

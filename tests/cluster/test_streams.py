@@ -90,3 +90,13 @@ def test_a_stream_is_ended_before_a_snapshot_is_installed(make_cluster):
     assert behind.rows("SELECT count(*) FROM item", consistency="local", min_index=last) == [[13]]
     assert b"end" in stream(behind, "SELECT id FROM item", consistency="local").content
     cluster.check_equal()
+
+
+def test_a_stream_of_transactions_with_large_results_through_a_follower(make_cluster):
+    """They return several times as much as the leader remembers."""
+    cluster = make_cluster(3)
+    line = json.dumps({"statements": [{"sql": "SELECT zeroblob(1000000)"}]}) + "\n"
+    response = requests.post(cluster["n2"].url + "/v1/transactions", data=line * 300, stream=True, timeout=120,
+                             headers={"Content-Type": "application/x-ndjson"})
+    *_, end = (each[:100] for each in response.raw)
+    assert json.loads(end) == {"end": True, "applied": 300, "failed": 0}
