@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/statement_text.hpp"
@@ -92,8 +93,11 @@ Result<void> check_whole_reals(SQLite::Database& database) {
 
 }  // namespace
 
-AlterCheck::AlterCheck(SQLite::Database& database, std::string table)
-    : database_(database), table_(std::move(table)), before_(read_definitions()) {}
+AlterCheck::AlterCheck(SQLite::Database& database, std::string table, std::string_view sql)
+    : database_(database),
+      table_(std::move(table)),
+      change_(column_change_of(sql)),
+      before_(read_definitions()) {}
 
 AlterCheck::Definitions AlterCheck::read_definitions() const {
   Definitions found;
@@ -114,10 +118,16 @@ AlterCheck::Definitions AlterCheck::read_definitions() const {
 Result<void> AlterCheck::check_names(const Definitions& with, const Definitions& without) {
   for (const std::string& name : with.columns) {
     if (without.columns.contains(name)) continue;
-    const auto uses = [&](const std::string& sql) { return computes_with_name(sql, true, name); };
-    if (!computes_with_name(without.table, false, name) &&
-        std::ranges::none_of(without.indexes, uses))
-      continue;
+    const auto uses = [&](const Definitions& definitions) {
+      const auto in_index = [&](const std::string& sql) {
+        return computes_with_name(sql, true, name);
+      };
+      return computes_with_name(definitions.table, false, name) ||
+             std::ranges::any_of(definitions.indexes, in_index);
+    };
+    // In some places, such as IN (true), these are constants even if a column has that name.
+    const bool is_ambiguous = name == "true" || name == "false";
+    if (!uses(without) && !(is_ambiguous && uses(with))) continue;
     return fail(ErrorCode::forbidden_sql,
                 "This would change what " + name +
                     " means in an index or a generated column of the table. Drop that first.");
@@ -125,14 +135,33 @@ Result<void> AlterCheck::check_names(const Definitions& with, const Definitions&
   return {};
 }
 
+// SQLite adds and drops a column by editing the table's text, and does not look out for comments.
+// One may swallow the primary key, for example.
+Result<void> AlterCheck::check_parts(const Definitions& with, const Definitions& without) {
+  std::vector<std::string> parts = parts_of_table(with.table);
+  const std::vector<std::string> others = parts_of_table(without.table);
+  const auto column = std::ranges::mismatch(parts, others).in1;
+  const bool is_column =
+      column != parts.end() && std::cmp_less_equal(column - parts.begin(), with.columns.size());
+  if (is_column) parts.erase(column);
+  if (is_column && parts == others && with.columns.size() == without.columns.size() + 1) return {};
+  return fail(ErrorCode::forbidden_sql,
+              "Because of a comment, SQLite would change more of the table than this column. Leave "
+              "the comment out of the statement, or copy the rows to a new table.");
+}
+
 Result<void> AlterCheck::finish() const {
   const Definitions after = read_definitions();
   // The table was renamed.
   if (after.columns.empty()) return {};
+  if (change_ != ColumnChange::none) {
+    const bool adds = change_ == ColumnChange::add;
+    if (auto kept = adds ? check_parts(after, before_) : check_parts(before_, after); !kept)
+      return kept;
+  }
   if (auto kept = check_names(after, before_); !kept) return kept;
   if (auto kept = check_names(before_, after); !kept) return kept;
-  if (after.columns.size() <= before_.columns.size() ||
-      columns_of(database_, table_).back() != kOrdinaryColumn)
+  if (change_ != ColumnChange::add || columns_of(database_, table_).back() != kOrdinaryColumn)
     return {};
   TableShapes shapes(database_);
   const TableShape* const shape = shapes.find(table_);

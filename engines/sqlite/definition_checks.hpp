@@ -11,13 +11,14 @@
 
 #include "core/error.hpp"
 #include "engines/sqlite/request_limits.hpp"
+#include "engines/sqlite/statement_text.hpp"
 
 namespace quorate {
 
 // Must be created before ALTER TABLE runs.
 class AlterCheck {
  public:
-  AlterCheck(SQLite::Database& database, std::string table);
+  AlterCheck(SQLite::Database& database, std::string table, std::string_view sql);
 
   // Must be called afterwards. Error: forbidden_sql.
   Result<void> finish() const;
@@ -32,9 +33,11 @@ class AlterCheck {
 
   Definitions read_definitions() const;
   static Result<void> check_names(const Definitions& with, const Definitions& without);
+  static Result<void> check_parts(const Definitions& with, const Definitions& without);
 
   SQLite::Database& database_;
   const std::string table_;
+  const ColumnChange change_;
   const Definitions before_;
 };
 

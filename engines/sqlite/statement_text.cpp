@@ -231,11 +231,41 @@ bool computes_with_name(std::string_view sql, bool is_index, std::string_view na
   const std::vector<std::string_view> tokens = computing_tokens(sql, is_index);
   for (std::size_t i = 1; i < tokens.size(); ++i) {
     const bool is_string = tokens[i][0] == '\'' && tokens[i - 1] != ".";
-    const bool is_table = i + 1 < tokens.size() && tokens[i + 1] == ".";
+    // A table, a function, a type or a collation.
+    const bool is_other =
+        (i + 1 < tokens.size() && (tokens[i + 1] == "." || tokens[i + 1] == "(")) ||
+        equals(tokens[i - 1], "AS") || equals(tokens[i - 1], "COLLATE");
     const bool may_be_value = tokens[i][0] == '"' || (is_built_in && !is_string);
-    if (may_be_value && !is_table && lower_name(tokens[i]) == name) return true;
+    if (may_be_value && !is_other && lower_name(tokens[i]) == name) return true;
   }
   return false;
+}
+
+ColumnChange column_change_of(std::string_view sql) {
+  Scanner scanner(sql);
+  // Both words are reserved, so they cannot be names.
+  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
+    if (equals(word, "ADD")) return ColumnChange::add;
+    if (equals(word, "DROP")) return ColumnChange::drop;
+  }
+  return ColumnChange::none;
+}
+
+std::vector<std::string> parts_of_table(std::string_view definition) {
+  std::vector<std::string> parts(1);
+  Scanner scanner(definition);
+  int depth = 0;
+  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
+    if (word == ")") --depth;
+    const bool separates = depth == 0 ? word == "(" || word == ")" : depth == 1 && word == ",";
+    if (word == "(") ++depth;
+    if (separates) {
+      parts.emplace_back();
+    } else {
+      parts.back() += lower_name(word) + ' ';
+    }
+  }
+  return parts;
 }
 
 TableOptions options_of(std::string_view definition) {

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace quorate {
 
@@ -56,6 +58,15 @@ bool may_generate_columns(std::string_view sql);
 // Whether the definition of an index, or a generated column in that of a table, calls a function
 // that builds JSON from values.
 bool stores_built_json(std::string_view sql, bool is_index);
+
+enum class ColumnChange : std::uint8_t { none, add, drop };
+
+// What an ALTER TABLE does to the number of columns.
+ColumnChange column_change_of(std::string_view sql);
+
+// Splits the definition of a table into its head, each column, each constraint and its options.
+// Comments, quotes and the case of letters are left out.
+std::vector<std::string> parts_of_table(std::string_view definition);
 
 // SQLite ignores the case of ASCII letters in names.
 std::string lower_case(std::string_view name);

@@ -278,7 +278,8 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
     }
     settle();
     capture_.before_definition();
-    if (!client.alters().empty()) alter.emplace(connection_.database(), client.alters());
+    if (!client.alters().empty())
+      alter.emplace(connection_.database(), client.alters(), statement.sql);
   }
   StatementResult result;
   {

@@ -154,6 +154,34 @@ TEST_CASE("sqlite: no change to a table changes what a name in a computed value 
   check_sound(engine);
 }
 
+TEST_CASE("sqlite: a column that is computed with cannot be renamed to a constant") {
+  TestEngine engine("sqlite");
+  engine.apply({R"(CREATE TABLE t (a, b, c, g AS (CAST("lower"(a) AS "text") COLLATE "nocase")))",
+                "CREATE INDEX i ON t (a) WHERE a IN (b)", "INSERT INTO t VALUES (2, 2, 2)"});
+  CHECK(engine.failure("ALTER TABLE t RENAME b TO true").code == ErrorCode::forbidden_sql);
+  for (const std::string change : {"RENAME c TO true", "ADD lower", "ADD text", "ADD nocase"})
+    engine.apply({"ALTER TABLE t " + change});
+  check_sound(engine);
+}
+
+TEST_CASE("sqlite: a comment cannot swallow a constraint when a column is added or dropped") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (id INTEGER, a, PRIMARY KEY (id)\n)", "INSERT INTO t VALUES (7, 1)",
+                "CREATE TABLE d (id INTEGER, a, -- one, two\n b, PRIMARY KEY (id),\n CHECK (1))",
+                "INSERT INTO d VALUES (7, 1, 1)"});
+  // Later versions of SQLite may get it right.
+  if (sqlite3_libversion_number() < 3'041'000) {
+    CHECK(engine.failure("ALTER TABLE t ADD b TEXT -- note").code == ErrorCode::forbidden_sql);
+    CHECK(engine.failure("ALTER TABLE d DROP b").code == ErrorCode::forbidden_sql);
+  }
+  CHECK(engine.value("SELECT t.id + d.id FROM t, d") == integer(14));
+  engine.apply({"ALTER TABLE t ADD /* a, b */ c DEFAULT ('(,') CHECK (c IN ('(,', 2)); -- note",
+                "CREATE TABLE u (a CHECK (a != \"x\"), b /* , */, -- c\n c, UNIQUE (a) CHECK (1))",
+                "ALTER TABLE u DROP b", "ALTER TABLE u DROP COLUMN c",
+                "ALTER TABLE u ADD \"drop\""});
+  check_sound(engine);
+}
+
 TEST_CASE("sqlite: a default that changes its type in a restored table makes no row go away") {
   TestEngine engine("sqlite");
   engine.detach_follower();
