@@ -4,10 +4,13 @@
 #include <filesystem>
 #include <ranges>
 #include <thread>
+#include <utility>
 
 #include "core/random_number.hpp"
 #include "core/storage/disk.hpp"
+#include "core/storage/file.hpp"
 #include "core/storage/file_log_store.hpp"
+#include "core/storage/space_reserve.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/embedded_cluster.hpp"
@@ -21,6 +24,8 @@ namespace fs = std::filesystem;
 constexpr const char* kEngine = "sqlite";
 constexpr std::chrono::minutes kStartTime{60};
 constexpr std::chrono::milliseconds kPause{50};
+// How long a node that is out of space gets to make some.
+constexpr std::chrono::seconds kFreeingTime{3};
 constexpr const char* kGetSnapshot =
     " If the cluster still exists, restart its leader to get a new snapshot.";
 
@@ -214,7 +219,9 @@ Result<void> apply_log(const NodeConfig& node, const RestoredNode& restored) {
   auto cluster = EmbeddedCluster::open(config);
   if (!cluster) return fail(cluster);
   const auto latest = std::chrono::steady_clock::now() + kStartTime;
-  while (std::chrono::steady_clock::now() < latest) {
+  auto moved_at = std::chrono::steady_clock::now();
+  Index applied = 0;
+  for (auto now = moved_at; now < latest; now = std::chrono::steady_clock::now()) {
     const ClusterStatus status = (*cluster)->database().known_status();
     const NodeStatus own = status.nodes.empty() ? NodeStatus() : status.nodes.front();
     if (own.state == "failed" || own.state == "quarantined")
@@ -225,9 +232,58 @@ Result<void> apply_log(const NodeConfig& node, const RestoredNode& restored) {
                   "What was restored differs from what the cluster had at index " +
                       std::to_string(restored.index) + ".");
     }
+    const bool is_held_up = own.state == "catching_up" && !own.detail.empty();
+    if (std::exchange(applied, own.applied_index) != own.applied_index || !is_held_up)
+      moved_at = now;
+    if (now - moved_at > kFreeingTime)
+      return fail(ErrorCode::disk_full, "There is no room for the changes after the snapshot.");
     std::this_thread::sleep_for(kPause);
   }
   return fail(ErrorCode::deadline_exceeded, "What was restored did not start in time.");
+}
+
+NodeConfig node_in(const fs::path& folder) {
+  return {.id = "n1",
+          .preferred_leader = true,
+          .database = folder / "data.db",
+          .log = folder / "data.db-log"};
+}
+
+// Restores into a new folder, and removes it again after `keep` has taken what it wants.
+Result<RestoredNode> restore_in(const fs::path& folder, Restoring restoring,
+                                const BackupMoment& moment,
+                                const std::function<Result<void>(const NodeConfig&)>& keep) {
+  std::error_code error;
+  fs::create_directories(folder, error);
+  if (error)
+    return fail(ErrorCode::io_error,
+                "Cannot create " + folder.string() + ": " + error.message() + ".");
+  const NodeConfig node = node_in(folder);
+  Result<RestoredNode> restored = restoring.run(moment, node);
+  if (restored) {
+    Result<void> done = apply_log(node, *restored);
+    if (done) done = keep(node);
+    if (!done) restored = fail(done);
+  }
+  // SQLite often reports no more than an I/O error.
+  if (!restored && is_database_failure(restored.error().code) &&
+      fs::space(folder, error).available < SpaceReserve::kPlentyBytes) {
+    restored.error().message += " The disk of " + directory_of(folder).string() +
+                                " is nearly full. Free some space, or use another disk.";
+  }
+  fs::remove_all(folder, error);
+  return restored;
+}
+
+// The database comes last, because it tells that the restore has succeeded.
+Result<void> move_files(const NodeConfig& from, const NodeConfig& to) {
+  std::error_code error;
+  fs::rename(from.log, to.log, error);
+  if (!error && fs::exists(from.database + "-wal"))
+    fs::rename(from.database + "-wal", to.database + "-wal", error);
+  if (!error) fs::rename(from.database, to.database, error);
+  if (!error) return sync_directory(directory_of(to.database));
+  return fail(ErrorCode::io_error, "Cannot create " + to.database + ": " + error.message() + ".");
 }
 
 }  // namespace
@@ -235,31 +291,20 @@ Result<void> apply_log(const NodeConfig& node, const RestoredNode& restored) {
 Result<RestoredNode> restore_node(BackupStore& store, const BackupCatalog& catalog,
                                   const BackupMoment& moment, const NodeConfig& node,
                                   const OnRead& on_read) {
-  Result<RestoredNode> restored = Restoring(store, catalog, on_read).run(moment, node);
-  const Result<void> applied = restored ? apply_log(node, *restored) : Result<void>();
-  if (restored && applied) return restored;
-  // So that the corrected command finds nothing there.
+  const fs::path folder = node.database + ".restoring";
+  // A restore that was interrupted has left it there.
   std::error_code ignored;
-  for (const char* suffix : {"", "-wal", "-shm", "-log", "-log.reserve", ".snapshot", ".closed"})
-    fs::remove_all(node.database + suffix, ignored);
-  if (!applied) return fail(applied);
-  return restored;
+  fs::remove_all(folder, ignored);
+  return restore_in(folder, Restoring(store, catalog, on_read), moment,
+                    [&node](const NodeConfig& made) { return move_files(made, node); });
 }
 
 Result<RestoredNode> verify_backup(BackupStore& store, const BackupCatalog& catalog,
                                    const BackupMoment& moment, const std::string& directory,
                                    const OnRead& on_read) {
-  const fs::path folder = fs::path(directory) / ("quorate-verify-" + to_text(random_number()));
-  std::error_code error;
-  fs::create_directories(folder, error);
-  if (error) return fail(ErrorCode::io_error, "cannot create " + folder.string());
-  const NodeConfig node{.id = "n1",
-                        .preferred_leader = true,
-                        .database = folder / "data.db",
-                        .log = folder / "data.db-log"};
-  Result<RestoredNode> restored = restore_node(store, catalog, moment, node, on_read);
-  fs::remove_all(folder, error);
-  return restored;
+  return restore_in(fs::path(directory) / ("quorate-verify-" + to_text(random_number())),
+                    Restoring(store, catalog, on_read), moment,
+                    [](const NodeConfig&) { return Result<void>(); });
 }
 
 }  // namespace quorate

@@ -222,10 +222,12 @@ def test_a_restore_that_has_no_room_leaves_nothing(small_disk, make_server, tmp_
         server.must_write("CREATE TABLE t AS SELECT randomblob(2000000)")
         server.must_write("DROP TABLE t")
     assert server.stop() == 0
-    subprocess.run(["mount", "-o", "remount,size=4m", small_disk], check=True)
-    failed = restore(small_disk / "b.db")
-    assert failed.returncode == 1 and "space" in failed.stderr
-    assert not list(small_disk.glob("b.db*"))
+    # It runs out of space at another step each time.
+    for size in ("48k", "100k", "300k", "500k", "4m", "7m", "8m"):
+        subprocess.run(["mount", "-o", f"remount,size={size}", small_disk], check=True)
+        failed = restore(small_disk / "b.db")
+        assert failed.returncode == 1 and f"The disk of {small_disk} is nearly full" in failed.stderr, size
+        assert not list(small_disk.glob("b.db*")), size
 
 
 def test_a_file_that_is_too_large_for_the_disk_is_refused_and_leaves_nothing(own, small_disk, tmp_path):
