@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <ostream>
@@ -19,13 +20,18 @@ namespace {
 
 constexpr int kConfigurationMistake = 2;
 
-// The URI of a database may hold a password.
-std::string without_password(const std::string& value) {
+// A URI may hold a password, before its host or among its parameters.
+std::string without_password(std::string value) {
+  constexpr std::size_t kNone = std::string::npos;
   const std::size_t scheme = value.find("://");
-  const std::size_t at = value.find('@');
-  if (scheme == std::string::npos || at == std::string::npos) return value;
+  if (scheme == kNone) return value;
   const std::size_t colon = value.find(':', scheme + 3);
-  return colon < at ? value.substr(0, colon + 1) + "..." + value.substr(at) : value;
+  const std::size_t at = value.rfind('@');
+  const std::size_t query = value.find('?');
+  if (at != kNone && query < at) return value.substr(0, std::min(colon, query) + 1) + "...";
+  if (query != kNone) value.replace(query + 1, kNone, "...");
+  if (at != kNone && colon < at) value.replace(colon + 1, at - colon - 1, "...");
+  return value;
 }
 
 // TOML's strings are written like those of JSON.

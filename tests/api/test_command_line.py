@@ -251,6 +251,7 @@ def test_the_check_finds_what_keeps_a_server_from_starting(tmp_path):
         (("--db", "new.db", "--audit-log", "dangling"), "belongs to a database"),
         (("--db", "dangling", "--audit-log", "new.db-wal"), "belongs to a database"),
         (("--db", "a.db", "--audit-log", "a.db.closed"), "belongs to a database"),
+        (("--trace-to", "ftp://collector"), "must begin with http"),
         (("--audit-log", "."), "is a directory"),
         (("--witness", *member, "--audit-log", "audit"), "no option --audit-log"),
         (("--node-id", "a", *member, "--listen", "localhost:7001"), "different ports"),

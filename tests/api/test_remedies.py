@@ -141,6 +141,12 @@ def test_mistakes_in_values_and_in_files_are_reported_together_with_their_places
         assert any(part in each and f"{config}:{line}:" in each for each in checked.stderr.splitlines()), checked.stderr
 
 
+@pytest.mark.parametrize("rest", ["u:SECRET@h/d", "u:SE@CRET@h/d", "u:SE?CRET@h/d", "h/d?pass%77ord=SECRET", "h:1/d?password=SE@CRET"])
+def test_the_check_shows_no_password(rest):
+    checked = run("config", "check", "--engine", "postgres", "--db", "postgresql://" + rest)
+    assert "postgresql://" in checked.stdout and "SE" not in checked.stdout and "CRET" not in checked.stdout
+
+
 def test_settings_that_contradict_each_other_are_named_with_their_places(tmp_path):
     config = tmp_path / "q.toml"
     config.write_text("heartbeat-ms = 900\nelection-timeout-ms = 1000\n")
