@@ -188,7 +188,8 @@ void TransactionStream::append_outcomes(std::string& out) {
       out += '}';
     }
     out += '\n';
-    adjust_window(now > pending.late_at, out.size() - before);
+    // A line that has not run tells nothing about the others.
+    if (pending.late_at) adjust_window(now > *pending.late_at, out.size() - before);
     pending_bytes_ -= pending.bytes;
     pending_.pop_front();
     ++first_;

@@ -36,7 +36,7 @@ class TransactionStream final : public BodyStream {
     std::size_t bytes = 0;
     Deadline deadline;
     // If its outcome comes later, too many were begun at once.
-    Deadline late_at = Deadline::max();
+    std::optional<Deadline> late_at = {};
     bool has_key = false;
     std::optional<Result<WriteReceipt>> outcome = {};
   };
