@@ -22,6 +22,13 @@ std::vector<int> columns_of(SQLite::Database& database, const std::string& table
   return kinds;
 }
 
+std::set<std::string> column_names(SQLite::Database& database, const std::string& table) {
+  std::set<std::string> names;
+  for (SQLite::Statement info = pragma(database, "table_xinfo", table); info.executeStep();)
+    names.insert(lower_case(info.getColumn("name").getString()));
+  return names;
+}
+
 // Ignores errors. If a limit is reached, the guard knows.
 void compile(SQLite::Database& database, RequestGuard& guard, const std::string& sql) {
   const RequestGuard::Scope counted(guard);
@@ -70,6 +77,26 @@ Result<void> check_built_json(SQLite::Database& database) {
   return {};
 }
 
+// Renaming or dropping any column gives single quotes to all strings in the schema. Only with those
+// does IN ('a' COLLATE NOCASE) use that collation.
+Result<void> check_quoted_strings(SQLite::Database& database) {
+  SQLite::Statement candidates(database,
+                               "SELECT name, sql, type = 'index', tbl_name FROM main.sqlite_master "
+                               "WHERE rootpage > 0 AND sql LIKE '%COLLATE%' AND sql LIKE '%\"%'");
+  while (candidates.executeStep()) {
+    if (!collates_quoted_string(candidates.getColumn(1).getText(),
+                                candidates.getColumn(2).getInt() != 0,
+                                column_names(database, candidates.getColumn(3).getString())))
+      continue;
+    return fail(
+        ErrorCode::forbidden_sql,
+        "The definition of " + candidates.getColumn(0).getString() +
+            " has a string in double quotes beside IN and COLLATE, whose meaning SQLite may "
+            "change later. Use single quotes.");
+  }
+  return {};
+}
+
 // See ChangeCapture::may_miscompute(). Within one row, applying the changes does not help.
 Result<void> check_whole_reals(SQLite::Database& database) {
   SQLite::Statement candidates(database,
@@ -100,9 +127,7 @@ AlterCheck::AlterCheck(SQLite::Database& database, std::string table, std::strin
       before_(read_definitions()) {}
 
 AlterCheck::Definitions AlterCheck::read_definitions() const {
-  Definitions found;
-  for (SQLite::Statement info = pragma(database_, "table_xinfo", table_); info.executeStep();)
-    found.columns.insert(lower_case(info.getColumn("name").getString()));
+  Definitions found{.columns = column_names(database_, table_)};
   SQLite::Statement rows(database_,
                          "SELECT sql, type = 'index' FROM main.sqlite_master WHERE rootpage > 0 "
                          "AND tbl_name = ? COLLATE NOCASE");
@@ -185,6 +210,7 @@ Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
 
 Result<void> check_computed_values(SQLite::Database& database) {
   if (auto fits = check_built_json(database); !fits) return fits;
+  if (auto fits = check_quoted_strings(database); !fits) return fits;
   return check_whole_reals(database);
 }
 

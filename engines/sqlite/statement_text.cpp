@@ -32,7 +32,9 @@ class Scanner {
     skip_blanks();
     if (rest_.empty()) return {};
     std::size_t size = 1;
-    if (is_word(rest_[0])) {
+    if (std::string_view("$@:#").contains(rest_[0])) {
+      size = size_of_parameter();
+    } else if (is_word(rest_[0])) {
       while (size < rest_.size() && is_word(rest_[size])) ++size;
     } else if (rest_[0] == '\'' || rest_[0] == '"' || rest_[0] == '`' || rest_[0] == '[') {
       std::size_t end = rest_.find(rest_[0] == '[' ? ']' : rest_[0], 1);
@@ -47,6 +49,15 @@ class Scanner {
   }
 
  private:
+  // As in Tcl, a name may have :: in it, and anything but blanks in parentheses at its end.
+  std::size_t size_of_parameter() const {
+    std::size_t size = 1;
+    while (size < rest_.size() && (is_word(rest_[size]) || rest_.substr(size).starts_with("::")))
+      size += rest_[size] == ':' ? 2 : 1;
+    if (!rest_.substr(size).starts_with('(')) return size;
+    return std::min(rest_.find(')', size), rest_.size() - 1) + 1;
+  }
+
   void skip_blanks() {
     for (;;) {
       std::size_t size = 0;
@@ -96,6 +107,12 @@ std::vector<std::string_view> computing_tokens(std::string_view sql, bool is_ind
     if (word == ")" && depth > 0 && !is_index) --depth;
   }
   return tokens;
+}
+
+// Whether the token is a table, a function, a type or a collation, if it is a name.
+bool names_no_value(const std::vector<std::string_view>& tokens, std::size_t i) {
+  return (i + 1 < tokens.size() && (tokens[i + 1] == "." || tokens[i + 1] == "(")) ||
+         equals(tokens[i - 1], "AS") || equals(tokens[i - 1], "COLLATE");
 }
 
 StatementKind kind_of_verb(std::string_view verb) {
@@ -231,12 +248,23 @@ bool computes_with_name(std::string_view sql, bool is_index, std::string_view na
   const std::vector<std::string_view> tokens = computing_tokens(sql, is_index);
   for (std::size_t i = 1; i < tokens.size(); ++i) {
     const bool is_string = tokens[i][0] == '\'' && tokens[i - 1] != ".";
-    // A table, a function, a type or a collation.
-    const bool is_other =
-        (i + 1 < tokens.size() && (tokens[i + 1] == "." || tokens[i + 1] == "(")) ||
-        equals(tokens[i - 1], "AS") || equals(tokens[i - 1], "COLLATE");
     const bool may_be_value = tokens[i][0] == '"' || (is_built_in && !is_string);
-    if (may_be_value && !is_other && lower_name(tokens[i]) == name) return true;
+    if (may_be_value && !names_no_value(tokens, i) && lower_name(tokens[i]) == name) return true;
+  }
+  return false;
+}
+
+bool collates_quoted_string(std::string_view sql, bool is_index,
+                            const std::set<std::string>& columns) {
+  const std::vector<std::string_view> tokens = computing_tokens(sql, is_index);
+  const auto has = [&](std::string_view word) {
+    return std::ranges::any_of(tokens, [&](std::string_view each) { return equals(each, word); });
+  };
+  if (!has("IN") || !has("COLLATE")) return false;
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    if (tokens[i][0] == '"' && !names_no_value(tokens, i) &&
+        !columns.contains(lower_name(tokens[i])))
+      return true;
   }
   return false;
 }

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,6 +59,11 @@ bool may_generate_columns(std::string_view sql);
 // Whether the definition of an index, or a generated column in that of a table, calls a function
 // that builds JSON from values.
 bool stores_built_json(std::string_view sql, bool is_index);
+
+// Whether an index or a generated column has IN, COLLATE, and a string in double quotes. `columns`
+// are the table's, in lower case.
+bool collates_quoted_string(std::string_view sql, bool is_index,
+                            const std::set<std::string>& columns);
 
 enum class ColumnChange : std::uint8_t { none, add, drop };
 

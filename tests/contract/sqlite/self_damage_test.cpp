@@ -164,6 +164,23 @@ TEST_CASE("sqlite: a column that is computed with cannot be renamed to a constan
   check_sound(engine);
 }
 
+TEST_CASE("sqlite: a string whose quotes decide on its collation is not computed with") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a, b)", R"(CREATE INDEX i ON t (a) WHERE b IN ("x", "y"))",
+                R"(CREATE INDEX j ON "t" ("a" COLLATE "nocase") WHERE "t"."b" IN ('x'))"});
+  for (const char* sql : {R"(CREATE INDEX k ON t (a) WHERE b IN ("x" COLLATE NOCASE))",
+                          R"(CREATE TABLE u (a, g AS (a IN ("x" COLLATE NOCASE)) STORED))"})
+    CHECK(engine.failure(sql).code == ErrorCode::forbidden_sql);
+}
+
+TEST_CASE("sqlite: a quote in the name of a parameter hides nothing from the checks") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a)"});
+  Statement index = statement("CREATE INDEX i ON t ($a::b(') IN (), json_array(a))");
+  index.parameters.named = {{"a::b(')", integer(1)}};
+  CHECK(engine.failure(transaction({index})).message.contains("builds JSON"));
+}
+
 TEST_CASE("sqlite: a comment cannot swallow a constraint when a column is added or dropped") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (id INTEGER, a, PRIMARY KEY (id)\n)", "INSERT INTO t VALUES (7, 1)",
