@@ -214,4 +214,11 @@ Result<void> check_computed_values(SQLite::Database& database) {
   return check_whole_reals(database);
 }
 
+Result<void> check_new_values(SQLite::Database& database, std::string_view definition) {
+  // As an index, all of its text counts.
+  const bool gives_cause =
+      stores_built_json(definition, true) || collates_quoted_string(definition, true, {});
+  return gives_cause ? check_computed_values(database) : Result<void>();
+}
+
 }  // namespace quorate

@@ -44,6 +44,9 @@ class AlterCheck {
 // Error: forbidden_sql, if SQLite may compute an index entry or a generated column in one way when
 // it writes a row, and in another way from the stored row.
 Result<void> check_computed_values(SQLite::Database& database);
+// The same right after a definition, if its text gives cause. At the end of the transaction, the
+// harm may be done and its cause gone.
+Result<void> check_new_values(SQLite::Database& database, std::string_view definition);
 
 // Must be called after each definition, before Quorate's own SQL looks at the schema. Compiles the
 // generated columns within the request's limits, because other nodes will do so without

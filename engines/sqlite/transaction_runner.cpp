@@ -305,6 +305,8 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
         !fits)
       return fail(fits);
     after_definition(client);
+    if (auto fits = check_new_values(connection_.database(), statement.sql); !fits)
+      return fail(fits);
     if (auto fits = alter ? alter->finish() : Result<void>(); !fits) return fail(fits);
     const std::size_t schema_now = schema_bytes(connection_.handle());
     if (schema_now > schema_before && schema_now > result_memory().limit() / kConnections) {

@@ -169,8 +169,10 @@ TEST_CASE("sqlite: a string whose quotes decide on its collation is not computed
   engine.apply({"CREATE TABLE t (a, b)", R"(CREATE INDEX i ON t (a) WHERE b IN ("x", "y"))",
                 R"(CREATE INDEX j ON "t" ("a" COLLATE "nocase") WHERE "t"."b" IN ('x'))"});
   for (const char* sql : {R"(CREATE INDEX k ON t (a) WHERE b IN ("x" COLLATE NOCASE))",
-                          R"(CREATE TABLE u (a, g AS (a IN ("x" COLLATE NOCASE)) STORED))"})
-    CHECK(engine.failure(sql).code == ErrorCode::forbidden_sql);
+                          R"(CREATE TABLE u (a, g AS (a IN ("x" COLLATE NOCASE)) STORED))"}) {
+    const auto both = transaction({statement(sql), statement("ALTER TABLE t RENAME a TO c")});
+    CHECK(engine.failure(both).code == ErrorCode::forbidden_sql);
+  }
 }
 
 TEST_CASE("sqlite: a quote in the name of a parameter hides nothing from the checks") {
