@@ -179,8 +179,10 @@ int restore(const Flags& flags) {
                         .preferred_leader = true,
                         .database = flags.database,
                         .log = flags.database + "-log"};
+  if (!fs::path(node.database).has_filename()) return report("--db must name a file.");
   for (const std::string& file : {node.database, node.database + "-wal", node.log}) {
-    if (fs::exists(file)) return report(file + " exists. Give a path where there is nothing yet.");
+    if (fs::exists(fs::symlink_status(file)))
+      return report(file + " exists. Give a path where there is nothing yet.");
   }
   spdlog::set_level(spdlog::level::off);
   const Result<Source> source = open_source(flags);

@@ -275,7 +275,8 @@ Result<RestoredNode> restore_in(const fs::path& folder, Restoring restoring,
   return restored;
 }
 
-// The database comes last, because it tells that the restore has succeeded.
+// The log comes first, because a directory does not replace that of another restore. The database
+// comes last, because it tells that the restore has succeeded.
 Result<void> move_files(const NodeConfig& from, const NodeConfig& to) {
   std::error_code error;
   fs::rename(from.log, to.log, error);
@@ -291,10 +292,7 @@ Result<void> move_files(const NodeConfig& from, const NodeConfig& to) {
 Result<RestoredNode> restore_node(BackupStore& store, const BackupCatalog& catalog,
                                   const BackupMoment& moment, const NodeConfig& node,
                                   const OnRead& on_read) {
-  const fs::path folder = node.database + ".restoring";
-  // A restore that was interrupted has left it there.
-  std::error_code ignored;
-  fs::remove_all(folder, ignored);
+  const fs::path folder = node.database + ".restoring-" + to_text(random_number());
   return restore_in(folder, Restoring(store, catalog, on_read), moment,
                     [&node](const NodeConfig& made) { return move_files(made, node); });
 }

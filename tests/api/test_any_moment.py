@@ -1,5 +1,6 @@
 """Backups that the server keeps up to date, and going back to any moment."""
 
+import concurrent.futures
 import contextlib
 import os
 import random
@@ -79,6 +80,24 @@ def test_any_moment_comes_back(make_server, tmp_path):
     assert verified.returncode == 0 and "equal to what the cluster had" in verified.stdout, verified.stderr
     again = run("restore", "--from", target, "--db", database)
     assert again.returncode == 1 and "exists" in again.stderr
+
+
+def test_of_several_restores_to_one_place_only_one_succeeds(make_server, tmp_path):
+    target, database = tmp_path / "backups", tmp_path / "restored/a.db"
+    server = make_server("--backup-to", target, *EVERY)
+    wait_for_backup(server)
+    server.must_write("CREATE TABLE t (a)")
+    indexes = [server.must_write(f"INSERT INTO t VALUES ({i})")["index"] for i in range(4)]
+    wait_for_backup(server)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        codes = list(pool.map(lambda to: run("restore", "--from", target, "--db", database, "--to", to).returncode, indexes))
+    assert sorted(codes) == [0, 1, 1, 1]
+    assert sorted(file.name for file in database.parent.iterdir()) == ["a.db", "a.db-log"]
+    with contextlib.closing(sqlite3.connect(database)) as restored:
+        assert restored.execute("SELECT max(a) FROM t").fetchone() == (codes.index(0),)
+    (tmp_path / "link.db").symlink_to("absent.db")
+    assert "exists" in run("restore", "--from", target, "--db", tmp_path / "link.db").stderr
+    assert "must name a file" in run("restore", "--from", target, "--db", f"{tmp_path}/folder/").stderr
 
 
 def test_a_time_comes_back(make_server, tmp_path):
