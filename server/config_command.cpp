@@ -35,10 +35,10 @@ std::string without_password(std::string value) {
 }
 
 // TOML's strings are written like those of JSON.
-std::string to_toml(const GivenSetting& given, bool is_list) {
+std::string to_toml(const std::vector<std::string>& values, bool is_list) {
   std::string text = is_list ? "[" : "";
-  for (const std::string& value : given.values) {
-    if (&value != &given.values.front()) text += ", ";
+  for (const std::string& value : values) {
+    if (&value != &values.front()) text += ", ";
     append_json_string(text, without_password(value));
   }
   return is_list ? text + "]" : text;
@@ -114,11 +114,13 @@ void check_files(const LoadedConfig& loaded, ConfigErrors& mistakes) {
   }
 }
 
-void print_settings(const GivenSettings& settings, std::ostream& out) {
+void print_settings(const LoadedConfig& loaded, std::ostream& out) {
   for (const Setting& setting : serve_settings()) {
-    const auto given = settings.find(setting.name);
-    if (given == settings.end()) continue;
-    out << setting.name << " = " << to_toml(given->second, setting.is_list) << "  # "
+    const auto given = loaded.given.find(setting.name);
+    if (given == loaded.given.end()) continue;
+    // A list in the environment is split at commas, even those in a password.
+    const auto& values = setting.name == "db" ? loaded.config.databases : given->second.values;
+    out << setting.name << " = " << to_toml(values, setting.is_list) << "  # "
         << given->second.place << "\n";
   }
   out << "# Everything else has its default (see quorate serve --help)." << std::endl;
@@ -129,7 +131,7 @@ void print_settings(const GivenSettings& settings, std::ostream& out) {
 int check_config(const ConfigSources& sources, std::ostream& out, std::ostream& errors) {
   ConfigErrors mistakes;
   const LoadedConfig loaded = load_config(sources, mistakes);
-  if (mistakes.empty()) print_settings(loaded.given, out);
+  if (mistakes.empty()) print_settings(loaded, out);
   for (const std::string& warning : loaded.warnings) errors << "quorate: " << warning << "\n";
   warn_of_paths(loaded.config, errors);
   // The log would repeat what is reported here.

@@ -147,6 +147,12 @@ def test_the_check_shows_no_password(rest):
     assert "postgresql://" in checked.stdout and "SE" not in checked.stdout and "CRET" not in checked.stdout
 
 
+def test_the_check_shows_no_password_in_the_environment_or_in_a_mistake():
+    for variable in ("QUORATE_DB=postgresql://u:SE,CRET@h/d", "QUORATE_BACKUP_TO=https://u:SECRET@h/x"):
+        checked = run("config", "check", "--engine", "postgres", wrapper=["env", variable])
+        assert "://" in checked.stdout + checked.stderr and "CRET" not in checked.stdout + checked.stderr
+
+
 def test_settings_that_contradict_each_other_are_named_with_their_places(tmp_path):
     config = tmp_path / "q.toml"
     config.write_text("heartbeat-ms = 900\nelection-timeout-ms = 1000\n")
