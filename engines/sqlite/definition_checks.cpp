@@ -101,7 +101,8 @@ Result<void> check_quoted_strings(SQLite::Database& database) {
 Result<void> check_whole_reals(SQLite::Database& database) {
   SQLite::Statement candidates(database,
                                "SELECT name FROM main.sqlite_master WHERE rootpage > 0 AND "
-                               "type = 'table' AND sql LIKE '%STORED%'");
+                               "type = 'table' AND sql LIKE '%STORED%' AND (sql LIKE "
+                               "'%REAL%' OR sql LIKE '%FLOA%' OR sql LIKE '%DOUB%')");
   TableShapes shapes(database);
   while (candidates.executeStep()) {
     const std::string table = candidates.getColumn(0).getString();
@@ -218,7 +219,9 @@ Result<void> check_new_values(SQLite::Database& database, std::string_view defin
   // As an index, all of its text counts.
   const bool gives_cause =
       stores_built_json(definition, true) || collates_quoted_string(definition, true, {});
-  return gives_cause ? check_computed_values(database) : Result<void>();
+  if (gives_cause) return check_computed_values(database);
+  const bool may_compute = creates_index(definition) || may_generate_columns(definition);
+  return may_compute ? check_whole_reals(database) : Result<void>();
 }
 
 }  // namespace quorate

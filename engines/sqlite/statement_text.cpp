@@ -151,6 +151,13 @@ bool is_alter_table(std::string_view sql) {
   return equals(first_word(scanner), "ALTER");
 }
 
+bool creates_index(std::string_view sql) {
+  Scanner scanner(sql);
+  if (!equals(first_word(scanner), "CREATE")) return false;
+  const std::string_view what = scanner.next();
+  return equals(what, "INDEX") || equals(what, "UNIQUE");
+}
+
 Resolutions resolutions_of(std::string_view sql) {
   Scanner scanner(sql);
   Resolutions found;

@@ -28,6 +28,7 @@ enum class StatementKind {
 StatementKind kind_of(std::string_view sql);
 
 bool is_alter_table(std::string_view sql);
+bool creates_index(std::string_view sql);
 
 // How SQL resolves conflicts between rows.
 struct Resolutions {

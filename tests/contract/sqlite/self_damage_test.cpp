@@ -308,6 +308,9 @@ TEST_CASE("sqlite: no table with a generated and a REAL column makes another row
   }
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (r, g REAL AS (r) STORED, x AS (g) STORED)"});
+  const auto briefly =
+      transaction({statement("CREATE INDEX b ON t (x || '')"), statement("DROP INDEX b")});
+  CHECK(engine.failure(briefly).code == ErrorCode::forbidden_sql);
   CHECK(engine.failure("CREATE INDEX i ON t (x || '')").code == ErrorCode::forbidden_sql);
 }
 
