@@ -302,6 +302,8 @@ void World::check_copies() {
     if (*report && (*report)->equal) return;
     how = *report ? (*report)->differences.front() : (*report).error().message;
     run_until(scheduler_.now_us() + 3 * kSecond);
+    // It may have been the leader's copy that was found wrong.
+    if (leader() == nullptr) continue;
     const auto wrong =
         std::ranges::find_if(hosts_, [](const auto& host) { return has_wrong_row(*host); });
     const bool is_undecided = leader()->node->view().detail.starts_with("Copies differ");
