@@ -71,6 +71,7 @@ add_library(quorate_engines STATIC
   sqlite/sqlite_error.cpp
   sqlite/sqlite_reader.cpp
   sqlite/sqlite_setup.cpp
+  sqlite/stale_rows.cpp
   sqlite/statement_cache.cpp
   sqlite/statement_program.cpp
   sqlite/statement_text.cpp

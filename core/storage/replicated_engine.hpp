@@ -108,8 +108,8 @@ class ReplicatedEngine : public StorageEngine {
   // Returns true if the database holds no user objects.
   virtual Result<bool> is_empty() = 0;
   // Checks whether content made by other programs can be used, by trying everything that its use
-  // could run into. Slow: reads all of it. Errors: io_error and disk_full; any other error says
-  // what is wrong with the content.
+  // could run into, and rebuilds indexes that do not fit. Slow: reads all of it. Errors: io_error
+  // and disk_full; any other error says what is wrong with the content.
   virtual Result<void> check_foreign() = 0;
 
   // Runs more transactions in the held batch, as if prepare() had been given them after its own.

@@ -1,5 +1,6 @@
 #include "engines/sqlite/foreign_database.hpp"
 
+#include <SQLiteCpp/Transaction.h>
 #include <sqlite3.h>
 
 #include <array>
@@ -10,6 +11,7 @@
 #include "engines/sqlite/definition_checks.hpp"
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/schema.hpp"
+#include "engines/sqlite/stale_rows.hpp"
 #include "engines/sqlite/table_descriptions.hpp"
 #include "engines/sqlite/table_shape.hpp"
 #include "engines/sqlite/writer.hpp"
@@ -76,6 +78,22 @@ Result<void> check_reads(SQLite::Database& database) {
   return {};
 }
 
+// What SQLite has derived from the rows must be what a node would derive from them. Changes nothing
+// that a query can see, and nothing at all if it fails.
+Result<void> settle_derived_values(SQLite::Database& database) {
+  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
+  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_FKEY, 0, nullptr);
+  SQLite::Transaction transaction(database);
+  const auto unfit = fail(ErrorCode::corrupt, "Its indexes do not fit its tables, and cannot be rebuilt.");
+  // Writing a row needs sound indexes, and may in turn show that one was not.
+  if (!repair_indexes(database)) return unfit;
+  database.exec("PRAGMA ignore_check_constraints = ON");
+  if (auto settled = settle_rows(database); !settled) return settled;
+  if (database.getTotalChanges() != 0 && !repair_indexes(database)) return unfit;
+  transaction.commit();
+  return {};
+}
+
 // Opens and uses the database as a node would.
 Result<void> try_out(const std::filesystem::path& file) {
   Writer writer(file, Writer::Role::runs);
@@ -90,7 +108,7 @@ Result<void> try_out(const std::filesystem::path& file) {
 Result<void> check_foreign(SQLite::Database& database) {
   for (const auto check :
        {check_encoding, check_soundness, check_cluster_names, check_virtual_tables,
-        check_rows_have_names, check_computed_values, check_reads}) {
+        check_rows_have_names, check_computed_values, check_reads, settle_derived_values}) {
     if (auto passed = check(database); !passed) return passed;
   }
   return {};
@@ -101,8 +119,6 @@ Result<void> accept_database(const std::filesystem::path& file) {
   {
     Connection connection(file, Connection::Access::write);
     if (auto passed = check_foreign(connection.database()); !passed) return passed;
-    if (!repair_indexes(connection.database()))
-      return fail(ErrorCode::corrupt, "Its indexes do not fit its tables, and cannot be rebuilt.");
     drop_own_tables(connection.database());
   }
   return try_out(file);

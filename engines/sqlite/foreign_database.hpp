@@ -10,7 +10,8 @@
 
 namespace quorate {
 
-// Implements ReplicatedEngine::check_foreign(). Throws SQLite::Exception.
+// Implements ReplicatedEngine::check_foreign(). Changes the settings of the connection. Throws
+// SQLite::Exception.
 Result<void> check_foreign(SQLite::Database& database);
 
 // Implements ReplicatedEngine::accept(). Nothing else may be using the file. Throws

@@ -80,7 +80,10 @@ Result<void> SqliteEngine::check_foreign() {
   return guarded([&] {
     // The checks change the settings of their connection, so they get their own.
     Connection connection(file_->path, Connection::Access::write);
-    return quorate::check_foreign(connection.database());
+    Result<void> checked = quorate::check_foreign(connection.database());
+    // The old writer would take a repair for the work of another program.
+    writer_ = std::make_unique<Writer>(file_->path, writer_->role());
+    return checked;
   });
 }
 

@@ -196,7 +196,7 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       shape.columns.push_back(std::move(column));
     }
     const bool is_real = has_real_affinity(info.getColumn(2).getString());
-    shape.has_generated_columns |= kind != kOrdinaryColumn;
+    shape.has_stored_columns |= kind == kStoredColumn;
     shape.has_real |= is_real;
     shape.has_generated_real |= is_real && kind != kOrdinaryColumn;
     shape.has_stored_number |=

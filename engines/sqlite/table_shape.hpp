@@ -68,8 +68,7 @@ struct TableShape {
   std::vector<std::string> collations;
   std::vector<CheckedColumn> checked;
   bool has_virtual_columns = false;
-  // Either VIRTUAL or STORED.
-  bool has_generated_columns = false;
+  bool has_stored_columns = false;
   // See ChangeCapture::may_miscompute().
   bool has_real = false;
   bool has_generated_real = false;
@@ -83,6 +82,7 @@ struct TableShape {
   // these, one may have to make room for another.
   std::uint64_t unique = 0;
 
+  bool has_generated_columns() const { return has_virtual_columns || has_stored_columns; }
   std::size_t key_values() const { return row_id.empty() ? key.size() : 1; }
 
   // Returns an SQL condition with one placeholder for each value of the key, starting at ?1.

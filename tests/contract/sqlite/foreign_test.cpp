@@ -206,6 +206,61 @@ TEST_CASE("sqlite: an index that does not fit its table is built anew") {
   CHECK(verdict() == "ok");
 }
 
+TEST_CASE("sqlite: the indexes of a database that is taken over in place are built anew, too") {
+  const TemporaryDirectory directory;
+  const std::filesystem::path file =
+      make(directory,
+           "CREATE TABLE t (a); INSERT INTO t VALUES (1); CREATE INDEX i ON t "
+           "(\"z\"); ALTER TABLE t ADD COLUMN z");
+  const auto engine = expect_value(open_engine("sqlite", {.uri = file.string()}));
+  expect_ok(engine->check_foreign());
+  expect_ok(engine->write_meta(test_meta("n1")));
+  CHECK(SQLite::Database(file.string()).execAndGet("PRAGMA integrity_check").getString() == "ok");
+}
+
+TEST_CASE("sqlite: rows that change when they are written again are refused, with a way out") {
+  for (const char* sql : {
+           R"(CREATE TABLE t (id INTEGER PRIMARY KEY, x, g AS ("e") STORED); INSERT INTO t VALUES (1, 1);
+              CREATE INDEX i ON t (g); ALTER TABLE t ADD e DEFAULT 5)",
+           R"(CREATE TABLE t (k TEXT, x, g AS ("e") STORED, PRIMARY KEY (x, k)) WITHOUT ROWID;
+              INSERT INTO t VALUES ('a', 1), ('b', 2); ALTER TABLE t ADD e DEFAULT 5)",
+           R"(CREATE TABLE t (id INTEGER PRIMARY KEY, g AS (id + 1) STORED); INSERT INTO t VALUES (1);
+              PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '+ 1', '+ 2'))",
+           "CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b TEXT DEFAULT true",
+       }) {
+    INFO(std::string(sql));
+    const TemporaryDirectory directory;
+    const std::filesystem::path file = make(directory, sql);
+    const std::string refusal = refusal_of(file);
+    REQUIRE(refusal.contains("first: UPDATE"));
+    SQLite::Database(file.string(), SQLite::OPEN_READWRITE)
+        .exec(refusal.substr(refusal.find("UPDATE")));
+    CHECK(refusal_of(file) == "");
+  }
+  check({
+      {R"(CREATE TABLE t (x, g AS ("e" || '') STORED); INSERT INTO t VALUES (1); ALTER TABLE t ADD e;
+          INSERT INTO t VALUES (2, 'e'); CREATE UNIQUE INDEX i ON t (g) WHERE x = 1; PRAGMA writable_schema = ON;
+          UPDATE sqlite_schema SET sql = replace(sql, 'STORED', 'STORED NOT NULL ON CONFLICT IGNORE'))",
+       "written again"},
+      // Only an index can tell that these two rows differ.
+      {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b REAL DEFAULT 9007199254740993; "
+       "CREATE UNIQUE INDEX i ON t (b); INSERT INTO t (a) VALUES (2)",
+       "t"},
+  });
+}
+
+TEST_CASE("sqlite: looking for such rows runs no trigger, and minds no row that cannot be written") {
+  const TemporaryDirectory directory;
+  const std::filesystem::path file = make(directory, R"(
+      CREATE TABLE t (a REFERENCES gone, s AS (a || 'x') STORED, CHECK (a != 'old'));
+      CREATE TABLE log (a); PRAGMA ignore_check_constraints = ON;
+      INSERT INTO t VALUES ('{}'), ('old'), ('[]'); ALTER TABLE t ADD v AS (json(a));
+      CREATE TRIGGER x AFTER UPDATE ON t BEGIN INSERT INTO log VALUES (1); END)");
+  TestEngine engine("sqlite");
+  expect_ok(engine->accept(file));
+  CHECK(SQLite::Database(file.string()).execAndGet("SELECT count(*) FROM log").getInt() == 0);
+}
+
 TEST_CASE("sqlite: what ordinary statements leave behind is no damage") {
   const TemporaryDirectory directory;
   const std::filesystem::path file =
