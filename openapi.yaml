@@ -158,9 +158,9 @@ paths:
         and the body can go on for as long as you like (up to 1 TiB, unless configured otherwise). The response has a line
         for each, in the same order, while you send: its `index` and `results`, or a problem as `error`. A transaction that
         fails does not end the stream. Lines that are sent together are committed together, so this is many times faster
-        than a request for each. They usually run in that order, but a slow transaction is overtaken, and so may be one
-        that is under way when the leader changes. To be sure that one transaction comes after another, wait for the
-        first one's line. The stream ends with `{"end":true,"applied":3,"failed":0}`, where `failed` also counts the
+        than a request for each. A line runs only after those before it have run, even if the leader changes. Only one
+        that has failed (a new leader may try it again) or whose outcome is `unknown` can take effect after later
+        ones. The stream ends with `{"end":true,"applied":3,"failed":0}`, where `failed` also counts the
         outcome `unknown`. Without this line it was cut,
         perhaps after an `error` that says why, such as a line that is longer than an ordinary body may be. This error
         belongs to no transaction, and so has no `line`. Each transaction can have its own key, in a field `idempotency_key`.
@@ -516,6 +516,7 @@ paths:
         answer, in the same order. Only pages of this server, or of `--cors-origins`, can connect. To log in, offer the
         protocols `quorate` and `bearer.TOKEN`: `new WebSocket(url, ["quorate", "bearer." + token])`. If the connection ends
         before an answer has come, the transaction may have been applied: give it an `idempotency_key`, and send it again.
+        Closing the connection ends it at once, so wait for the last answer first.
         An `Idempotency-Key` header has no effect here. Each open connection counts towards `--max-ingests`.
       parameters:
         - $ref: '#/components/parameters/Integers'

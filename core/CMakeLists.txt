@@ -31,6 +31,7 @@ add_library(quorate_core STATIC
   coordinator/shared_database.cpp
   coordinator/shared_database_reads.cpp
   coordinator/shared_database_work.cpp
+  coordinator/write_sequences.cpp
   growing_pool.cpp
   node/call_handler.cpp
   node/checkpoints.cpp
@@ -54,6 +55,7 @@ add_library(quorate_core STATIC
   node/space_keeper.cpp
   node/stall_watch.cpp
   node/witness_node.cpp
+  node/write_admission.cpp
   node/write_answers.cpp
   node/write_decision.cpp
   node/write_limits.cpp

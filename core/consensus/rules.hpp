@@ -114,6 +114,8 @@ enum class Rule {
   doubt_what_has_a_key,
   // An attempt that arrives after a later one with the same key has failed is not run.
   turn_back_overtaken_attempts,
+  // A transaction does not run before those that are ahead of it in its sequence.
+  keep_sequences_in_order,
   // A transaction over several requests is committed only if it still sees what it has seen.
   compare_answers,
   // Every node keeps the outcomes of transactions with keys, because any of them may become leader.
@@ -184,6 +186,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::look_up_keys, "look_up_keys"},
     {Rule::doubt_what_has_a_key, "doubt_what_has_a_key"},
     {Rule::turn_back_overtaken_attempts, "turn_back_overtaken_attempts"},
+    {Rule::keep_sequences_in_order, "keep_sequences_in_order"},
     {Rule::look_among_gathered, "look_among_gathered"},
     {Rule::compare_answers, "compare_answers"},
     {Rule::keep_outcomes_everywhere, "keep_outcomes_everywhere"},

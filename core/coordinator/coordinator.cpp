@@ -55,6 +55,7 @@ void MultiDbCoordinator::write(Transaction transaction, WriteOptions options,
   }
   impl_->submit({.kind = EntryKind::batch,
                  .transaction = std::move(transaction),
+                 .place = {.sequence = options.sequence},
                  .bytes = bytes,
                  .deadline_us = to_us(options.deadline),
                  .lends_thread = options.lends_thread,

@@ -40,6 +40,7 @@ class MultiDbCoordinator final : public Database {
   MultiDbCoordinator(const MultiDbCoordinator&) = delete;
 
   void write(Transaction transaction, WriteOptions options, Callback<WriteReceipt> done) override;
+  bool keeps_sequences() const override { return true; }
   void find_key(std::string key, WriteOptions options, Callback<KeyState> done) override;
   void query(Query query, ReadOptions options, Callback<QueryResponse> done) override;
   std::optional<Result<QueryResponse>> try_fast_query(Query& query,

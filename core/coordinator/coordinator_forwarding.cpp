@@ -81,14 +81,15 @@ void MultiDbCoordinator::Routing::try_again_if(const std::function<bool(const Se
   for (Sent& sent : lost) try_again(std::move(sent));
 }
 
-// Retries a little later, not from within a node's callback, because the next leader may be a node
-// of this process.
 void MultiDbCoordinator::Routing::try_again(Sent sent) {
-  if (auto* submission = std::get_if<Submission>(&sent.what)) doubt(*submission);
-  if (auto* request = std::get_if<Request>(&sent.what))
-    request->in_doubt = may_change(request->body);
-  later([self = shared_from_this(), what = std::move(sent.what)]() mutable {
-    std::visit([&](auto& each) { self->route(std::move(each)); }, what);
+  if (auto* submission = std::get_if<Submission>(&sent.what)) {
+    doubt(*submission);
+    return retry(std::move(*submission));
+  }
+  Request& request = std::get<Request>(sent.what);
+  request.in_doubt = may_change(request.body);
+  later([self = shared_from_this(), request = std::move(request)]() mutable {
+    self->route(std::move(request));
   });
 }
 

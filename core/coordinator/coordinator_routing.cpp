@@ -128,18 +128,40 @@ void MultiDbCoordinator::Routing::submit(Submission&& submission) {
   // A transaction with a key may have been sent before.
   const bool has_key =
       submission.transaction.key.has_value() && options.broken != Rule::doubt_what_has_a_key;
-  submission.done = [self = shared_from_this(), bytes, has_key,
+  const bool is_accepted = has_room && !draining;
+  const std::uint64_t sequence = is_accepted ? submission.place.sequence : 0;
+  submission.done = [self = shared_from_this(), bytes, has_key, sequence,
                      done = std::move(submission.done)](Result<WriteReceipt> r) mutable {
     ++(r ? self->decided : self->refused[static_cast<std::size_t>(r.error().code)]);
+    if (sequence != 0 && self->sequences.finish(sequence)) self->start_over(sequence);
     done(has_key ? doubted(std::move(r)) : std::move(r));
     self->finish_one(bytes);
   };
-  if (draining) return submission.done(fail(ErrorCode::shutting_down, "The server is stopping."));
-  if (!has_room) {
+  if (!is_accepted) {
     return submission.done(
-        fail(ErrorCode::overloaded, "Too many writes are waiting. Retry shortly."));
+        draining ? fail(ErrorCode::shutting_down, "The server is stopping.")
+                 : fail(ErrorCode::overloaded, "Too many writes are waiting. Retry shortly."));
   }
-  route(std::move(submission));
+  if (sequence == 0 || sequences.add(submission)) route(std::move(submission));
+}
+
+// Retries a little later, not from within a node's callback, because the next leader may be a node
+// of this process.
+void MultiDbCoordinator::Routing::retry(Submission submission) {
+  if (const std::uint64_t sequence = submission.place.sequence; sequence != 0) {
+    if (sequences.take_back(std::move(submission))) start_over(sequence);
+    return;
+  }
+  later([self = shared_from_this(), submission = std::move(submission)]() mutable {
+    self->route(std::move(submission));
+  });
+}
+
+void MultiDbCoordinator::Routing::start_over(std::uint64_t sequence) {
+  later([self = shared_from_this(), sequence] {
+    self->sequences.start_over(sequence);
+    while (auto submission = self->sequences.next(sequence)) self->route(std::move(*submission));
+  });
 }
 
 void MultiDbCoordinator::Routing::finish_one(std::size_t bytes) {
@@ -170,7 +192,8 @@ bool MultiDbCoordinator::Routing::forward(Submission& submission) {
   if (!leader || options.executor.now_us() >= submission.deadline_us) return false;
   if (!submission.transaction.forwarded) submission.since = known_commit();
   submission.transaction.forwarded = true;
-  WriteCall call{.transaction = submission.transaction, .since = submission.since};
+  WriteCall call{
+      .transaction = submission.transaction, .since = submission.since, .place = submission.place};
   const std::int64_t deadline_us = submission.deadline_us;
   send({.what = std::move(submission), .to = std::move(leader->first), .term = leader->second},
        std::move(call), deadline_us);
@@ -185,9 +208,7 @@ void MultiDbCoordinator::Routing::on_write_reply(Submission submission,
   if (!is_no_leader(error) || !time_left) return submission.done(fail(std::move(error)));
   // If the outcome is not_applied, this copy is settled. The next leader knows about earlier ones.
   if (error.outcome != Outcome::not_applied) doubt(submission);
-  later([self = shared_from_this(), submission = std::move(submission)]() mutable {
-    self->route(std::move(submission));
-  });
+  retry(std::move(submission));
 }
 
 // --- other requests to the leader ---
@@ -270,9 +291,7 @@ void MultiDbCoordinator::Routing::on_returned(std::vector<Submission> submission
       submission.done(fail(ErrorCode::leadership_lost, "The leader changed.", Outcome::unknown));
       continue;
     }
-    later([self = shared_from_this(), submission = std::move(submission)]() mutable {
-      self->route(std::move(submission));
-    });
+    retry(std::move(submission));
   }
 }
 

@@ -10,6 +10,7 @@
 #include <shared_mutex>
 
 #include "core/coordinator/coordinator.hpp"
+#include "core/coordinator/write_sequences.hpp"
 #include "core/executor.hpp"
 #include "core/guaranteed_callback.hpp"
 #include "core/node/db_node.hpp"
@@ -71,6 +72,8 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   // The submission counts as outstanding until it is answered.
   void submit(Submission&& submission);
   void route(Submission&& submission);
+  void retry(Submission submission);
+  void start_over(std::uint64_t sequence);
   bool forward(Submission& submission);
   void on_write_reply(Submission submission, Result<CallResponse> answer);
 
@@ -163,6 +166,8 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   bool sweeping = false;
   // Guarded by sent_mutex. The latest term whose leader has answered a write, and its clock then.
   std::pair<Term, std::int64_t> leaders_clock;
+
+  WriteSequences sequences;
 
   std::mutex waiting_mutex;
   // Guarded by waiting_mutex. Tasks that wait for a leader, by deadline.

@@ -43,6 +43,9 @@ struct WriteOptions {
   // The calling thread has lent itself (ThreadLoan), and may also run a transaction that is known
   // to be short.
   bool lends_thread = false;
+  // Transactions with the same random number run in the order of their calls of write(), if the
+  // database keeps_sequences(). 0 for none.
+  std::uint64_t sequence = 0;
 };
 
 class Database {
@@ -56,6 +59,9 @@ class Database {
   // code that applies to a write, with its outcome.
   virtual void write(Transaction transaction, WriteOptions options,
                      Callback<WriteReceipt> done) = 0;
+
+  // See WriteOptions::sequence.
+  virtual bool keeps_sequences() const { return false; }
 
   // Returns the outcome of the transaction that was sent with this key, as the leader knows it.
   // Linearizable.

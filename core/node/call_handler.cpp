@@ -156,6 +156,7 @@ void CallHandler::serve_write(WriteCall call, RequestContext context, std::int64
                 .transaction = std::move(call.transaction),
                 .since = call.since,
                 .sent_after_us = call.sent_after_us,
+                .place = call.place,
                 .is_forwarded = true,
                 .bytes = bytes,
                 .deadline_us = deadline_us,

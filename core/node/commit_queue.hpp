@@ -34,6 +34,7 @@ struct Submission {
   Index since = 0;
   // See WriteCall::sent_after_us.
   std::int64_t sent_after_us = std::numeric_limits<std::int64_t>::max();
+  SequencePlace place = {};
   // Forwarded by another process, which retries it if necessary.
   bool is_forwarded = false;
   // Was sent to a leader that has not answered, so it may have been applied.

@@ -115,7 +115,7 @@ void WritePipeline::on_confirmed(std::uint64_t round, bool leads) {
 }
 
 void WritePipeline::tell(std::vector<PendingAnswer> answers) {
-  for (auto& [submission, answer] : answers) {
+  for (auto& [submission, answer, after] : answers) {
     if (!submission.done) continue;
     if (answer) {
       submission.done(std::move(answer));
@@ -146,7 +146,7 @@ void WritePipeline::expire_answers(std::int64_t now_us) {
   const Error late{.code = ErrorCode::deadline_exceeded,
                    .message = "The deadline passed before the transaction was decided."};
   const auto expire = [&](std::vector<PendingAnswer>& answers) {
-    for (auto& [submission, answer] : answers) {
+    for (auto& [submission, answer, after] : answers) {
       if (!submission.done || submission.deadline_us > now_us) continue;
       // Whoever leads, this transaction takes too long.
       const bool is_slow = !answer && answer.error().code == ErrorCode::statement_timeout;

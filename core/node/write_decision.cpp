@@ -286,6 +286,7 @@ void WritePipeline::fail_deciding(const std::string& why) {
 // queued and, if `in_flight_too`, the batch in flight. The caller must be certain about the latter.
 // What the new leader may still commit stays in flight until the log shows the outcome.
 void WritePipeline::give_back(bool in_flight_too) {
+  order_.clear();
   std::vector<Submission> back = queue_.take_all();
   take_back_answers(back);
   if (in_flight_ && (in_flight_too || !node_.keeps(Rule::not_applied_only_if_certain))) {

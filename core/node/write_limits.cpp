@@ -90,7 +90,7 @@ std::optional<Error> WritePipeline::reason_to_stop(Submission& submission, bool 
                      "The transaction kept others from writing for too long. Send queries "
                      "to POST /v1/query, where they are in nobody's way."};
   }
-  if (!submission.is_put_back) {
+  if (!submission.is_put_back && !order_.is_early(submission.place)) {
     const std::int64_t most = to_us(node_.options.limits.busy_write_time);
     const std::int64_t turn = submission.next_run_limit_us != 0
                                   ? submission.next_run_limit_us
@@ -100,6 +100,7 @@ std::optional<Error> WritePipeline::reason_to_stop(Submission& submission, bool 
     if (submission.next_run_limit_us == 0) allowance_.cut(now);
     submission.next_run_limit_us = std::min(most, kLongerTurn * to_us(ran));
     submission.is_put_back = true;
+    order_.postpone(submission.place);
   }
   // No client sees this error.
   return Error{.code = ErrorCode::overloaded, .message = "Others go first."};

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cassert>
 #include <ranges>
-#include <set>
 #include <utility>
 
 #include "core/node/write_pipeline.hpp"
@@ -29,11 +28,8 @@ Batch take_transactions(std::vector<Submission>& submissions) {
 }  // namespace
 
 void WritePipeline::submit(Submission&& submission) {
-  if (!node_.leads) {
-    std::vector<Submission> back;
-    back.push_back(std::move(submission));
-    return node_.options.observer.on_returned(std::move(back));
-  }
+  if (!node_.leads) return return_to_sender(std::move(submission));
+  if (!node_.keeps(Rule::keep_sequences_in_order)) submission.place.follows = 0;
   if (!node_.keeps(Rule::compare_answers)) {
     for (Statement& statement : submission.transaction.statements) statement.repetition.reset();
   }
@@ -124,72 +120,11 @@ void WritePipeline::go_on_at(std::int64_t when_us) {
   });
 }
 
-// They do not even get the outcomes of transactions that they have sent with a key before.
-void WritePipeline::refuse_removed_users(std::vector<Submission>& submissions) {
-  std::erase_if(submissions, [this](Submission& submission) {
-    Transaction& transaction = submission.transaction;
-    Result<void> may = node_.decide(transaction.rights, transaction.login);
-    submission.reads_only = transaction.rights && !transaction.rights->allow_writing();
-    if (may) return false;
-    if (transaction.key) {
-      may.error().outcome = Outcome::unknown;
-      submission.done(fail(may));
-    } else {
-      refuse(submission, may.error());
-    }
-    return true;
-  });
-}
-
-// Answers submissions that already have an outcome, and postpones those that the batch already
-// contains a copy of.
-std::vector<Submission> WritePipeline::without_repetitions(std::vector<Submission> submissions) {
-  const auto may_be_repeated = [](const Submission& each) {
-    return each.transaction.forwarded || each.transaction.key;
-  };
-  if (std::ranges::none_of(submissions, may_be_repeated)) return submissions;
-  std::set<std::string> ids;
-  std::set<std::string> keys;
-  if (is_gathering() && node_.keeps(Rule::look_among_gathered)) {
-    for (const Transaction& transaction : in_flight_->batch) {
-      if (transaction.forwarded) ids.insert(transaction.id);
-      if (transaction.key) keys.insert(transaction.key->key);
-    }
-  }
-  std::vector<Submission> fresh;
-  std::vector<Submission> again;
-  for (Submission& submission : submissions) {
-    const Transaction& transaction = submission.transaction;
-    if (auto outcome = outcomes_.outcome_of(submission)) {
-      // A key may be free again by now, so this answer must be confirmed. Any other known outcome
-      // is final.
-      const bool may_change =
-          !*outcome && outcome->error().code == ErrorCode::idempotency_key_reused;
-      may_change ? confirm(std::move(submission), std::move(*outcome))
-                 : submission.done(std::move(*outcome));
-    } else if ((transaction.forwarded && ids.contains(transaction.id)) ||
-               (transaction.key && keys.contains(transaction.key->key))) {
-      again.push_back(std::move(submission));
-    } else if (outcomes_.is_overtaken(submission)) {
-      submission.done(fail(ErrorCode::no_leader,
-                           "Another attempt with this key has just failed. Send it again."));
-    } else {
-      // What cannot have changed anything may run again. Nobody may fill the disk with results.
-      if (submission.reads_only) submission.transaction.key.reset();
-      if (transaction.forwarded) ids.insert(transaction.id);
-      if (transaction.key) keys.insert(transaction.key->key);
-      fresh.push_back(std::move(submission));
-    }
-  }
-  for (Submission& submission : again) queue_.put_back(std::move(submission));
-  return fresh;
-}
-
 void WritePipeline::prepare(std::vector<Submission> submissions) {
   if (submissions.front().kind != EntryKind::batch)
     return propose_other(std::move(submissions.front()));
   refuse_removed_users(submissions);
-  submissions = without_repetitions(std::move(submissions));
+  submissions = admitted(std::move(submissions));
   if (submissions.empty()) return;
   const ConsistencyMode mode =
       stronger(node_.mode, submissions.front().transaction.mode.value_or(node_.mode));
@@ -264,9 +199,12 @@ void WritePipeline::propose_other(Submission submission) {
 void WritePipeline::take_back_gathered(std::vector<Submission>& submissions, Batch& batch) {
   InFlight gathered = std::move(*in_flight_);
   in_flight_.reset();
-  for (PendingAnswer& pending : gathered.refused) {
-    gathered.batch.push_back(std::move(pending.submission.transaction));
-    gathered.submissions.push_back(std::move(pending.submission));
+  for (PendingAnswer& pending : std::views::reverse(gathered.refused)) {
+    const auto after = static_cast<std::ptrdiff_t>(pending.after);
+    gathered.batch.insert(gathered.batch.begin() + after,
+                          std::move(pending.submission.transaction));
+    gathered.submissions.insert(gathered.submissions.begin() + after,
+                                std::move(pending.submission));
   }
   std::ranges::move(submissions, std::back_inserter(gathered.submissions));
   std::ranges::move(batch, std::back_inserter(gathered.batch));
@@ -319,8 +257,9 @@ void WritePipeline::add_prepared(std::vector<Submission> submissions, Batch batc
                          .term = node_.applied.term,
                          .mode = gathered.mode,
                          .result = std::move(*results[i])};
-      gathered.refused.push_back(
-          {.submission = std::move(submissions[i]), .answer = std::move(tried)});
+      gathered.refused.push_back({.submission = std::move(submissions[i]),
+                                  .answer = std::move(tried),
+                                  .after = gathered.batch.size()});
       continue;
     }
     if (!results[i]) {
@@ -331,13 +270,18 @@ void WritePipeline::add_prepared(std::vector<Submission> submissions, Batch batc
         queue_.put_back(std::move(submissions[i]));
         continue;
       }
+      if (order_.is_early(submissions[i].place)) {
+        return_to_sender(std::move(submissions[i]));
+        continue;
+      }
       outcomes_.note_failure(submissions[i].transaction);
       if (!gathered.submissions.empty() && !node_.keeps(Rule::refuse_once_decided)) {
         refuse(submissions[i], results[i].error());
         continue;
       }
       gathered.refused.push_back({.submission = std::move(submissions[i]),
-                                  .answer = std::unexpected(std::move(results[i].error()))});
+                                  .answer = std::unexpected(std::move(results[i].error())),
+                                  .after = gathered.batch.size()});
       continue;
     }
     // A slow transaction runs alone. If it was fast this time, it is not treated as slow any more.

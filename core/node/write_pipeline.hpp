@@ -20,6 +20,7 @@
 #include "core/node/content_restore.hpp"
 #include "core/node/membership_manager.hpp"
 #include "core/node/outcome_lookup.hpp"
+#include "core/node/sequence_order.hpp"
 #include "core/node/slow_transactions.hpp"
 #include "core/node/space_keeper.hpp"
 #include "core/node/write_allowance.hpp"
@@ -99,6 +100,8 @@ class WritePipeline {
     // `done` is null once it has been called.
     Submission submission;
     Result<WriteReceipt> answer;
+    // How many of the batch's successful transactions ran before it.
+    std::size_t after = 0;
   };
 
   struct InFlight {
@@ -156,14 +159,17 @@ class WritePipeline {
     return in_flight_ &&
            (in_flight_->stage != InFlight::Stage::proposed || !in_flight_->is_last_part);
   }
-  void refuse_removed_users(std::vector<Submission>& submissions);
-  std::vector<Submission> without_repetitions(std::vector<Submission> submissions);
   void prepare(std::vector<Submission> submissions);
   void propose_other(Submission submission);
   void take_back_gathered(std::vector<Submission>& submissions, Batch& batch);
   void fail_preparing(std::vector<Submission> submissions, Batch batch, const Error& error);
   void add_prepared(std::vector<Submission> submissions, Batch batch, BatchOutcome& outcome,
                     std::int64_t since_us);
+
+  // write_admission.cpp: which of the queued transactions run now
+  void refuse_removed_users(std::vector<Submission>& submissions);
+  std::vector<Submission> admitted(std::vector<Submission> submissions);
+  void return_to_sender(Submission submission);
 
   // write_decision.cpp: from a prepared batch to the log, or to its end
   void close_batch();
@@ -216,6 +222,7 @@ class WritePipeline {
   QueryTimes run_times_{kShortUs, 2 * kShortUs};
   std::atomic<bool> is_scheduled_ = false;
   WriteAllowance allowance_;
+  SequenceOrder order_;
   std::optional<InFlight> in_flight_;
   std::uint64_t proposals_ = 0;
   // By confirmation round.

@@ -8,6 +8,7 @@
 #include "core/answers.hpp"
 #include "core/consensus/types.hpp"
 #include "core/request_context.hpp"
+#include "core/sequence_place.hpp"
 
 namespace quorate {
 
@@ -155,6 +156,7 @@ struct WriteCall {
   // A time on the leader's steady clock before which this call was not sent, from an earlier reply
   // in the same term. 0 if there was none.
   std::int64_t sent_after_us = std::numeric_limits<std::int64_t>::max();
+  SequencePlace place = {};
 };
 struct ModeCall {
   ConsistencyMode mode = ConsistencyMode::quorum;

@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 14};
+const WireVersions kWireVersions{.oldest = 13, .newest = 15};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -117,6 +117,8 @@ void fields(auto& visit, Like<SnapshotChunk> auto& m) {
 void fields(auto& visit, Like<WriteCall> auto& m) {
   visit(m.transaction, m.since);
   if (visit.version() >= 14) visit(m.sent_after_us);
+  if (visit.version() >= 15)
+    visit(m.place.sequence, m.place.round, m.place.number, m.place.follows);
 }
 void fields(auto& visit, Like<ModeCall> auto& m) {
   visit(m.mode);

@@ -84,7 +84,8 @@ Result<void> settle_derived_values(SQLite::Database& database) {
   sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
   sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_FKEY, 0, nullptr);
   SQLite::Transaction transaction(database);
-  const auto unfit = fail(ErrorCode::corrupt, "Its indexes do not fit its tables, and cannot be rebuilt.");
+  const auto unfit =
+      fail(ErrorCode::corrupt, "Its indexes do not fit its tables, and cannot be rebuilt.");
   // Writing a row needs sound indexes, and may in turn show that one was not.
   if (!repair_indexes(database)) return unfit;
   database.exec("PRAGMA ignore_check_constraints = ON");

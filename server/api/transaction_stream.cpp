@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency.hpp"
 #include "server/api/transaction_json.hpp"
@@ -73,6 +74,7 @@ TransactionStream::TransactionStream(const Services& services, const HttpRequest
       turn_(std::move(turn)),
       integers_(integers),
       key_(std::move(key)),
+      sequence_(random_number() | 1),
       lines_(source),
       arrivals_(std::make_shared<Arrivals>(strand)) {
   source.end_on_stop();
@@ -106,7 +108,7 @@ boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string
 bool TransactionStream::has_room() const {
   const std::size_t share = services_.limits.queue_transactions / services_.http_limits.ingests;
   return pending_.empty() ||
-         (pending_.size() < std::min(window_, share) &&
+         (services_.database.keeps_sequences() && pending_.size() < std::min(window_, share) &&
           pending_bytes_ + pending_.size() * outcome_bytes_ < kMostPendingBytes);
 }
 
@@ -145,7 +147,8 @@ void TransactionStream::begin(std::string_view line) {
   pending.deadline = deadline_after(request->timeout);
   pending.late_at = pending.deadline - request->timeout * 3 / 4;
   services_.database.write(
-      std::move(request->transaction), {.deadline = pending.deadline, .context = request_.context},
+      std::move(request->transaction),
+      {.deadline = pending.deadline, .context = request_.context, .sequence = sequence_},
       [arrivals = arrivals_, number](Result<WriteReceipt> outcome) {
         bool is_awaited = false;
         {

@@ -1,5 +1,5 @@
-// POST /v1/transactions with a line for each transaction: runs them while the client sends, and
-// returns their outcomes in the same order.
+// POST /v1/transactions with a line for each transaction: runs them in order while the client
+// sends, and returns their outcomes.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
@@ -57,6 +57,8 @@ class TransactionStream final : public BodyStream {
   const SharedSlots::Slot turn_;
   const IntegerStyle integers_;
   const std::string key_;
+  // See WriteOptions::sequence.
+  const std::uint64_t sequence_;
   LineReader lines_;
   // In the order of their lines. The first has the number first_.
   std::deque<Pending> pending_;

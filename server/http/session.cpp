@@ -204,6 +204,11 @@ asio::awaitable<Result<std::string>> Session::next() {
     if (ends_on_stop_ && context_.stopping) co_return ended();
     enter(Phase::body);
     const Received more = co_await receive_more();
+    if (more == Received::rejected && timed_out_) {
+      co_return fail(
+          ErrorCode::deadline_exceeded,
+          "Nothing arrived for " + std::to_string(context_.options.timeouts.body.count()) + " ms.");
+    }
     if (more != Received::request || parse_buffered() == Received::rejected) co_return ended();
   }
   enter(Phase::working);

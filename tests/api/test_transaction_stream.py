@@ -208,3 +208,9 @@ def test_slow_lines_do_not_use_up_each_others_time(server):
     outcomes = stream(server, line(slow, timeout_ms=int(100 * each_ms)) * 500)
     # All of them, unless the machine suddenly slows down.
     assert outcomes[-1]["applied"] > 350
+
+
+def test_a_silent_stream_is_told_why_it_ends(make_server):
+    client = Client(make_server("--body-timeout-ms", 300))
+    client.send("\n")
+    assert client.outcome()["error"]["detail"] == "Nothing arrived for 300 ms."

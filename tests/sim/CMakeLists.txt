@@ -11,6 +11,7 @@ add_executable(quorate-sim
   restores.cpp
   saboteur.cpp
   scheduler.cpp
+  sequences.cpp
   members.cpp
   sim_disk.cpp
   sim_log.cpp

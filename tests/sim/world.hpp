@@ -177,6 +177,11 @@ class World {
     executor_.post_at(scheduler_.now_us() + delay_us, std::move(task));
   }
 
+  // sequences.cpp
+  struct Sequence;
+  void write_sequence(int client);
+  void write_next(const std::shared_ptr<Sequence>& sequence);
+
   // refusals.cpp
   std::int64_t register_version(std::int64_t id);
   void check_refusal(const Write& write, std::int64_t version_before, const Error& error);

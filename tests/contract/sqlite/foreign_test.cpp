@@ -219,15 +219,16 @@ TEST_CASE("sqlite: the indexes of a database that is taken over in place are bui
 }
 
 TEST_CASE("sqlite: rows that change when they are written again are refused, with a way out") {
-  for (const char* sql : {
-           R"(CREATE TABLE t (id INTEGER PRIMARY KEY, x, g AS ("e") STORED); INSERT INTO t VALUES (1, 1);
+  for (
+      const char* sql : {
+          R"(CREATE TABLE t (id INTEGER PRIMARY KEY, x, g AS ("e") STORED); INSERT INTO t VALUES (1, 1);
               CREATE INDEX i ON t (g); ALTER TABLE t ADD e DEFAULT 5)",
-           R"(CREATE TABLE t (k TEXT, x, g AS ("e") STORED, PRIMARY KEY (x, k)) WITHOUT ROWID;
+          R"(CREATE TABLE t (k TEXT, x, g AS ("e") STORED, PRIMARY KEY (x, k)) WITHOUT ROWID;
               INSERT INTO t VALUES ('a', 1), ('b', 2); ALTER TABLE t ADD e DEFAULT 5)",
-           R"(CREATE TABLE t (id INTEGER PRIMARY KEY, g AS (id + 1) STORED); INSERT INTO t VALUES (1);
+          R"(CREATE TABLE t (id INTEGER PRIMARY KEY, g AS (id + 1) STORED); INSERT INTO t VALUES (1);
               PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '+ 1', '+ 2'))",
-           "CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b TEXT DEFAULT true",
-       }) {
+          "CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b TEXT DEFAULT true",
+      }) {
     INFO(std::string(sql));
     const TemporaryDirectory directory;
     const std::filesystem::path file = make(directory, sql);
@@ -243,13 +244,15 @@ TEST_CASE("sqlite: rows that change when they are written again are refused, wit
           UPDATE sqlite_schema SET sql = replace(sql, 'STORED', 'STORED NOT NULL ON CONFLICT IGNORE'))",
        "written again"},
       // Only an index can tell that these two rows differ.
-      {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b REAL DEFAULT 9007199254740993; "
+      {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b REAL DEFAULT "
+       "9007199254740993; "
        "CREATE UNIQUE INDEX i ON t (b); INSERT INTO t (a) VALUES (2)",
        "t"},
   });
 }
 
-TEST_CASE("sqlite: looking for such rows runs no trigger, and minds no row that cannot be written") {
+TEST_CASE(
+    "sqlite: looking for such rows runs no trigger, and minds no row that cannot be written") {
   const TemporaryDirectory directory;
   const std::filesystem::path file = make(directory, R"(
       CREATE TABLE t (a REFERENCES gone, s AS (a || 'x') STORED, CHECK (a != 'old'));
