@@ -202,11 +202,15 @@ Result<QueryResponse> ReadService::run_query(Query& query) {
   return QueryResponse{.result = std::move(*result), .node = node_.id()};
 }
 
+// Prefers the one that this thread has used last, whose memory is still in its core's cache.
 std::unique_ptr<Reader> ReadService::take_idle_reader() {
   const std::lock_guard lock(readers_mutex_);
   if (idle_readers_.empty()) return nullptr;
-  auto reader = std::move(idle_readers_.back());
-  idle_readers_.pop_back();
+  auto idle =
+      std::ranges::find(idle_readers_, std::this_thread::get_id(), &IdleReader::last_used_by);
+  if (idle == idle_readers_.end()) --idle;
+  auto reader = std::move(idle->reader);
+  idle_readers_.erase(idle);
   return reader;
 }
 
@@ -217,7 +221,8 @@ Result<std::unique_ptr<Reader>> ReadService::borrow_reader() {
 
 void ReadService::give_back_reader(std::unique_ptr<Reader> reader) {
   const std::lock_guard lock(readers_mutex_);
-  if (idle_readers_.size() < kMaxIdleReaders) idle_readers_.push_back(std::move(reader));
+  if (idle_readers_.size() < kMaxIdleReaders)
+    idle_readers_.push_back({std::move(reader), std::this_thread::get_id()});
 }
 
 }  // namespace quorate

@@ -12,6 +12,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <thread>
 #include <vector>
 
 #include "core/node/content_verifier.hpp"
@@ -54,6 +55,11 @@ class ReadService {
   void fail_all(const Error& why);
 
  private:
+  struct IdleReader {
+    std::unique_ptr<Reader> reader;
+    std::thread::id last_used_by;
+  };
+
   struct Waiter {
     std::int64_t deadline_us = 0;
     Done<void> then;
@@ -83,7 +89,7 @@ class ReadService {
   std::multimap<Index, Waiter> waiters_;
   std::mutex readers_mutex_;
   // Guarded by readers_mutex_.
-  std::vector<std::unique_ptr<Reader>> idle_readers_;
+  std::vector<IdleReader> idle_readers_;
 };
 
 }  // namespace quorate
