@@ -82,16 +82,25 @@ WriteAheadLog::WriteAheadLog(Connection& connection)
   sqlite3_file_control(connection.handle(), "main", SQLITE_FCNTL_CHUNK_SIZE, &growth);
 }
 
-bool WriteAheadLog::make_room(std::int64_t database_pages) const {
+bool WriteAheadLog::make_room(std::int64_t database_pages) {
+  if (database_pages == room_for_pages_) return true;
+  room_for_pages_ = 0;
   auto size = static_cast<sqlite3_int64>(database_pages * (frame_bytes_ - kFrameHeadBytes));
   std::error_code unknown;
   const std::uintmax_t found = std::filesystem::file_size(database_, unknown);
   const std::int64_t allocated = unknown ? 0 : static_cast<std::int64_t>(found);
-  if (size <= allocated) return true;
+  if (size <= allocated) {
+    room_for_pages_ = database_pages;
+    return true;
+  }
   // An allocation that fails may first take the rest of the disk.
   const std::uintmax_t needed = size - allocated + 2 * kGrowthBytes;
   return free_bytes() >= needed && sqlite3_file_control(connection_.handle(), "main",
                                                         SQLITE_FCNTL_SIZE_HINT, &size) == SQLITE_OK;
+}
+
+std::int64_t WriteAheadLog::database_pages() const {
+  return index_word(kDatabasePages);
 }
 
 std::uint64_t WriteAheadLog::free_bytes() const {
@@ -220,7 +229,7 @@ Result<void> WriteAheadLog::start_over_if_readers_allow() {
 
 Result<void> WriteAheadLog::copy_here(int mode) {
   checkpoint_at_ = pages_ + kCheckpointPages;
-  if (!make_room(index_word(kDatabasePages))) return {};
+  if (!make_room(database_pages())) return {};
   const Result<Copied> copied = checkpoint_if_possible(connection_.handle(), mode);
   if (!copied) return fail(copied);
   // No other connection commits or copies now, so the two numbers belong together.
@@ -272,7 +281,7 @@ Result<void> WriteAheadLog::copy_if_due() {
   } else if (pages_ < checkpoint_at_) {
     return {};
   }
-  if (!make_room(index_word(kDatabasePages))) return {};
+  if (!make_room(database_pages())) return {};
   copying_ = std::async(std::launch::async, copy_log, database_);
   return {};
 }

@@ -38,7 +38,9 @@ class WriteAheadLog {
   // Must be called before each commit. Allocates what the database file needs to take the log over,
   // with this many pages. Otherwise other data could fill the disk, and then the log could never be
   // emptied. Returns false if there is no room.
-  bool make_room(std::int64_t database_pages) const;
+  bool make_room(std::int64_t database_pages);
+  // Pages in the database as of the last commit; 0 if the log does not know.
+  std::int64_t database_pages() const;
   // Whether shrink() may free much space. False from then until the next commit.
   bool is_large() const;
 
@@ -97,6 +99,8 @@ class WriteAheadLog {
   int most_pages_ = 0;
   // The last commit has taken that beyond another MiB.
   bool has_grown_ = false;
+  // The database's pages when make_room() last found room.
+  std::int64_t room_for_pages_ = 0;
   // Identifies the current run of the log.
   std::uint32_t salt_ = 0;
   // Pages in the log that other threads have copied.

@@ -201,21 +201,23 @@ Result<void> Writer::free_space() {
   return held_ ? Result<void>{} : guarded([this] { return log_.shrink(); });
 }
 
-std::int64_t Writer::pages_left() {
+// Slow, because SQLite compiles this statement each time.
+std::int64_t Writer::count_pages() {
   page_count_.executeStep();
   const std::int64_t pages = page_count_.getColumn(0).getInt64();
   page_count_.reset();
-  return most_pages_ - pages;
+  return pages;
 }
 
-// Setting the limit takes much longer than a look at what is left, so it need not be exact.
+// Counts from the last commit. Setting the limit is slow, so it need not be exact.
 void Writer::limit_growth(std::uint64_t bytes) {
   if (bytes == kAnyGrowth && most_pages_ == kMostPages) return;
-  const std::int64_t left = pages_left();
+  const std::int64_t pages = log_.database_pages() != 0 ? log_.database_pages() : count_pages();
+  const std::int64_t left = most_pages_ - pages;
   const auto allowed =
       static_cast<std::int64_t>(std::min<std::uint64_t>(bytes / page_bytes_, kMostPages));
   if (bytes != kAnyGrowth && left >= allowed / 2 && left <= allowed + allowed / 4) return;
-  most_pages_ = std::min(most_pages_ - left + allowed, kMostPages);
+  most_pages_ = std::min(pages + allowed, kMostPages);
   const std::string limit = "PRAGMA max_page_count = " + std::to_string(most_pages_);
   sqlite3_exec(connection_.handle(), limit.c_str(), nullptr, nullptr, nullptr);
 }
@@ -234,8 +236,7 @@ Result<void> Writer::check_written(const PrepareLimits& limits) {
   // The connection does not remember this error.
   if (code != SQLITE_OK && code != SQLITE_BUSY)
     return fail(error_code_of(code), sqlite3_errstr(code));
-  const std::uint64_t all_bytes =
-      page_bytes_ * static_cast<std::uint64_t>(most_pages_ - pages_left());
+  const std::uint64_t all_bytes = page_bytes_ * static_cast<std::uint64_t>(count_pages());
   if (std::min(written_bytes(), all_bytes) <= limits.write_bytes) return {};
   return fail(ErrorCode::disk_full, "The transaction changes more pages than there is room for.");
 }
@@ -330,14 +331,15 @@ Result<bool> Writer::commit(Position position, const MetaChange& change) {
     // A committed log entry must not fail for lack of a page.
     std::size_t own_bytes = kCommitBytes;
     for (const KeyedOutcome& outcome : change.outcomes) own_bytes += 2 * outcome.bytes.size();
-    if (most_pages_ != kMostPages && pages_left() < std::int64_t(own_bytes / page_bytes_))
+    if (most_pages_ != kMostPages &&
+        most_pages_ - count_pages() < std::int64_t(own_bytes / page_bytes_))
       limit_growth(kAnyGrowth);
     meta_update_->run(next, log_base_);
     if (change.membership) store_membership(connection_.database(), *change.membership);
     if (change.accounts) store_accounts(connection_.database(), *change.accounts);
     for (const KeyedOutcome& outcome : change.outcomes) keys_->keep(outcome, next.elapsed_us);
     if (!change.outcomes.empty()) keys_->remove_expired(next.elapsed_us, change.outcomes.size());
-    if (!log_.make_room(most_pages_ - pages_left()) && log_.is_large()) {
+    if (!log_.make_room(count_pages()) && log_.is_large()) {
       // After this commit, the log could not be emptied any more, and would keep its space.
       rollback();
       if (auto shrunk = log_.shrink(); !shrunk) return shrunk;

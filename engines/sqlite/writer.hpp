@@ -72,7 +72,7 @@ class Writer {
   using Settled = std::vector<std::optional<Result<TransactionResult>>>;
 
   Result<void> begin();
-  std::int64_t pages_left();
+  std::int64_t count_pages();
   void limit_growth(std::uint64_t bytes);
   void save_space();
   void overwrite_deleted(bool overwrites);
