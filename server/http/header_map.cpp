@@ -13,6 +13,8 @@ char lower(char c) {
 }  // namespace
 
 bool equal_ignoring_case(std::string_view a, std::string_view b) {
+  // Most clients spell names as we do.
+  if (a == b) return true;
   return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
                                             [](char x, char y) { return lower(x) == lower(y); });
 }
@@ -21,6 +23,7 @@ void HeaderMap::add(std::string_view name, std::string_view value) {
   fields_.push_back({static_cast<std::uint32_t>(text_.size()),
                      static_cast<std::uint32_t>(name.size()),
                      static_cast<std::uint32_t>(value.size())});
+  names_ |= bit_of(name);
   text_.append(name).append(value);
 }
 
@@ -29,7 +32,7 @@ bool HeaderMap::is_named(const Field& field, std::string_view name) const {
   return equal_ignoring_case(std::string_view(text_).substr(field.name_begin, name.size()), name);
 }
 
-std::string_view HeaderMap::find(std::string_view name) const {
+std::string_view HeaderMap::first_of(std::string_view name) const {
   for (const Field& field : fields_) {
     if (is_named(field, name)) {
       return std::string_view(text_).substr(field.name_begin + field.name_size, field.value_size);
@@ -38,7 +41,7 @@ std::string_view HeaderMap::find(std::string_view name) const {
   return {};
 }
 
-std::size_t HeaderMap::count(std::string_view name) const {
+std::size_t HeaderMap::count_of(std::string_view name) const {
   return static_cast<std::size_t>(
       std::ranges::count_if(fields_, [&](const Field& field) { return is_named(field, name); }));
 }
@@ -56,6 +59,7 @@ std::string HeaderMap::joined(std::string_view name) const {
 void HeaderMap::clear() {
   text_.clear();
   fields_.clear();
+  names_ = 0;
 }
 
 }  // namespace quorate

@@ -74,7 +74,7 @@ class Builder {
     } else {
       auto* object = open_.back()->as<JsonValue::Object>();
       make_room(*object);
-      object->push_back({.name = std::string(name), .value = {}});
+      object->emplace_back().name = name;
     }
     return true;
   }
@@ -133,7 +133,7 @@ class Builder {
   bool number(std::string_view text, Code& code) {
     if (limits_.keeps_digits && rows_ == nullptr && text.size() > kExactDigits)
       return add<JsonNumber>(code, std::string(text)) != nullptr;
-    if (text.find_first_of(".eE") != std::string_view::npos) {
+    if (std::ranges::any_of(text, [](char c) { return c == '.' || c == 'e' || c == 'E'; })) {
       const double value = std::strtod(std::string(text).c_str(), nullptr);
       if (std::isinf(value)) return refuse(code, "The number " + shown(text) + " is too large.");
       if (rows_ == nullptr) return add<double>(code, value) != nullptr;
@@ -196,6 +196,7 @@ class Builder {
   bool open(Code& code) {
     JsonValue* const container = add<T>(code);
     if (container == nullptr) return false;
+    make_room(open_);
     open_.push_back(container);
     return check_depth(code);
   }
