@@ -159,7 +159,7 @@ paths:
         for each, in the same order, while you send: its `index` and `results`, or a problem as `error`. A transaction that
         fails does not end the stream. Lines that are sent together are committed together, so this is many times faster
         than a request for each. A line runs only after those before it have run, even if the leader changes. Only one
-        that has failed (a new leader may try it again) or whose outcome is `unknown` can take effect after later
+        that has failed (a new leader, or a line with the same key, may try it again) or whose outcome is `unknown` can take effect after later
         ones. The stream ends with `{"end":true,"applied":3,"failed":0}`, where `failed` also counts the
         outcome `unknown`. Without this line it was cut,
         perhaps after an `error` that says why, such as a line that is longer than an ordinary body may be. This error

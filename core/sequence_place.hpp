@@ -6,6 +6,8 @@
 
 #include <cstdint>
 
+#include "core/error.hpp"
+
 namespace quorate {
 
 struct SequencePlace {
@@ -18,5 +20,15 @@ struct SequencePlace {
   // The number of the one that was sent before it in this round; 0 if there is none.
   std::uint64_t follows = 0;
 };
+
+// How a leader returns a transaction to another process. No client sees this.
+inline Error out_of_order() {
+  return {.code = ErrorCode::overloaded,
+          .message = "An earlier transaction of its sequence goes first.",
+          .outcome = Outcome::unknown};
+}
+inline bool is_out_of_order(const Error& error) {
+  return error.code == ErrorCode::overloaded && error.outcome == Outcome::unknown;
+}
 
 }  // namespace quorate

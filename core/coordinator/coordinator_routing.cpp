@@ -160,7 +160,15 @@ void MultiDbCoordinator::Routing::retry(Submission submission) {
 void MultiDbCoordinator::Routing::start_over(std::uint64_t sequence) {
   later([self = shared_from_this(), sequence] {
     self->sequences.start_over(sequence);
-    while (auto submission = self->sequences.next(sequence)) self->route(std::move(*submission));
+    while (auto submission = self->sequences.next(sequence)) {
+      if (self->options.executor.now_us() < submission->deadline_us) {
+        self->route(std::move(*submission));
+      } else {
+        submission->done(
+            fail(ErrorCode::deadline_exceeded,
+                 "The deadline passed while it waited for the transactions before it."));
+      }
+    }
   });
 }
 
@@ -205,7 +213,9 @@ void MultiDbCoordinator::Routing::on_write_reply(Submission submission,
   if (answer) return submission.done(std::get<WriteReceipt>(std::move(*answer)));
   Error& error = answer.error();
   const bool time_left = options.executor.now_us() < submission.deadline_us;
-  if (!is_no_leader(error) || !time_left) return submission.done(fail(std::move(error)));
+  const bool is_early = submission.place.sequence != 0 && is_out_of_order(error);
+  if (!is_early && (!is_no_leader(error) || !time_left))
+    return submission.done(fail(std::move(error)));
   // If the outcome is not_applied, this copy is settled. The next leader knows about earlier ones.
   if (error.outcome != Outcome::not_applied) doubt(submission);
   retry(std::move(submission));

@@ -1,5 +1,6 @@
 // Which of the transactions that were taken from the queue run now.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -33,11 +34,16 @@ std::vector<Submission> WritePipeline::admitted(std::vector<Submission> submissi
   };
   if (std::ranges::all_of(submissions, simply_runs)) return submissions;
   std::set<std::string> ids;
-  std::set<std::string> keys;
+  // With the round of the sequence in which the key was sent.
+  std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> keys;
+  const auto round_of = [](const Submission& each) {
+    return std::pair(each.place.sequence, each.place.round);
+  };
   if (is_gathering() && node_.keeps(Rule::look_among_gathered)) {
-    for (const Transaction& transaction : in_flight_->batch) {
+    for (std::size_t i = 0; i < in_flight_->batch.size(); ++i) {
+      const Transaction& transaction = in_flight_->batch[i];
       if (transaction.forwarded) ids.insert(transaction.id);
-      if (transaction.key) keys.insert(transaction.key->key);
+      if (transaction.key) keys[transaction.key->key] = round_of(in_flight_->submissions[i]);
     }
   }
   std::vector<Submission> fresh;
@@ -56,10 +62,13 @@ std::vector<Submission> WritePipeline::admitted(std::vector<Submission> submissi
       may_change ? confirm(std::move(submission), std::move(*outcome))
                  : submission.done(std::move(*outcome));
     } else if (!is_next) {
-      return_to_sender(std::move(submission));
+      return_early(std::move(submission));
     } else if ((transaction.forwarded && ids.contains(transaction.id)) ||
                (transaction.key && keys.contains(transaction.key->key))) {
-      order_.postpone(submission.place);
+      // If it repeats an earlier one of its sequence, it has nothing to add that others could miss.
+      const auto twin = transaction.key ? keys.find(transaction.key->key) : keys.end();
+      if (twin == keys.end() || twin->second != round_of(submission))
+        order_.postpone(submission.place);
       again.push_back(std::move(submission));
     } else if (outcomes_.is_overtaken(submission)) {
       order_.postpone(submission.place);
@@ -69,7 +78,7 @@ std::vector<Submission> WritePipeline::admitted(std::vector<Submission> submissi
       // What cannot have changed anything may run again. Nobody may fill the disk with results.
       if (submission.reads_only) submission.transaction.key.reset();
       if (transaction.forwarded) ids.insert(transaction.id);
-      if (transaction.key) keys.insert(transaction.key->key);
+      if (transaction.key) keys[transaction.key->key] = round_of(submission);
       fresh.push_back(std::move(submission));
     }
   }
@@ -81,6 +90,12 @@ void WritePipeline::return_to_sender(Submission submission) {
   std::vector<Submission> back;
   back.push_back(std::move(submission));
   node_.options.observer.on_returned(std::move(back));
+}
+
+// It would overtake another transaction of its sequence.
+void WritePipeline::return_early(Submission submission) {
+  if (submission.is_forwarded) return submission.done(fail(out_of_order()));
+  return_to_sender(std::move(submission));
 }
 
 }  // namespace quorate

@@ -34,7 +34,9 @@ void WritePipeline::submit(Submission&& submission) {
     for (Statement& statement : submission.transaction.statements) statement.repetition.reset();
   }
   const std::int64_t now = node_.now_us();
-  if (submission.kind == EntryKind::batch && submission.next_run_limit_us == 0) {
+  // Within a sequence, a wrong guess would make every transaction run alone.
+  const bool may_go_behind = submission.kind == EntryKind::batch && submission.place.follows == 0;
+  if (may_go_behind && submission.next_run_limit_us == 0) {
     submission.next_run_limit_us =
         slow_transactions_.next_run_limit_us(submission.transaction, submission.bytes, now);
   }
@@ -271,7 +273,7 @@ void WritePipeline::add_prepared(std::vector<Submission> submissions, Batch batc
         continue;
       }
       if (order_.is_early(submissions[i].place)) {
-        return_to_sender(std::move(submissions[i]));
+        return_early(std::move(submissions[i]));
         continue;
       }
       outcomes_.note_failure(submissions[i].transaction);

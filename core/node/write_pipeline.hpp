@@ -170,6 +170,7 @@ class WritePipeline {
   void refuse_removed_users(std::vector<Submission>& submissions);
   std::vector<Submission> admitted(std::vector<Submission> submissions);
   void return_to_sender(Submission submission);
+  void return_early(Submission submission);
 
   // write_decision.cpp: from a prepared batch to the log, or to its end
   void close_batch();

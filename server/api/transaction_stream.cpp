@@ -22,6 +22,8 @@ namespace {
 constexpr std::size_t kMostPendingBytes = 4UL * 1024 * 1024;
 // What is ready is sent at the latest when it has this size.
 constexpr std::size_t kChunkBytes = 64UL * 1024;
+// If lines wait for each other longer than this, fewer are begun at once.
+constexpr std::chrono::milliseconds kMostQueueTime{250};
 // The core usually keeps the deadline itself.
 constexpr std::chrono::seconds kGrace{1};
 
@@ -112,9 +114,14 @@ bool TransactionStream::has_room() const {
           pending_bytes_ + pending_.size() * outcome_bytes_ < kMostPendingBytes);
 }
 
-// A transaction's time runs while it waits behind the stream's other ones, and its results take
-// memory until they are sent.
-void TransactionStream::adjust_window(bool is_late, std::size_t outcome_bytes) {
+// A transaction's time runs while it waits behind the stream's other ones, and so does that of
+// other clients. Its results take memory until they are sent.
+void TransactionStream::adjust_window(const Pending& done, Deadline now,
+                                      std::size_t outcome_bytes) {
+  const Deadline::duration took = now - *done.begun_at;
+  if (*done.outcome) fastest_ = std::min(fastest_, took);
+  const bool is_late =
+      took > (done.deadline - *done.begun_at) / 4 || (took - kMostQueueTime) / 4 > fastest_;
   window_ = is_late ? window_ / 2 : std::min(window_ + 1, services_.limits.queue_transactions);
   outcome_bytes_ = std::max(outcome_bytes, outcome_bytes_ - outcome_bytes_ / 16);
 }
@@ -145,7 +152,7 @@ void TransactionStream::begin(std::string_view line) {
   }
   pending.has_key = request->transaction.key.has_value();
   pending.deadline = deadline_after(request->timeout);
-  pending.late_at = pending.deadline - request->timeout * 3 / 4;
+  pending.begun_at = pending.deadline - request->timeout;
   services_.database.write(
       std::move(request->transaction),
       {.deadline = pending.deadline, .context = request_.context, .sequence = sequence_},
@@ -192,7 +199,7 @@ void TransactionStream::append_outcomes(std::string& out) {
     }
     out += '\n';
     // A line that has not run tells nothing about the others.
-    if (pending.late_at) adjust_window(now > *pending.late_at, out.size() - before);
+    if (pending.begun_at) adjust_window(pending, now, out.size() - before);
     pending_bytes_ -= pending.bytes;
     pending_.pop_front();
     ++first_;

@@ -35,15 +35,15 @@ class TransactionStream final : public BodyStream {
     std::uint64_t line = 0;
     std::size_t bytes = 0;
     Deadline deadline;
-    // If its outcome comes later, too many were begun at once.
-    std::optional<Deadline> late_at = {};
+    // nullopt if it has not been begun.
+    std::optional<Deadline> begun_at = {};
     bool has_key = false;
     std::optional<Result<WriteReceipt>> outcome = {};
   };
   struct Arrivals;
 
   bool has_room() const;
-  void adjust_window(bool is_late, std::size_t outcome_bytes);
+  void adjust_window(const Pending& done, Deadline now, std::size_t outcome_bytes);
   bool begin_lines();
   void begin(std::string_view line);
   void collect();
@@ -67,6 +67,8 @@ class TransactionStream final : public BodyStream {
   // How many may be pending. Nobody knows in advance how long they take or how much they return,
   // so it starts small.
   std::size_t window_ = 16;
+  // The least time that an outcome has taken.
+  Deadline::duration fastest_ = Deadline::duration::max();
   // About the size of the largest recent outcome.
   std::size_t outcome_bytes_ = 0;
   std::uint64_t applied_ = 0;

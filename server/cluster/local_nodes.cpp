@@ -19,7 +19,7 @@ void log_served_call(const ServedCall& call, RepeatedEvents& failures) {
   // Nodes retry the calls that they make on their own behalf.
   const bool is_for_client = !call.context.id.empty();
   const bool is_bad =
-      is_for_client && call.error != nullptr &&
+      is_for_client && call.error != nullptr && !is_out_of_order(*call.error) &&
       (is_server_failure(call.error->code) || call.error->outcome == Outcome::unknown);
   if (!is_bad && !spdlog::should_log(spdlog::level::debug)) return;
   const std::string result = call.error == nullptr ? "done" : call.error->message;

@@ -6,6 +6,7 @@ import time
 
 import pytest
 import requests
+from processes import PATIENT
 
 TABLE = "CREATE TABLE seen (place INTEGER PRIMARY KEY, line INTEGER)"
 QUICK = "INSERT INTO seen (line) VALUES (?)"
@@ -13,8 +14,8 @@ SLOW = ("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i 
         "INSERT INTO seen (line) SELECT ? FROM n WHERE i = 400000")
 
 
-def line(sql, number):
-    return (json.dumps({"statements": [{"sql": sql, "params": [number]}], "timeout_ms": 30000}) + "\n").encode()
+def line(sql, number, **fields):
+    return (json.dumps({"statements": [{"sql": sql, "params": [number]}], "timeout_ms": 30000, **fields}) + "\n").encode()
 
 
 def stream(node, body):
@@ -60,3 +61,27 @@ def test_lines_keep_their_order_when_the_leader_changes(make_cluster, through):
     assert seen == sorted(set(seen))
     assert {i for i, outcome in enumerate(outcomes) if "results" in outcome} <= set(seen)
     assert len(seen) > most / 2
+
+
+@pytest.mark.parametrize("through", ["n1", "n2"])
+@pytest.mark.parametrize("kind", ["repeated keys", "slow now and then"])
+def test_lines_are_still_committed_together(make_cluster, through, kind):
+    cluster = make_cluster(3)
+    cluster["n1"].must_write(TABLE)
+    counted = ("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?) "
+               "INSERT INTO seen (line) SELECT max(i) FROM n")
+    if kind == "repeated keys":
+        lines = [line(QUICK, i // 2, idempotency_key=f"k{i // 2}") for i in range(4000)]
+    else:
+        lines = [line(counted, 200_000 if i % 500 == 100 else 1) for i in range(4000)]
+    *outcomes, end = stream(cluster[through], b"".join(lines))
+    assert end["applied"] == 4000
+    assert len({outcome["index"] for outcome in outcomes}) < 600
+
+
+def test_lines_that_wait_in_vain_blame_no_leader(make_cluster):
+    cluster = make_cluster(3, flags=PATIENT)
+    cluster["n1"].must_write(TABLE)
+    lines = [line(QUICK, 0)] * 100 + ([line(SLOW, 0)] * 3 + [line(QUICK, 0, timeout_ms=100)] * 20) * 3
+    assert "leader changed" not in json.dumps(stream(cluster["n2"], b"".join(lines)))
+    assert "leader changed" not in cluster["n1"].log()
