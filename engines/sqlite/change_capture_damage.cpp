@@ -44,7 +44,7 @@ bool ChangeCapture::may_miscompute(const std::vector<std::string>& tables) {
   if (std::ranges::any_of(tables, has_unfit_default)) return true;
   const auto computes = [this](const std::string& table) {
     const TableShape* const shape = shapes_.find(table);
-    return shape != nullptr && (shape->has_generated_columns() || shape->has_computed_index);
+    return shape != nullptr && (shape->has_generated_columns || shape->has_computed_index);
   };
   if (std::ranges::none_of(tables, computes)) return false;
   SQLite::Statement candidates(database_,
@@ -53,7 +53,7 @@ bool ChangeCapture::may_miscompute(const std::vector<std::string>& tables) {
   while (candidates.executeStep()) {
     if (!may_generate_columns(candidates.getColumn(1).getText())) continue;
     const TableShape* const shape = shapes_.find(candidates.getColumn(0).getString());
-    if (shape != nullptr && shape->has_real && shape->has_generated_columns()) return true;
+    if (shape != nullptr && shape->has_real && shape->has_generated_columns) return true;
   }
   return false;
 }

@@ -191,9 +191,14 @@ Result<void> AlterCheck::finish() const {
     return {};
   TableShapes shapes(database_);
   const TableShape* const shape = shapes.find(table_);
-  if (shape == nullptr || !shape->columns.back().has_unfit_default) return {};
-  if (!SQLite::Statement(database_, "SELECT 1 FROM main." + quorate::quoted(table_)).executeStep())
-    return {};
+  if (shape == nullptr) return {};
+  const ColumnShape& added = shape->columns.back();
+  SQLite::Statement row(database_,
+                        "SELECT " + quoted(added.name) + " FROM main." + quorate::quoted(table_));
+  if (!row.executeStep()) return {};
+  if (added.is_required && row.getColumn(0).isNull())
+    return fail(ErrorCode::forbidden_sql, "The column is NOT NULL, but its default is NULL.");
+  if (!added.has_unfit_default) return {};
   return fail(ErrorCode::forbidden_sql,
               "The default does not have the column's type, so SQLite would give wrong values to "
               "the rows that are there. For example, write '1' instead of true for TEXT, and "

@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <array>
+#include <limits>
 #include <string>
 #include <string_view>
 
@@ -78,21 +79,31 @@ Result<void> check_reads(SQLite::Database& database) {
   return {};
 }
 
-// What SQLite has derived from the rows must be what a node would derive from them. Changes nothing
-// that a query can see, and nothing at all if it fails.
-Result<void> settle_derived_values(SQLite::Database& database) {
-  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
-  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_FKEY, 0, nullptr);
+// Changes nothing that a query can see, and nothing at all if it fails.
+Result<void> settle_all(SQLite::Database& database, bool rebuilds_first) {
   SQLite::Transaction transaction(database);
-  const auto unfit =
-      fail(ErrorCode::corrupt, "Its indexes do not fit its tables, and cannot be rebuilt.");
-  // Writing a row needs sound indexes, and may in turn show that one was not.
-  if (!repair_indexes(database)) return unfit;
+  if (rebuilds_first) repair_indexes(database);
   database.exec("PRAGMA ignore_check_constraints = ON");
   if (auto settled = settle_rows(database); !settled) return settled;
-  if (database.getTotalChanges() != 0 && !repair_indexes(database)) return unfit;
+  if (!repair_indexes(database))
+    return fail(ErrorCode::corrupt, "Its indexes do not fit its tables, and cannot be rebuilt.");
   transaction.commit();
   return {};
+}
+
+// Rows and indexes must be what a node would make of them.
+Result<void> settle_content(SQLite::Database& database) {
+  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
+  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_FKEY, 0, nullptr);
+  // The file may hold longer values than clients can write.
+  sqlite3_limit(database.getHandle(), SQLITE_LIMIT_LENGTH, std::numeric_limits<int>::max());
+  try {
+    return settle_all(database, false);
+  } catch (const SQLite::Exception& failure) {
+    // Writing a row needs sound indexes. They nearly always are, and checking them takes long.
+    if (failure.getExtendedErrorCode() != SQLITE_CORRUPT_INDEX) throw;
+  }
+  return settle_all(database, true);
 }
 
 // Opens and uses the database as a node would.
@@ -109,7 +120,7 @@ Result<void> try_out(const std::filesystem::path& file) {
 Result<void> check_foreign(SQLite::Database& database) {
   for (const auto check :
        {check_encoding, check_soundness, check_cluster_names, check_virtual_tables,
-        check_rows_have_names, check_computed_values, check_reads, settle_derived_values}) {
+        check_rows_have_names, check_computed_values, check_reads, settle_content}) {
     if (auto passed = check(database); !passed) return passed;
   }
   return {};

@@ -187,7 +187,8 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       ColumnShape column{.name = name,
                          .declared = declared,
                          .stored = stored,
-                         .is_real = has_real_affinity(info.getColumn(2).getString())};
+                         .is_real = has_real_affinity(info.getColumn(2).getString()),
+                         .is_required = info.getColumn(3).getInt() != 0};
       if (!info.getColumn(4).isNull()) {
         column.default_bytes = value_of_default(info.getColumn(2).getString(),
                                                 info.getColumn(4).getString(), is_strict);
@@ -196,7 +197,7 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
       shape.columns.push_back(std::move(column));
     }
     const bool is_real = has_real_affinity(info.getColumn(2).getString());
-    shape.has_stored_columns |= kind == kStoredColumn;
+    shape.has_generated_columns |= kind != kOrdinaryColumn;
     shape.has_real |= is_real;
     shape.has_generated_real |= is_real && kind != kOrdinaryColumn;
     shape.has_stored_number |=

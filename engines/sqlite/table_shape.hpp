@@ -32,6 +32,8 @@ struct ColumnShape {
   bool is_reported = true;
   // Whether its type has REAL affinity.
   bool is_real = false;
+  // NOT NULL.
+  bool is_required = false;
   // The default as written by put_canonical(); empty if there is none. A row from before the column
   // was added may lack the value. SQLite then sometimes reports NULL and sometimes the default.
   std::string default_bytes;
@@ -68,7 +70,8 @@ struct TableShape {
   std::vector<std::string> collations;
   std::vector<CheckedColumn> checked;
   bool has_virtual_columns = false;
-  bool has_stored_columns = false;
+  // Either VIRTUAL or STORED.
+  bool has_generated_columns = false;
   // See ChangeCapture::may_miscompute().
   bool has_real = false;
   bool has_generated_real = false;
@@ -82,7 +85,6 @@ struct TableShape {
   // these, one may have to make room for another.
   std::uint64_t unique = 0;
 
-  bool has_generated_columns() const { return has_virtual_columns || has_stored_columns; }
   std::size_t key_values() const { return row_id.empty() ? key.size() : 1; }
 
   // Returns an SQL condition with one placeholder for each value of the key, starting at ?1.

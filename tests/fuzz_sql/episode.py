@@ -9,7 +9,7 @@ from .cluster import START_TIMEOUT_S, Cluster, Finding, new_folder
 from .draw import Draw
 from .history import History, Kill, Request
 from .schema import Schema
-from .verdict import judge, verify
+from .verdict import judge, restore_own_backup, verify
 
 MAX_STEPS = 50_000  # more take too long to do again
 LOOK_EVERY_S = 0.2
@@ -38,7 +38,8 @@ class Episode:
             for client in self.clients:
                 client.start()
             finding = self.watch(time.monotonic() + seconds)
-            return self.stop_clients() or finding or judge(self.cluster, self.folder)
+            finding = self.stop_clients() or finding or judge(self.cluster, self.folder)
+            return finding or restore_own_backup(self.cluster)
         finally:
             self.cluster.close()
 

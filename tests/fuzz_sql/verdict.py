@@ -1,5 +1,7 @@
 """The last judgement on a cluster, after a run and after each replay of one."""
 
+import http.client
+
 from tests.chaos.hosts import wait_until
 
 from .cluster import Finding
@@ -39,3 +41,22 @@ def judge(cluster, folder, thorough=True):
         if (code := host.wait_ended()) != 0:
             return Finding("node_down", f"{host.name} ended with {code} on SIGTERM")
     return cluster.find_trouble() or compare_files(cluster.database_files(), folder)
+
+
+def restore_own_backup(cluster):
+    """Whatever SQL has built, its backup must be accepted. Starts the processes again. A Finding or
+    None."""
+    host = cluster.start_ready().hosts[0]
+    connection = http.client.HTTPConnection(host.address, host.http_port, timeout=SETTLE_TIMEOUT_S)
+    try:
+        connection.request("GET", "/v1/backup")
+        backup = connection.getresponse().read()
+        connection.request(
+            "POST", "/v1/restore", backup, {"Content-Type": "application/octet-stream"}
+        )
+        response = connection.getresponse()
+        if response.status == 200:
+            return None
+        return Finding("response", f"its own backup is refused: {response.read()[:500]}")
+    finally:
+        connection.close()

@@ -228,12 +228,14 @@ TEST_CASE("sqlite: rows that change when they are written again are refused, wit
           R"(CREATE TABLE t (id INTEGER PRIMARY KEY, g AS (id + 1) STORED); INSERT INTO t VALUES (1);
               PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '+ 1', '+ 2'))",
           "CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b TEXT DEFAULT true",
+          R"(CREATE TABLE t (a BLOB, x); INSERT INTO t VALUES (1, 1), ('1', 2); CREATE INDEX i ON t (a);
+              PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', 'TEXT'))",
       }) {
     INFO(std::string(sql));
     const TemporaryDirectory directory;
     const std::filesystem::path file = make(directory, sql);
     const std::string refusal = refusal_of(file);
-    REQUIRE(refusal.contains("first: UPDATE"));
+    REQUIRE(refusal.contains("run: UPDATE"));
     SQLite::Database(file.string(), SQLite::OPEN_READWRITE)
         .exec(refusal.substr(refusal.find("UPDATE")));
     CHECK(refusal_of(file) == "");
@@ -243,11 +245,16 @@ TEST_CASE("sqlite: rows that change when they are written again are refused, wit
           INSERT INTO t VALUES (2, 'e'); CREATE UNIQUE INDEX i ON t (g) WHERE x = 1; PRAGMA writable_schema = ON;
           UPDATE sqlite_schema SET sql = replace(sql, 'STORED', 'STORED NOT NULL ON CONFLICT IGNORE'))",
        "written again"},
+      {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD n NOT NULL DEFAULT (-NULL)",
+       "t.n is NOT NULL"},
+      {R"(CREATE TABLE t (a BLOB PRIMARY KEY, x) WITHOUT ROWID; INSERT INTO t VALUES (1, 1), ('1', 2);
+          PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', 'INT'))",
+       "written again"},
       // Only an index can tell that these two rows differ.
       {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b REAL DEFAULT "
        "9007199254740993; "
        "CREATE UNIQUE INDEX i ON t (b); INSERT INTO t (a) VALUES (2)",
-       "t"},
+       "written again"},
   });
 }
 
@@ -262,6 +269,15 @@ TEST_CASE(
   TestEngine engine("sqlite");
   expect_ok(engine->accept(file));
   CHECK(SQLite::Database(file.string()).execAndGet("SELECT count(*) FROM log").getInt() == 0);
+}
+
+TEST_CASE("sqlite: a column that is NOT NULL cannot give NULL to the rows that are there") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (a)", "ALTER TABLE t ADD m NOT NULL DEFAULT (-NULL)",
+                "INSERT INTO t VALUES (1, 1)"});
+  CHECK(engine.failure("ALTER TABLE t ADD n NOT NULL DEFAULT (-NULL)").code ==
+        ErrorCode::forbidden_sql);
+  engine.apply({"ALTER TABLE t ADD n NOT NULL DEFAULT 0"});
 }
 
 TEST_CASE("sqlite: what ordinary statements leave behind is no damage") {
