@@ -1,4 +1,5 @@
-// Returns memory to the system that large requests have left behind. tcmalloc keeps it otherwise.
+// Looks after the allocator's spare memory. Puts the first of it on huge pages, and returns to the
+// system what large requests have left behind, which tcmalloc would keep.
 #pragma once
 
 #include <thread>
