@@ -180,7 +180,9 @@ ThreadLoan::~ThreadLoan() {
   for (auto next = borrowers_.begin();
        (next = std::ranges::find_if(borrowers_, waits)) != borrowers_.end();) {
     next->waits = false;
-    left_ -= next->executor->run_on_loan(*this, is_wanted_back() ? 0 : left_);
+    // An executor's thread runs one task even if it has others. Under load, it nearly always has.
+    const bool may_run = wanted_back_ == nullptr || !*wanted_back_;
+    left_ -= next->executor->run_on_loan(*this, may_run ? left_ : 0);
   }
   loan_of_this_thread = nullptr;
   if (last_) last_();
