@@ -77,15 +77,15 @@ class AwaitedResult final : public OverdueResults::Entry,
 template <typename T, typename Start>
 boost::asio::awaitable<Result<T>> await_result(Deadline deadline, Start start,
                                                After after = After::more) {
-  auto initiate = [deadline, after](auto handler, Start begin) {
+  auto initiate = [deadline, after, &start](auto handler) {
     const auto awaited =
         std::make_shared<AwaitedResult<T, decltype(handler)>>(deadline, std::move(handler), after);
     overdue_results().add(*awaited);
-    begin([awaited](Result<T> result) { awaited->resume(std::move(result)); });
+    start([awaited](Result<T> result) { awaited->resume(std::move(result)); });
   };
   co_return co_await boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
-                                                 void(Result<T>)>(
-      initiate, boost::asio::use_awaitable, std::move(start));
+                                                 void(Result<T>)>(initiate,
+                                                                  boost::asio::use_awaitable);
 }
 
 }  // namespace quorate
