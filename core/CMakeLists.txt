@@ -38,6 +38,7 @@ add_library(quorate_core STATIC
   node/cluster_view.cpp
   node/commit_queue.cpp
   node/consensus_driver.cpp
+  node/consensus_driver_reads.cpp
   node/content_restore.cpp
   node/content_verifier.cpp
   node/db_node.cpp

@@ -30,15 +30,6 @@ void ConsensusDriver::stop() {
   fail_reads();
 }
 
-void ConsensusDriver::fail_reads() {
-  std::unordered_map<std::uint64_t, ReadCallback> unanswered;
-  {
-    const std::lock_guard lock(mutex_);
-    unanswered.swap(reads_);
-  }
-  for (auto& [id, done] : unanswered) done({.id = id});
-}
-
 void ConsensusDriver::propose(Proposal proposal, ProposalCallback done) {
   {
     const std::lock_guard lock(mutex_);
@@ -46,17 +37,6 @@ void ConsensusDriver::propose(Proposal proposal, ProposalCallback done) {
     proposals_.emplace(proposal.id, std::move(done));
   }
   enqueue(std::move(proposal));
-}
-
-void ConsensusDriver::read_index(ReadCallback done) {
-  std::uint64_t id = 0;
-  {
-    const std::lock_guard lock(mutex_);
-    id = next_id_++;
-    reads_.emplace(id, std::move(done));
-  }
-  if (stopped_) return fail_reads();
-  enqueue(ReadRequest{.id = id});
 }
 
 void ConsensusDriver::read(Index index, std::move_only_function<void(Entry)> done) {
@@ -256,13 +236,16 @@ void ConsensusDriver::answer(Effects& effects) {
   const auto take = [this](auto& callbacks, std::uint64_t id) {
     const std::lock_guard lock(mutex_);
     auto node = callbacks.extract(id);
-    return node.empty() ? nullptr : std::move(node.mapped());
+    using Callbacks = std::remove_reference_t<decltype(node.mapped())>;
+    return node.empty() ? Callbacks() : std::move(node.mapped());
   };
   for (const ProposalAnswer& proposal : effects.proposals) {
     if (auto done = take(proposals_, proposal.id)) done(proposal);
   }
   for (const ReadAnswer& read : effects.reads) {
-    if (auto done = take(reads_, read.id)) done(read);
+    std::vector<ReadCallback> reads = take(reads_, read.id);
+    gather_reads(reads.size());
+    for (ReadCallback& done : reads) done(read);
   }
   if (effects.snapshot_wanted) {
     options_.listener.on_snapshot_wanted(raft_.leader(), std::move(*effects.snapshot_wanted));

@@ -144,6 +144,8 @@ class ConsensusDriver {
   void run();
   void step(std::span<const Event> events);
   void fail_log(Error error);
+  void ask_for_reads();
+  void gather_reads(std::size_t answered);
   void fail_reads();
   void carry_out(Effects effects);
   void send(std::vector<RaftMessage>& messages);
@@ -167,7 +169,11 @@ class ConsensusDriver {
   bool run_posted_ = false;
   std::uint64_t next_id_ = 1;
   std::unordered_map<std::uint64_t, ProposalCallback> proposals_;
-  std::unordered_map<std::uint64_t, ReadCallback> reads_;
+  std::unordered_map<std::uint64_t, std::vector<ReadCallback>> reads_;
+  // Guarded by mutex_. Reads for which Raft has not been asked yet.
+  std::vector<ReadCallback> next_reads_;
+  bool has_read_timer_ = false;
+  bool is_gathering_reads_ = false;
 
   mutable std::mutex view_mutex_;
   // Guarded by view_mutex_.
