@@ -76,6 +76,8 @@ enum class Rule {
   confirm_leadership_for_reads,
   // A linearizable read needs a committed entry of the leader's own term.
   reads_wait_for_own_term,
+  // What was read before the leader was confirmed counts only if no more had been committed.
+  early_reads_are_current,
   // A new leader prepares transactions only on top of everything committed before.
   apply_before_preparing,
   // A leader may respond before it applies the entry. Reads wait for what clients know of.
@@ -168,6 +170,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::keep_promises_on_install, "keep_promises_on_install"},
     {Rule::confirm_leadership_for_reads, "confirm_leadership_for_reads"},
     {Rule::reads_wait_for_own_term, "reads_wait_for_own_term"},
+    {Rule::early_reads_are_current, "early_reads_are_current"},
     {Rule::apply_before_preparing, "apply_before_preparing"},
     {Rule::read_what_was_answered, "read_what_was_answered"},
     {Rule::match_held_batch, "match_held_batch"},

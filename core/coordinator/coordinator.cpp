@@ -72,7 +72,8 @@ void MultiDbCoordinator::query(Query query, ReadOptions options, Callback<QueryR
                .deadline_us = to_us(options.deadline),
                .done = GuaranteedCallback(std::move(done)),
                .node = std::move(options.node),
-               .context = std::move(options.context)});
+               .context = std::move(options.context),
+               .may_read_early = true});
 }
 
 std::optional<Result<QueryResponse>> MultiDbCoordinator::try_fast_query(

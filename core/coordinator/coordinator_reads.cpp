@@ -24,6 +24,13 @@ void MultiDbCoordinator::Routing::PendingQuery::run_on(DbNode& on) {
   on.reads().query(std::move(query), min_index, deadline_us, std::get<0>(std::move(done)));
 }
 
+void MultiDbCoordinator::Routing::PendingQuery::read_early(DbNode& leader) {
+  if (!may_read_early || !node.empty()) return;
+  early_index = leader.applied_index();
+  auto answer = leader.reads().try_fast_query(query, min_index);
+  if (answer && *answer) early = std::move(**answer);
+}
+
 void MultiDbCoordinator::Routing::PendingQuery::refuse(Error error) {
   std::visit([&](auto& callback) { callback(fail(std::move(error))); }, done);
 }
@@ -32,29 +39,37 @@ void MultiDbCoordinator::Routing::read(PendingQuery pending) {
   if (pending.consistency == ReadConsistency::leader) return read_on_leader(std::move(pending));
   if (pending.consistency == ReadConsistency::local) return read_on_node(std::move(pending));
   auto shared = std::make_shared<PendingQuery>(std::move(pending));
-  const auto process_queue = [self = shared_from_this(), shared](Index index) {
-    shared->min_index = std::max(shared->min_index, index);
-    self->read_on_node(std::move(*shared));
-  };
   const bool asked = with_own_leader([&](DbNode& leader) {
-    leader.read_index(
-        [self = shared_from_this(), shared, process_queue](std::optional<Index> index) {
-          if (index) return process_queue(*index);
-          self->later([self, shared] { self->read_unless_late(std::move(*shared)); });
-        });
+    shared->read_early(leader);
+    leader.read_index([self = shared_from_this(), shared](std::optional<Index> index) {
+      if (index) return self->read_confirmed(std::move(*shared), *index);
+      shared->early.reset();
+      self->later([self, shared] { self->read_unless_late(std::move(*shared)); });
+    });
   });
   if (asked) return;
   ask({.body = ReadIndexCall{},
        .deadline_us = shared->deadline_us,
        .done =
-           [shared, process_queue](Result<CallResponse> answer) {
+           [self = shared_from_this(), shared](Result<CallResponse> answer) {
              if (!answer) return shared->refuse(std::move(answer.error()));
-             process_queue(std::get<IndexAnswer>(*answer).index);
+             self->read_confirmed(std::move(*shared), std::get<IndexAnswer>(*answer).index);
            },
        .context = shared->context});
 }
 
+// Every write that was acknowledged before the read began is at `index` or before.
+void MultiDbCoordinator::Routing::read_confirmed(PendingQuery&& pending, Index index) {
+  const bool is_current =
+      index <= pending.early_index || options.broken == Rule::early_reads_are_current;
+  if (pending.early && is_current) return std::get<0>(pending.done)(std::move(*pending.early));
+  pending.early.reset();
+  pending.min_index = std::max(pending.min_index, index);
+  read_on_node(std::move(pending));
+}
+
 void MultiDbCoordinator::Routing::read_unless_late(PendingQuery pending) {
+  pending.may_read_early = false;
   if (options.executor.now_us() < pending.deadline_us) return read(std::move(pending));
   pending.refuse({.code = ErrorCode::no_leader,
                   .message = "No leader confirmed the read before the deadline."});

@@ -45,6 +45,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   struct PendingQuery {
     bool is_stream() const { return done.index() == 1; }
     void run_on(DbNode& node);
+    void read_early(DbNode& leader);
     void refuse(Error error);
 
     Query query;
@@ -56,6 +57,12 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
         done;
     std::string node;
     RequestContext context = {};
+    // A fast linearizable query runs on its caller's thread, before the leader is confirmed.
+    // Mostly, that result is still the latest afterwards, and no other thread has to run the query.
+    bool may_read_early = false;
+    std::optional<QueryResponse> early = {};
+    // What had been applied before it was read.
+    Index early_index = 0;
   };
 
   // A request that was sent to the leader of `term`, usually in another process, and is not
@@ -86,6 +93,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
 
   // --- reads ---
   void read(PendingQuery pending);
+  void read_confirmed(PendingQuery&& pending, Index index);
   void read_unless_late(PendingQuery pending);
   void read_on_node(PendingQuery pending);
   void read_on_leader(PendingQuery pending);

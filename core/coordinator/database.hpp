@@ -67,6 +67,7 @@ class Database {
   // Linearizable.
   virtual void find_key(std::string key, WriteOptions options, Callback<KeyState> done) = 0;
 
+  // May run the query on the calling thread, like try_fast_query().
   virtual void query(Query query, ReadOptions options, Callback<QueryResponse> done) = 0;
 
   // Runs the query on the calling thread, if it needs no waiting and is certain to be fast, such as

@@ -9,7 +9,29 @@ namespace {
 // Size of the digest at the end of a memory engine's snapshot.
 constexpr std::size_t kOwnDigestBytes = 32;
 
+class FastReader final : public Reader {
+ public:
+  explicit FastReader(std::unique_ptr<Reader> reader) : reader_(std::move(reader)) {}
+
+  Result<QueryResult> query(const Query& query) override { return reader_->query(query); }
+  Result<SchemaDescription> describe_tables(const std::string& table, Deadline deadline) override {
+    return reader_->describe_tables(table, deadline);
+  }
+  std::optional<Result<QueryResult>> try_fast_query(const Query& query) override {
+    return reader_->query(query);
+  }
+
+ private:
+  const std::unique_ptr<Reader> reader_;
+};
+
 }  // namespace
+
+Result<std::unique_ptr<Reader>> SimEngine::open_reader() {
+  auto reader = MemoryEngine::open_reader();
+  if (!reader) return reader;
+  return std::make_unique<FastReader>(std::move(*reader));
+}
 
 Result<void> SimEngine::save(const MemoryContent& content, const std::filesystem::path& target) {
   const auto file = disk_.open(target, Disk::Access::start_over);

@@ -68,6 +68,9 @@ class SimEngine final : public MemoryEngine {
     return std::nullopt;
   }
 
+  // Its readers take every query for a fast one.
+  Result<std::unique_ptr<Reader>> open_reader() override;
+
  protected:
   Result<void> save(const MemoryContent& content, const std::filesystem::path& target) override;
   Result<MemoryContent> load(const std::filesystem::path& source) override;
