@@ -95,6 +95,8 @@ Result<void> settle_all(SQLite::Database& database, bool rebuilds_first) {
 Result<void> settle_content(SQLite::Database& database) {
   sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
   sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_FKEY, 0, nullptr);
+  // Otherwise, the shadow tables of virtual tables are read-only.
+  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_DEFENSIVE, 0, nullptr);
   // The file may hold longer values than clients can write.
   sqlite3_limit(database.getHandle(), SQLITE_LIMIT_LENGTH, std::numeric_limits<int>::max());
   try {

@@ -4,13 +4,13 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "engines/sqlite/authorizer.hpp"
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
+#include "engines/sqlite/statement_text.hpp"
 #include "engines/sqlite/table_shape.hpp"
 
 namespace quorate {
@@ -24,27 +24,72 @@ std::string same_value(const TableShape& shape) {
   return column + " = " + column;
 }
 
-// An UPDATE checks only the columns that it sets.
-Result<void> check_required(SQLite::Database& database, const TableShape& shape) {
-  std::string columns;
-  std::vector<const ColumnShape*> required;
-  for (const ColumnShape& column : shape.columns) {
-    if (!column.is_required) continue;
-    columns += (columns.empty() ? "" : ", ") + quoted(column.name);
-    required.push_back(&column);
+std::unexpected<Error> would_change(const TableShape& shape) {
+  return fail(ErrorCode::sql_error,
+              "Rows of the table " + shape.name +
+                  " change when they are written again, because a STORED column is out of date "
+                  "or a value does not have its column's type. Open the file with sqlite3, type "
+                  "\".dbconfig enable_trigger off\", and run: UPDATE " +
+                  quoted(shape.name) + " SET " + same_value(shape) + "; REINDEX");
+}
+
+std::unexpected<Error> unwritable(const TableShape& shape, const std::string& why) {
+  return fail(ErrorCode::sql_error, "A row of the table " + shape.name +
+                                        " cannot be written again: " + why +
+                                        ". Mend or delete it first.");
+}
+
+// Returns a condition for the values that a column of this type would convert; empty if there are
+// none. Follows "Determination Of Column Affinity" in SQLite's documentation.
+std::string is_converted(const std::string& column, const std::string& declared, bool is_strict) {
+  const std::string type = lower_case(declared);
+  if (!type.contains("int")) {
+    if (type.contains("char") || type.contains("clob") || type.contains("text"))
+      return "typeof(" + column + ") IN ('integer', 'real')";
+    if (type.contains("blob") || type.empty() || (is_strict && type == "any")) return "";
   }
-  if (required.empty()) return {};
-  SQLite::Statement rows(database,
-                         "SELECT " + columns + " FROM main." + quoted(shape.name) + " NOT INDEXED");
-  while (rows.executeStep()) {
-    for (int i = 0; i < rows.getColumnCount(); ++i) {
-      if (!rows.isColumnNull(i)) continue;
-      return fail(ErrorCode::sql_error,
-                  "The column " + shape.name + "." + required[i]->name +
-                      " is NOT NULL, but holds NULL. Give those rows a value first.");
-    }
+  // The comparison converts the text if it looks like a number.
+  return "typeof(" + column + ") = 'text' AND " + column + " = CAST(" + column + " AS NUMERIC)";
+}
+
+// Finds what write_again() may miss: it skips some rows, and an UPDATE checks NOT NULL only for the
+// columns that it sets.
+Result<void> check_values(SQLite::Database& database, const ListedTable& table,
+                          const TableShape& shape) {
+  std::string cases;
+  for (SQLite::Statement info = pragma(database, "table_xinfo", table.name); info.executeStep();) {
+    if (info.getColumn("hidden").getInt() == kVirtualColumn) continue;
+    const std::string column = quorate::quoted(info.getColumn("name").getString());
+    // SQLite does not evaluate IS NULL for such a column.
+    if (info.getColumn("notnull").getInt() != 0)
+      cases += " WHEN typeof(" + column + ") = 'null' THEN 'null'";
+    const std::string condition =
+        is_converted(column, info.getColumn("type").getString(), table.is_strict);
+    if (!condition.empty()) cases += " WHEN " + condition + " THEN 'type'";
+  }
+  if (cases.empty()) return {};
+  SQLite::Statement found(
+      database, "SELECT CASE" + cases + " END FROM main." + quoted(table.name) + " NOT INDEXED");
+  while (found.executeStep()) {
+    if (found.isColumnNull(0)) continue;
+    if (found.getColumn(0).getString() == "type") return would_change(shape);
+    return unwritable(shape, "a NOT NULL column holds NULL");
   }
   return {};
+}
+
+// A REAL column may hold two large integers that are read as the same number.
+Result<void> check_keys(SQLite::Database& database, const TableShape& shape) {
+  std::string key;
+  bool has_real = false;
+  for (const std::size_t column : shape.key) {
+    key += (key.empty() ? "+" : ", +") + quoted(shape.columns[column].name) + " COLLATE BINARY";
+    has_real |= shape.columns[column].is_real;
+  }
+  if (!has_real) return {};
+  SQLite::Statement twins(database, "SELECT 1 FROM main." + quoted(shape.name) + " GROUP BY " +
+                                        key + " HAVING count(*) > 1");
+  return twins.executeStep() ? unwritable(shape, "another one has the same key") : Result<void>();
 }
 
 Digest digest_rows(SQLite::Database& database, const ListedTable& table) {
@@ -53,39 +98,43 @@ Digest digest_rows(SQLite::Database& database, const ListedTable& table) {
   return digest.finish();
 }
 
-// Returns false if a row cannot be found, or no longer fits a constraint. Skips rows that clients
-// cannot write either: the table needs another program's function, or a VIRTUAL column fails for
-// the row.
-bool write_again(SQLite::Database& database, const TableShape& shape) {
+// Skips rows that clients cannot write as they are, either: the table needs another program's
+// function, or a VIRTUAL column fails for the row. Quorate's own backups may have those.
+Result<void> write_again(SQLite::Database& database, const TableShape& shape) {
   const std::string table = "main." + quoted(shape.name);
   const auto key_values = static_cast<int>(shape.key_values());
   std::string key = shape.row_id;
-  std::string sql =
-      "UPDATE OR ABORT " + table + " SET " + same_value(shape) + " WHERE " + shape.where_key();
-  for (const std::size_t column : shape.key) {
+  for (const std::size_t column : shape.key)
     key += (key.empty() ? "" : ", ") + quoted(shape.columns[column].name);
-    // A key without its column's type would find another row, or none.
-    sql += " AND +" + quoted(shape.columns[column].name) + " = ?";
-  }
+  const std::string sql =
+      "UPDATE OR ABORT " + table + " SET " + same_value(shape) + " WHERE " + shape.where_key();
   RawStatement keys(database.getHandle(), "SELECT " + key + " FROM " + table + " NOT INDEXED");
   std::optional<RawStatement> update;
   while (keys.step()) {
     try {
       if (!update) update.emplace(database.getHandle(), sql);
-      for (int i = 0; i < sqlite3_bind_parameter_count(update->handle()); ++i)
-        sqlite3_bind_value(update->handle(), i + 1,
-                           sqlite3_column_value(keys.handle(), i % key_values));
+      for (int i = 0; i < key_values; ++i)
+        sqlite3_bind_value(update->handle(), i + 1, sqlite3_column_value(keys.handle(), i));
       update->step();
       update->reset();
-      if (database.getChanges() != 1) return false;
+      if (database.getChanges() != 1) return unwritable(shape, "its key does not find it");
     } catch (const SQLite::Exception& failure) {
       const int code = failure.getExtendedErrorCode();
       if (code == SQLITE_CORRUPT_INDEX || is_database_failure(to_error(failure).code)) throw;
       if (!update) break;
-      if ((code & 0xff) == SQLITE_CONSTRAINT && code != SQLITE_CONSTRAINT_DATATYPE) return false;
+      if ((code & 0xff) == SQLITE_CONSTRAINT && code != SQLITE_CONSTRAINT_DATATYPE)
+        return unwritable(shape, failure.what());
     }
   }
-  return true;
+  return {};
+}
+
+Result<void> check_sequences(SQLite::Database& database) {
+  SQLite::Statement altered(database,
+                            "SELECT 1 FROM main.sqlite_master WHERE name = 'sqlite_sequence' "
+                            "COLLATE NOCASE AND sql != 'CREATE TABLE sqlite_sequence(name,seq)'");
+  if (!altered.executeStep()) return {};
+  return fail(ErrorCode::corrupt, "The definition of sqlite_sequence has been altered.");
 }
 
 }  // namespace
@@ -95,20 +144,14 @@ Result<void> settle_rows(SQLite::Database& database) {
   for (const ListedTable& table : list_tables(database.getHandle())) {
     const TableShape* const shape = shapes.find(table.name);
     const char* const name = table.name.c_str();
-    if (shape == nullptr || table.type != "table" || is_sqlite_object(name) ||
-        is_cluster_object(name))
-      continue;
-    if (auto filled = check_required(database, *shape); !filled) return filled;
+    if (shape == nullptr || is_sqlite_object(name) || is_cluster_object(name)) continue;
+    if (auto fit = check_values(database, table, *shape); !fit) return fit;
+    if (auto fit = check_keys(database, *shape); !fit) return fit;
     const Digest before = digest_rows(database, table);
-    if (write_again(database, *shape) && digest_rows(database, table) == before) continue;
-    return fail(ErrorCode::sql_error,
-                "Rows of the table " + table.name +
-                    " change when they are written again, because a STORED column is out of date "
-                    "or a value does not have its column's type. Open the file with sqlite3, type "
-                    "\".dbconfig enable_trigger off\", and run: UPDATE " +
-                    quoted(table.name) + " SET " + same_value(*shape) + "; REINDEX");
+    if (auto written = write_again(database, *shape); !written) return written;
+    if (digest_rows(database, table) != before) return would_change(*shape);
   }
-  return {};
+  return check_sequences(database);
 }
 
 }  // namespace quorate

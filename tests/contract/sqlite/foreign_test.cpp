@@ -246,10 +246,27 @@ TEST_CASE("sqlite: rows that change when they are written again are refused, wit
           UPDATE sqlite_schema SET sql = replace(sql, 'STORED', 'STORED NOT NULL ON CONFLICT IGNORE'))",
        "written again"},
       {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD n NOT NULL DEFAULT (-NULL)",
-       "t.n is NOT NULL"},
+       "holds NULL"},
       {R"(CREATE TABLE t (a BLOB PRIMARY KEY, x) WITHOUT ROWID; INSERT INTO t VALUES (1, 1), ('1', 2);
           PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', 'INT'))",
        "written again"},
+      {R"(CREATE TABLE t (a BLOB, j); INSERT INTO t VALUES (1, 'no JSON'); ALTER TABLE t ADD v AS (json(j));
+          PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', 'TEXT'))",
+       "written again"},
+      {R"(CREATE TABLE f_content (a BLOB); INSERT INTO f_content VALUES ('1');
+          CREATE VIRTUAL TABLE f USING fts5 (a, content=f_content); PRAGMA writable_schema = ON;
+          UPDATE sqlite_schema SET sql = replace(sql, 'a BLOB', 'a INT'))",
+       "written again"},
+      {R"(CREATE TABLE t (a INT PRIMARY KEY, x) WITHOUT ROWID;
+          INSERT INTO t VALUES (9007199254740993, 1), (9007199254740992, 2);
+          PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'INT', 'REAL'))",
+       "same key"},
+      {R"(CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT); PRAGMA writable_schema = ON;
+          UPDATE sqlite_schema SET sql = replace(sql, ',seq)', ',seq TEXT)'))",
+       "sqlite_sequence"},
+      {R"(CREATE TABLE t (a INT, b REAL, c TEXT, d DATE, e); CREATE TABLE u (a ANY) STRICT;
+          INSERT INTO t VALUES ('', '1x', 1, '2026-12-26', '1'), ('0x10', ' ', x'31', '1e', 1),
+          ('-', 'Inf', NULL, '.', 1.0), ('1' || char(0) || 'x', 1e999, 1.5, '1 2', ''); INSERT INTO u VALUES ('1'))"},
       // Only an index can tell that these two rows differ.
       {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b REAL DEFAULT "
        "9007199254740993; "
