@@ -41,11 +41,12 @@ void MultiDbCoordinator::Routing::read(PendingQuery pending) {
   auto shared = std::make_shared<PendingQuery>(std::move(pending));
   const bool asked = with_own_leader([&](DbNode& leader) {
     shared->read_early(leader);
-    leader.read_index([self = shared_from_this(), shared](std::optional<Index> index) {
-      if (index) return self->read_confirmed(std::move(*shared), *index);
-      shared->early.reset();
-      self->later([self, shared] { self->read_unless_late(std::move(*shared)); });
-    });
+    leader.read_index(shared->deadline_us,
+                      [self = shared_from_this(), shared](std::optional<Index> index) {
+                        if (index) return self->read_confirmed(std::move(*shared), *index);
+                        shared->early.reset();
+                        self->later([self, shared] { self->read_unless_late(std::move(*shared)); });
+                      });
   });
   if (asked) return;
   ask({.body = ReadIndexCall{},

@@ -243,9 +243,9 @@ void ConsensusDriver::answer(Effects& effects) {
     if (auto done = take(proposals_, proposal.id)) done(proposal);
   }
   for (const ReadAnswer& read : effects.reads) {
-    std::vector<ReadCallback> reads = take(reads_, read.id);
+    std::vector<WaitingRead> reads = take(reads_, read.id);
     gather_reads(reads.size());
-    for (ReadCallback& done : reads) done(read);
+    for (WaitingRead& each : reads) each.done(read);
   }
   if (effects.snapshot_wanted) {
     options_.listener.on_snapshot_wanted(raft_.leader(), std::move(*effects.snapshot_wanted));

@@ -9,6 +9,7 @@
 
 #include <atomic>
 #include <functional>
+#include <limits>
 #include <mutex>
 #include <unordered_map>
 
@@ -88,8 +89,11 @@ class ConsensusDriver {
   // at all if the driver stops.
   void propose(Proposal proposal, ProposalCallback done);
   // [any] Confirms leadership for a linearizable read (thesis §6.4). The answer is unconfirmed if
-  // the driver stops.
-  void read_index(ReadCallback done);
+  // the driver stops, or if expire_reads() finds that the deadline has passed.
+  void read_index(ReadCallback done,
+                  std::int64_t deadline_us = std::numeric_limits<std::int64_t>::max());
+  // [any]
+  void expire_reads(std::int64_t now_us);
   // [any]
   void receive(NodeId from, Instance instance, RaftBody body);
   // [any] Reads an entry back from the log. `done` is called on the consensus thread, and not at
@@ -140,6 +144,11 @@ class ConsensusDriver {
   Leadership leadership() const;
 
  private:
+  struct WaitingRead {
+    ReadCallback done;
+    std::int64_t deadline_us = 0;
+  };
+
   void enqueue(Event event);
   void run();
   void step(std::span<const Event> events);
@@ -169,9 +178,9 @@ class ConsensusDriver {
   bool run_posted_ = false;
   std::uint64_t next_id_ = 1;
   std::unordered_map<std::uint64_t, ProposalCallback> proposals_;
-  std::unordered_map<std::uint64_t, std::vector<ReadCallback>> reads_;
+  std::unordered_map<std::uint64_t, std::vector<WaitingRead>> reads_;
   // Guarded by mutex_. Reads for which Raft has not been asked yet.
-  std::vector<ReadCallback> next_reads_;
+  std::vector<WaitingRead> next_reads_;
   bool has_read_timer_ = false;
   bool is_gathering_reads_ = false;
 

@@ -18,12 +18,12 @@ constexpr std::int64_t kMostGatherUs = 500;
 
 }  // namespace
 
-void ConsensusDriver::read_index(ReadCallback done) {
+void ConsensusDriver::read_index(ReadCallback done, std::int64_t deadline_us) {
   bool waits = false;
   bool needs_timer = false;
   {
     const std::lock_guard lock(mutex_);
-    next_reads_.push_back(std::move(done));
+    next_reads_.push_back({std::move(done), deadline_us});
     waits = !reads_.empty() || is_gathering_reads_;
     needs_timer = !reads_.empty() && !std::exchange(has_read_timer_, true);
   }
@@ -68,6 +68,21 @@ void ConsensusDriver::ask_for_reads() {
   enqueue(ReadRequest{.id = id});
 }
 
+// Leaves out next_reads_, which wait only briefly.
+void ConsensusDriver::expire_reads(std::int64_t now_us) {
+  std::vector<ReadCallback> late;
+  {
+    const std::lock_guard lock(mutex_);
+    for (auto& [id, reads] : reads_) {
+      for (WaitingRead& each : reads) {
+        if (each.deadline_us <= now_us) late.push_back(std::exchange(each.done, nullptr));
+      }
+      std::erase_if(reads, [](const WaitingRead& each) { return !each.done; });
+    }
+  }
+  for (ReadCallback& done : late) done({});
+}
+
 void ConsensusDriver::fail_reads() {
   decltype(reads_) unanswered;
   {
@@ -76,7 +91,7 @@ void ConsensusDriver::fail_reads() {
     unanswered.emplace(next_id_++, std::exchange(next_reads_, {}));
   }
   for (auto& [id, reads] : unanswered) {
-    for (ReadCallback& done : reads) done({.id = id});
+    for (WaitingRead& each : reads) each.done({.id = id});
   }
 }
 

@@ -47,10 +47,13 @@ void DbNode::stop() {
       {.code = ErrorCode::shutting_down, .message = "Node " + id() + " has stopped."});
 }
 
-void DbNode::read_index(std::move_only_function<void(std::optional<Index>)> done) {
-  node_.driver->read_index([done = std::move(done)](ReadAnswer answer) mutable {
-    done(answer.confirmed ? std::optional(answer.index) : std::nullopt);
-  });
+void DbNode::read_index(std::int64_t deadline_us,
+                        std::move_only_function<void(std::optional<Index>)> done) {
+  node_.driver->read_index(
+      [done = std::move(done)](ReadAnswer answer) mutable {
+        done(answer.confirmed ? std::optional(answer.index) : std::nullopt);
+      },
+      deadline_us);
 }
 
 ClusterStatus DbNode::status() const {
@@ -182,6 +185,7 @@ void DbNode::sweep() {
   // Timers go before other tasks, so slow sweeps would leave those no turn.
   node_.options.writer.post_at(now + kSweepUs, [this] { node_.post([this] { sweep(); }); });
   writes_.expire_queued(now);
+  node_.driver->expire_reads(now);
   reads_.expire(now, space_.is_short());
   verifier_.expire(now);
   if (!node_.is_up()) return;

@@ -53,7 +53,8 @@ class DbNode final : public MessageReceiver,
   std::optional<Index> leased_index() const { return node_.driver->leased_index(); }
   // [any] Gets an index to wait for before a linearizable read, or nullopt if this node is not the
   // leader.
-  void read_index(std::move_only_function<void(std::optional<Index>)> done);
+  void read_index(std::int64_t deadline_us,
+                  std::move_only_function<void(std::optional<Index>)> done);
 
   // [any] Carries out the call as leader, if the client who has logged in like this may ask for it.
   // Fails with no_leader, and without any effect, if this node is not the leader.

@@ -83,13 +83,22 @@ boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& ser
                                                              ReadOptions options) {
   query.deadline = options.deadline;
   query.is_abandoned = options.context.is_abandoned;
-  auto at_once = services.database.try_fast_query(query, options);
-  if (at_once) co_return std::move(*at_once);
   const Deadline deadline = options.deadline;
+  const bool is_hurried =
+      deadline - std::chrono::steady_clock::now() < services.limits.statement_time * 9 / 10;
+  auto at_once = services.database.try_fast_query(query, options);
   auto start = [&](Database::Callback<QueryResponse> done) {
     services.database.query(std::move(query), std::move(options), std::move(done));
   };
-  co_return co_await await_result<QueryResponse>(deadline, std::move(start));
+  Result<QueryResponse> answer =
+      at_once ? std::move(*at_once)
+              : co_await await_result<QueryResponse>(deadline, std::move(start));
+  // The statement may not be to blame, so a retry can succeed.
+  const bool is_late = !answer && answer.error().code == ErrorCode::statement_timeout &&
+                       is_hurried && std::chrono::steady_clock::now() >= deadline;
+  if (is_late)
+    co_return fail(ErrorCode::deadline_exceeded, "The query did not finish within timeout_ms.");
+  co_return answer;
 }
 
 boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& services,

@@ -4,6 +4,22 @@
 #include "server/api/router.hpp"
 
 namespace quorate {
+namespace {
+
+// A handler of rows looks up the table's columns first, and they may change before its statement
+// runs. Nothing has been written then.
+template <auto handler>
+HandlerResult with_current_columns(const Services& services, const HttpRequest& request) {
+  constexpr int kMostAttempts = 4;
+  for (int attempt = 1;; ++attempt) {
+    Result<HttpResponse> response = co_await handler(services, request);
+    const bool may_have_changed = !response && response.error().code == ErrorCode::sql_error &&
+                                  response.error().message.contains("column");
+    if (!may_have_changed || attempt == kMostAttempts) co_return response;
+  }
+}
+
+}  // namespace
 
 std::span<const Route> api_routes() {
   static constexpr auto kRoutes = std::to_array<Route>({
@@ -21,16 +37,20 @@ std::span<const Route> api_routes() {
       {HttpMethod::get, "/v1/query", answer_query, RouteBody::none, Permission::user},
       {HttpMethod::get, "/v1/tables", get_tables, RouteBody::none, Permission::user},
       {HttpMethod::get, "/v1/tables/{table}", get_table, RouteBody::none, Permission::user},
-      {HttpMethod::get, "/v1/tables/{table}/rows", get_rows, RouteBody::none, Permission::user},
-      {HttpMethod::post, "/v1/tables/{table}/rows", post_row, RouteBody::json, Permission::user},
-      {HttpMethod::post, "/v1/tables/{table}/batch", post_row_batch, RouteBody::json,
+      {HttpMethod::get, "/v1/tables/{table}/rows", with_current_columns<get_rows>, RouteBody::none,
        Permission::user},
-      {HttpMethod::get, "/v1/tables/{table}/rows/{id}", get_row, RouteBody::none, Permission::user},
-      {HttpMethod::put, "/v1/tables/{table}/rows/{id}", put_row, RouteBody::json, Permission::user},
-      {HttpMethod::patch, "/v1/tables/{table}/rows/{id}", patch_row, RouteBody::merge_patch,
+      {HttpMethod::post, "/v1/tables/{table}/rows", with_current_columns<post_row>, RouteBody::json,
        Permission::user},
-      {HttpMethod::del, "/v1/tables/{table}/rows/{id}", delete_row, RouteBody::none,
-       Permission::user},
+      {HttpMethod::post, "/v1/tables/{table}/batch", with_current_columns<post_row_batch>,
+       RouteBody::json, Permission::user},
+      {HttpMethod::get, "/v1/tables/{table}/rows/{id}", with_current_columns<get_row>,
+       RouteBody::none, Permission::user},
+      {HttpMethod::put, "/v1/tables/{table}/rows/{id}", with_current_columns<put_row>,
+       RouteBody::json, Permission::user},
+      {HttpMethod::patch, "/v1/tables/{table}/rows/{id}", with_current_columns<patch_row>,
+       RouteBody::merge_patch, Permission::user},
+      {HttpMethod::del, "/v1/tables/{table}/rows/{id}", with_current_columns<delete_row>,
+       RouteBody::none, Permission::user},
       {HttpMethod::post, "/v1/execute", post_libsql_execute, RouteBody::libsql, Permission::user},
       {HttpMethod::post, "/v1/batch", post_libsql_batch, RouteBody::libsql, Permission::user},
       {HttpMethod::get, "/v2", get_libsql, RouteBody::none, Permission::none},
