@@ -103,7 +103,7 @@ std::optional<Result<QueryResponse>> ReadService::try_fast_query(const Query& qu
       !query_times_.is_short(query.sql))
     return std::nullopt;
   if (query.login && query.login->accounts_version < node_.accounts_version()) return std::nullopt;
-  std::unique_ptr<Reader> reader = take_idle_reader();
+  std::unique_ptr<Reader> reader = take_idle_reader(std::this_thread::get_id());
   if (!reader) return std::nullopt;
   const std::int64_t begin = node_.options.readers.now_us();
   std::optional<Result<QueryResult>> result = read_at_once_with(*reader, query);
@@ -202,12 +202,12 @@ Result<QueryResponse> ReadService::run_query(Query& query) {
   return QueryResponse{.result = std::move(*result), .node = node_.id()};
 }
 
-// Prefers the one that this thread has used last, whose memory is still in its core's cache.
-std::unique_ptr<Reader> ReadService::take_idle_reader() {
+// Prefers the one that the thread has used last, whose memory is still in its core's cache.
+// Without one, takes the latest.
+std::unique_ptr<Reader> ReadService::take_idle_reader(std::thread::id thread) {
   const std::lock_guard lock(readers_mutex_);
   if (idle_readers_.empty()) return nullptr;
-  auto idle =
-      std::ranges::find(idle_readers_, std::this_thread::get_id(), &IdleReader::last_used_by);
+  auto idle = std::ranges::find(idle_readers_, thread, &IdleReader::last_used_by);
   if (idle == idle_readers_.end()) --idle;
   auto reader = std::move(idle->reader);
   idle_readers_.erase(idle);
@@ -215,7 +215,8 @@ std::unique_ptr<Reader> ReadService::take_idle_reader() {
 }
 
 Result<std::unique_ptr<Reader>> ReadService::borrow_reader() {
-  if (auto idle = take_idle_reader()) return idle;
+  // The latest has probably just failed to run this query fast, and has to get to know it.
+  if (auto idle = take_idle_reader({})) return idle;
   return node_.options.engine->open_reader();
 }
 

@@ -75,7 +75,7 @@ class ReadService {
     return streams_.open(std::move(query));
   }
   // Returns null if none is idle.
-  std::unique_ptr<Reader> take_idle_reader();
+  std::unique_ptr<Reader> take_idle_reader(std::thread::id thread);
   Result<std::unique_ptr<Reader>> borrow_reader();
   void give_back_reader(std::unique_ptr<Reader> reader);
 
