@@ -4,13 +4,13 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engines/sqlite/authorizer.hpp"
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
-#include "engines/sqlite/statement_text.hpp"
 #include "engines/sqlite/table_shape.hpp"
 
 namespace quorate {
@@ -39,37 +39,59 @@ std::unexpected<Error> unwritable(const TableShape& shape, const std::string& wh
                                         ". Mend or delete it first.");
 }
 
-// Returns a condition for the values that a column of this type would convert; empty if there are
-// none. Follows "Determination Of Column Affinity" in SQLite's documentation.
-std::string is_converted(const std::string& column, const std::string& declared, bool is_strict) {
-  const std::string type = lower_case(declared);
-  if (!type.contains("int")) {
-    if (type.contains("char") || type.contains("clob") || type.contains("text"))
-      return "typeof(" + column + ") IN ('integer', 'real')";
-    if (type.contains("blob") || type.empty() || (is_strict && type == "any")) return "";
+struct StoredColumn {
+  // As an SQL expression that needs no collation of another program.
+  std::string value;
+  bool is_required = false;
+  // "INT", "NUM", "REAL", "TEXT" or empty.
+  std::string affinity = {};
+};
+
+std::vector<StoredColumn> stored_columns(SQLite::Database& database, const std::string& table) {
+  std::vector<StoredColumn> columns;
+  std::string list;
+  for (SQLite::Statement info = pragma(database, "table_xinfo", table); info.executeStep();) {
+    if (info.getColumn("hidden").getInt() == kVirtualColumn) continue;
+    columns.push_back(
+        {.value = quorate::quoted(info.getColumn("name").getString()) + " COLLATE BINARY",
+         .is_required = info.getColumn("notnull").getInt() != 0});
+    list += (list.empty() ? "" : ", ") + columns.back().value;
   }
+  // The columns of such a table have their affinities as their types.
+  database.exec("CREATE TEMP TABLE typed AS SELECT " + list + " FROM main." + quoted(table) +
+                " LIMIT 0");
+  for (SQLite::Statement info(database, "PRAGMA temp.table_info(typed)"); info.executeStep();)
+    columns.at(info.getColumn("cid").getUInt()).affinity = info.getColumn("type").getString();
+  database.exec("DROP TABLE temp.typed");
+  return columns;
+}
+
+// Returns a condition for the values that the column would convert.
+std::string is_converted(const StoredColumn& column) {
+  const std::string type = "typeof(" + column.value + ")";
+  if (column.affinity == "TEXT") return type + " IN ('integer', 'real')";
+  const auto equals = [&column](const char* cast) {
+    return column.value + " = CAST(" + column.value + " AS " + cast + ")";
+  };
   // The comparison converts the text if it looks like a number.
-  return "typeof(" + column + ") = 'text' AND " + column + " = CAST(" + column + " AS NUMERIC)";
+  const std::string is_number = type + " = 'text' AND " + equals("NUMERIC");
+  if (column.affinity == "REAL") return is_number;
+  return is_number + " OR " + type + " = 'real' AND " + equals("INTEGER") + " AND " + column.value +
+         " > -9223372036854775808";
 }
 
 // Finds what write_again() may miss: it skips some rows, and an UPDATE checks NOT NULL only for the
 // columns that it sets.
-Result<void> check_values(SQLite::Database& database, const ListedTable& table,
-                          const TableShape& shape) {
+Result<void> check_values(SQLite::Database& database, const TableShape& shape) {
   std::string cases;
-  for (SQLite::Statement info = pragma(database, "table_xinfo", table.name); info.executeStep();) {
-    if (info.getColumn("hidden").getInt() == kVirtualColumn) continue;
-    const std::string column = quorate::quoted(info.getColumn("name").getString());
+  for (const StoredColumn& column : stored_columns(database, shape.name)) {
     // SQLite does not evaluate IS NULL for such a column.
-    if (info.getColumn("notnull").getInt() != 0)
-      cases += " WHEN typeof(" + column + ") = 'null' THEN 'null'";
-    const std::string condition =
-        is_converted(column, info.getColumn("type").getString(), table.is_strict);
-    if (!condition.empty()) cases += " WHEN " + condition + " THEN 'type'";
+    if (column.is_required) cases += " WHEN typeof(" + column.value + ") = 'null' THEN 'null'";
+    if (!column.affinity.empty()) cases += " WHEN " + is_converted(column) + " THEN 'type'";
   }
   if (cases.empty()) return {};
   SQLite::Statement found(
-      database, "SELECT CASE" + cases + " END FROM main." + quoted(table.name) + " NOT INDEXED");
+      database, "SELECT CASE" + cases + " END FROM main." + quoted(shape.name) + " NOT INDEXED");
   while (found.executeStep()) {
     if (found.isColumnNull(0)) continue;
     if (found.getColumn(0).getString() == "type") return would_change(shape);
@@ -145,7 +167,7 @@ Result<void> settle_rows(SQLite::Database& database) {
     const TableShape* const shape = shapes.find(table.name);
     const char* const name = table.name.c_str();
     if (shape == nullptr || is_sqlite_object(name) || is_cluster_object(name)) continue;
-    if (auto fit = check_values(database, table, *shape); !fit) return fit;
+    if (auto fit = check_values(database, *shape); !fit) return fit;
     if (auto fit = check_keys(database, *shape); !fit) return fit;
     const Digest before = digest_rows(database, table);
     if (auto written = write_again(database, *shape); !written) return written;

@@ -267,6 +267,14 @@ TEST_CASE("sqlite: rows that change when they are written again are refused, wit
       {R"(CREATE TABLE t (a INT, b REAL, c TEXT, d DATE, e); CREATE TABLE u (a ANY) STRICT;
           INSERT INTO t VALUES ('', '1x', 1, '2026-12-26', '1'), ('0x10', ' ', x'31', '1e', 1),
           ('-', 'Inf', NULL, '.', 1.0), ('1' || char(0) || 'x', 1e999, 1.5, '1 2', ''); INSERT INTO u VALUES ('1'))"},
+      {R"(CREATE TABLE t (a BLOB, j); INSERT INTO t VALUES (1.0, '{'); ALTER TABLE t ADD v AS (json(j));
+          PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', 'INT'))",
+       "written again"},
+      {R"(CREATE TABLE t (a BLOB, j); INSERT INTO t VALUES ('1', '{'); ALTER TABLE t ADD v AS (json(j));
+          PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', '""'))",
+       "written again"},
+      {R"(CREATE TABLE typed (a INT COLLATE LOCALIZED, b NUMERIC AS (a * 1.0) STORED);
+          INSERT INTO typed VALUES (-9223372036854775808.0), (9223372036854775808.0), (1e18), (-0.0), ('x'))"},
       // Only an index can tell that these two rows differ.
       {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b REAL DEFAULT "
        "9007199254740993; "
