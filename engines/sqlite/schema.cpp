@@ -167,44 +167,59 @@ class WithoutChecks {
   SQLite::Database& database_;
 };
 
-// Returns what quick_check or integrity_check finds, up to 100 problems.
-std::vector<std::string> find_damage(SQLite::Database& database, const std::string& check) {
+struct Damage {
+  // Up to 100.
+  std::vector<std::string> problems;
+  // False if a VIRTUAL column has failed for a row, which ends the check. All pages have been
+  // checked by then, but not all indexes.
+  bool is_complete = true;
+};
+
+// Returns what quick_check or integrity_check finds.
+Damage find_damage(SQLite::Database& database, const std::string& check) {
   const WithoutChecks without_checks(database);
-  std::vector<std::string> damage;
+  Damage damage;
   // The limit includes harmless problems.
   SQLite::Statement verdicts(database, "PRAGMA " + check + "(1000000)");
-  while (damage.size() < 100 && verdicts.executeStep()) {
-    std::string verdict = verdicts.getColumn(0).getString();
-    if (is_damage(verdict)) damage.push_back(std::move(verdict));
+  try {
+    while (damage.problems.size() < 100 && verdicts.executeStep()) {
+      std::string verdict = verdicts.getColumn(0).getString();
+      if (is_damage(verdict)) damage.problems.push_back(std::move(verdict));
+    }
+  } catch (const SQLite::Exception& exception) {
+    if (is_database_failure(to_error(exception).code)) throw;
+    damage.is_complete = false;
   }
   return damage;
 }
 
 Result<void> check_soundness(SQLite::Database& database) {
-  const std::vector<std::string> damage = find_damage(database, "quick_check");
-  if (damage.empty()) return {};
-  return fail(ErrorCode::corrupt, "The database is damaged: " + damage.front() + ".");
+  const Damage damage = find_damage(database, "quick_check");
+  if (damage.problems.empty()) return {};
+  return fail(ErrorCode::corrupt, "The database is damaged: " + damage.problems.front() + ".");
 }
 
-// Returns the number of problems, or 0 if an index needs a function or collation that is missing
-// here. Such an index can be neither checked nor used.
-std::uint64_t count_faults(SQLite::Database& database) {
+// Finds none if an index needs a function or collation that is missing here. Such an index can be
+// neither checked nor used.
+Damage find_faults(SQLite::Database& database) {
   try {
-    return find_damage(database, "integrity_check").size();
+    return find_damage(database, "integrity_check");
   } catch (const SQLite::Exception& exception) {
     if (is_database_failure(to_error(exception).code)) throw;
-    return 0;
+    return {};
   }
 }
 
 bool repair_indexes(SQLite::Database& database) {
-  if (count_faults(database) == 0) return true;
+  if (const Damage found = find_faults(database); found.problems.empty() && found.is_complete)
+    return true;
   try {
     database.exec("REINDEX");
   } catch (const SQLite::Exception& exception) {
     if (is_database_failure(to_error(exception).code)) throw;
+    return false;
   }
-  return count_faults(database) == 0;
+  return find_faults(database).problems.empty();
 }
 
 void drop_own_tables(SQLite::Database& database) {
@@ -255,7 +270,7 @@ ContentDigest digest_content(SQLite::Database& database) {
     if (rows == 0 && table.name == "_cluster_keys") continue;
     result.tables[table.name] = {digest.finish(), rows};
   }
-  if (const std::uint64_t faults = count_faults(database); faults != 0)
+  if (const std::uint64_t faults = find_faults(database).problems.size(); faults != 0)
     result.tables[std::string(kFaults)] = {.digest = {}, .rows = faults};
   return result;
 }

@@ -305,6 +305,21 @@ TEST_CASE("sqlite: a column that is NOT NULL cannot give NULL to the rows that a
   engine.apply({"ALTER TABLE t ADD n NOT NULL DEFAULT 0"});
 }
 
+TEST_CASE("sqlite: a VIRTUAL column that fails for a row keeps no backup from being restored") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE TABLE t (j TEXT UNIQUE)", "INSERT INTO t VALUES ('{}'), ('')",
+                "ALTER TABLE t ADD v TEXT AS (j ->> 'k')"});
+  const std::filesystem::path file = engine.directory() / "backup";
+  expect_value(engine->backup(file));
+  CHECK(refusal_of(file) == "");
+  // Nor does it hide an index that does not fit.
+  check(
+      {{R"(CREATE TABLE t (j TEXT); INSERT INTO t VALUES (''), ('{}'), ('{}'); CREATE INDEX i ON t (j);
+             ALTER TABLE t ADD v TEXT AS (j ->> 'k'); ALTER TABLE t ADD z; PRAGMA writable_schema = ON;
+             UPDATE sqlite_schema SET sql = replace(sql, 'INDEX', 'UNIQUE INDEX'))",
+        "cannot be rebuilt"}});
+}
+
 TEST_CASE("sqlite: what ordinary statements leave behind is no damage") {
   const TemporaryDirectory directory;
   const std::filesystem::path file =
