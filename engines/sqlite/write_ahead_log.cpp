@@ -82,21 +82,22 @@ WriteAheadLog::WriteAheadLog(Connection& connection)
   sqlite3_file_control(connection.handle(), "main", SQLITE_FCNTL_CHUNK_SIZE, &growth);
 }
 
+// SQLite allocates by writing a zero to each block beyond the end of the file. That would damage
+// pages that another thread is copying there. So the size must be looked up each time, because a
+// checkpoint shortens the file, and nothing is allocated while one may be extending it.
 bool WriteAheadLog::make_room(std::int64_t database_pages) {
-  if (database_pages == room_for_pages_) return true;
-  room_for_pages_ = 0;
+  if (std::exchange(lacks_room_, false) && copying_.valid()) copying_.wait();
   auto size = static_cast<sqlite3_int64>(database_pages * (frame_bytes_ - kFrameHeadBytes));
   std::error_code unknown;
   const std::uintmax_t found = std::filesystem::file_size(database_, unknown);
   const std::int64_t allocated = unknown ? 0 : static_cast<std::int64_t>(found);
-  if (size <= allocated) {
-    room_for_pages_ = database_pages;
-    return true;
-  }
+  if (size <= allocated) return true;
   // An allocation that fails may first take the rest of the disk.
   const std::uintmax_t needed = size - allocated + 2 * kGrowthBytes;
-  return free_bytes() >= needed && sqlite3_file_control(connection_.handle(), "main",
-                                                        SQLITE_FCNTL_SIZE_HINT, &size) == SQLITE_OK;
+  lacks_room_ = free_bytes() < needed ||
+                sqlite3_file_control(connection_.handle(), "main", SQLITE_FCNTL_SIZE_HINT, &size) !=
+                    SQLITE_OK;
+  return !lacks_room_;
 }
 
 std::int64_t WriteAheadLog::database_pages() const {

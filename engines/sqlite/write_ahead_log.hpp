@@ -99,8 +99,8 @@ class WriteAheadLog {
   int most_pages_ = 0;
   // The last commit has taken that beyond another MiB.
   bool has_grown_ = false;
-  // The database's pages when make_room() last found room.
-  std::int64_t room_for_pages_ = 0;
+  // make_room() has failed, so the database file may be too short for what has been committed.
+  bool lacks_room_ = false;
   // Identifies the current run of the log.
   std::uint32_t salt_ = 0;
   // Pages in the log that other threads have copied.
