@@ -6,18 +6,18 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <deque>
 #include <exception>
 #include <utility>
 
 #include "tests/bench/http.hpp"
+#include "tests/bench/load_clock.hpp"
 #include "tests/bench/process_usage.hpp"
 
 namespace quorate::bench {
 namespace asio = boost::asio;
-using Clock = std::chrono::steady_clock;
+using Clock = LoadClock;
 
 namespace {
 
@@ -25,6 +25,7 @@ constexpr std::uint64_t kMaxErrors = 1'000;
 constexpr std::chrono::milliseconds kPauseAfterError{20};
 constexpr std::chrono::seconds kAnswerWait{30};
 constexpr std::chrono::milliseconds kLate{1};
+constexpr std::chrono::microseconds kSimulatedStep{250};
 constexpr std::size_t kShownBytes = 300;
 
 class LoadRun {
@@ -46,7 +47,10 @@ class LoadRun {
       for (std::size_t number = 0; number < options_.connections; ++number) spawn(converse(number));
     }
     asio::co_spawn(context_, tick(), asio::detached);
-    context_.run_until(end_ + kAnswerWait);
+    if (Clock::simulated)
+      simulate_until(end_ + kAnswerWait);
+    else
+      context_.run_until(end_ + kAnswerWait);
     if (active_ > 0)
       fail(fmt::format("{} connections wait for an answer that does not come", active_));
     for (const Clock::time_point due : due_) count_unsent(due);
@@ -58,6 +62,17 @@ class LoadRun {
   }
 
  private:
+  void simulate_until(Clock::time_point end) {
+    for (context_.poll(); active_ > 0 && Clock::now() < end; context_.poll()) {
+      *Clock::simulated += kSimulatedStep;
+      // When this timer fires, so do all others that are due.
+      LoadTimer step(context_, Clock::now());
+      bool has_fired = false;
+      step.async_wait([&](auto) { has_fired = true; });
+      while (!has_fired) context_.run_one();
+    }
+  }
+
   bool is_over() const {
     return Clock::now() >= end_ || result_.operations >= options_.operations ||
            result_.errors >= kMaxErrors;
@@ -79,7 +94,7 @@ class LoadRun {
 
   // Open loop: queues the requests as they become due.
   asio::awaitable<void> arrive() {
-    asio::steady_timer timer(context_);
+    LoadTimer timer(context_);
     const std::chrono::duration<double> interval(1 / options_.arrivals_per_second);
     std::size_t connections = 0;
     // If this thread was kept from running until the end, what was due in the meantime still
@@ -101,13 +116,13 @@ class LoadRun {
       }
     }
     have_all_arrived_ = true;
-    for (asio::steady_timer* const wake : idle_) wake->cancel();
+    for (LoadTimer* const wake : idle_) wake->cancel();
   }
 
   // Open loop: runs one connection, which always sends the request that has been due the longest.
   asio::awaitable<void> serve(std::size_t number) {
     const auto connection = workload_.make_connection(context_.get_executor(), options_.port);
-    asio::steady_timer wake(context_);
+    LoadTimer wake(context_);
     for (;;) {
       while (!due_.empty() && !is_over()) {
         const auto due = due_.front();
@@ -134,7 +149,7 @@ class LoadRun {
       connection.close();
       fail(exception.what());
     }
-    asio::steady_timer pause(context_, kPauseAfterError);
+    LoadTimer pause(context_, kPauseAfterError);
     co_await pause.async_wait(asio::use_awaitable);
   }
 
@@ -187,12 +202,12 @@ class LoadRun {
   Clock::time_point last_;
   // Longest time between correct responses since the last tick.
   Clock::duration longest_gap_{0};
-  asio::steady_timer ticker_;
+  LoadTimer ticker_;
   std::size_t active_ = 0;
   // Open loop: due times of unsent requests, oldest first.
   std::deque<Clock::time_point> due_;
   // Open loop: timers of connections that wait for a request.
-  std::vector<asio::steady_timer*> idle_;
+  std::vector<LoadTimer*> idle_;
   bool have_all_arrived_ = false;
   RunResult result_;
 };

@@ -1,19 +1,24 @@
 #include <doctest/doctest.h>
 
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <memory>
 
 #include "tests/bench/load.hpp"
+#include "tests/bench/load_clock.hpp"
 
 namespace quorate::bench {
 namespace {
 
 namespace asio = boost::asio;
-using Clock = std::chrono::steady_clock;
+using Clock = LoadClock;
 using std::chrono::milliseconds;
+
+struct SimulatedTime {
+  SimulatedTime() { Clock::simulated = Clock::now(); }
+  ~SimulatedTime() { Clock::simulated.reset(); }
+};
 
 // Behavior of a simulated server. It responds after `service`, but sends nothing from `begin` to
 // `end`.
@@ -43,7 +48,7 @@ class StallingConnection : public Connection {
   bool is_open() const override { return open_; }
 
  private:
-  asio::steady_timer timer_;
+  LoadTimer timer_;
   const Stall& stall_;
   bool open_ = false;
 };
@@ -73,7 +78,9 @@ Stall stall_of(milliseconds after, milliseconds length) {
 
 // The stall lasts 100 ms of one second, so a tenth of the requests run into it and wait for half of
 // it on average.
-TEST_CASE("an open loop shows a stall in its p99, a closed loop of one connection hides it") {
+TEST_CASE_FIXTURE(
+    SimulatedTime,
+    "an open loop shows a stall in its p99, a closed loop of one connection hides it") {
   LoadOptions load{.connections = 1, .duration = milliseconds(1'000)};
   StallingWorkload closed(stall_of(milliseconds(300), milliseconds(100)));
   const RunResult hidden = run_load(load, closed);
@@ -92,7 +99,8 @@ TEST_CASE("an open loop shows a stall in its p99, a closed loop of one connectio
   CHECK(shown.latency.at(0.5) < milliseconds(50));
 }
 
-TEST_CASE("waiting for a free connection is part of an open loop's latency") {
+TEST_CASE_FIXTURE(SimulatedTime,
+                  "waiting for a free connection is part of an open loop's latency") {
   LoadOptions load{.connections = 1, .arrivals_per_second = 400, .duration = milliseconds(1'000)};
   StallingWorkload workload(stall_of(milliseconds(300), milliseconds(100)));
   const RunResult result = run_load(load, workload);
@@ -100,7 +108,8 @@ TEST_CASE("waiting for a free connection is part of an open loop's latency") {
   CHECK(result.latency.at(0.99) > milliseconds(70));
 }
 
-TEST_CASE("an open loop that the server cannot follow counts what it could not send") {
+TEST_CASE_FIXTURE(SimulatedTime,
+                  "an open loop that the server cannot follow counts what it could not send") {
   LoadOptions load{.connections = 2, .arrivals_per_second = 1'000, .duration = milliseconds(500)};
   StallingWorkload workload({.service = milliseconds(20)});
   const RunResult result = run_load(load, workload);
@@ -113,7 +122,8 @@ TEST_CASE("an open loop that the server cannot follow counts what it could not s
   CHECK(result.latency.at(0.5) > milliseconds(150));
 }
 
-TEST_CASE("an open loop opens connections as it needs them, and no more than it may") {
+TEST_CASE_FIXTURE(SimulatedTime,
+                  "an open loop opens connections as it needs them, and no more than it may") {
   LoadOptions load{.connections = 64, .arrivals_per_second = 50, .duration = milliseconds(300)};
   StallingWorkload quick({.service = milliseconds(0)});
   CHECK(run_load(load, quick).errors == 0);
@@ -126,19 +136,17 @@ TEST_CASE("an open loop opens connections as it needs them, and no more than it 
   CHECK(slow.connections == 8);
 }
 
-TEST_CASE("requests that are due in the warm-up are not counted") {
+TEST_CASE_FIXTURE(SimulatedTime, "requests that are due in the warm-up are not counted") {
   LoadOptions load{.connections = 8,
                    .arrivals_per_second = 200,
                    .warm_up = milliseconds(200),
                    .duration = milliseconds(300)};
   StallingWorkload workload({.service = milliseconds(0)});
   const RunResult result = run_load(load, workload);
-  // On a busy machine, the last ones may come too late.
-  CHECK(result.operations > 0);
-  CHECK(result.operations <= 60);
+  CHECK(result.operations == 60);
 }
 
-TEST_CASE("the slots add up to the answers of the run") {
+TEST_CASE_FIXTURE(SimulatedTime, "the slots add up to the answers of the run") {
   LoadOptions load{.connections = 4, .duration = milliseconds(200), .slot = milliseconds(10)};
   StallingWorkload workload(stall_of(milliseconds(50), milliseconds(100)));
   const RunResult result = run_load(load, workload);
@@ -149,7 +157,8 @@ TEST_CASE("the slots add up to the answers of the run") {
   for (std::size_t slot = 7; slot < 12; ++slot) CHECK(result.slot_operations[slot] == 0);
 }
 
-TEST_CASE("an answer that is not 200 is an error, and none of the operations") {
+TEST_CASE_FIXTURE(SimulatedTime,
+                  "an answer that is not 200 is an error, and none of the operations") {
   const LoadOptions load{.connections = 2, .duration = milliseconds(50)};
   StallingWorkload workload({.status = 503});
   const RunResult result = run_load(load, workload);
