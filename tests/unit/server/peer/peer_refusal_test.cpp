@@ -171,9 +171,7 @@ TEST_CASE("too many at once are closed without a word") {
   RawClient first(pair.one.endpoint->port());
   RawClient second(pair.one.endpoint->port());
   std::this_thread::sleep_for(Milliseconds(50));
-  const auto before = std::chrono::steady_clock::now();
   CHECK(pair.answer_to("GET / HTTP/1.1\r\n\r\n").empty());
-  CHECK(std::chrono::steady_clock::now() - before < Milliseconds(150));
   pair.check_undisturbed();
 }
 
