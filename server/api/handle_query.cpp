@@ -118,21 +118,9 @@ ReadOptions read_options(QueryRequest& request, Deadline deadline, const Request
 HandlerResult run_query(const Services& services, QueryRequest& request, IntegerStyle integers,
                         const RequestContext& context) {
   const Deadline deadline = deadline_after(request.timeout);
-  request.query.deadline = deadline;
-  request.query.is_abandoned = context.is_abandoned;
   ReadOptions options = read_options(request, deadline, context);
-  auto at_once = services.database.try_fast_query(request.query, options);
-  auto start = [&services, &request, &options](Database::Callback<QueryResponse> done) {
-    services.database.query(std::move(request.query), std::move(options), std::move(done));
-  };
   Result<QueryResponse> answer =
-      at_once ? std::move(*at_once)
-              : co_await await_result<QueryResponse>(deadline, std::move(start));
-  const bool is_late = !answer && answer.error().code == ErrorCode::statement_timeout &&
-                       request.timeout < services.limits.statement_time &&
-                       std::chrono::steady_clock::now() >= deadline;
-  if (is_late)
-    co_return fail(ErrorCode::deadline_exceeded, "The query did not finish within timeout_ms.");
+      co_await query_database(services, std::move(request.query), std::move(options));
   if (!answer) co_return fail(answer);
   std::vector<QueryResult*> results{&answer->result};
   for (QueryResult& other : answer->result.others) results.push_back(&other);
