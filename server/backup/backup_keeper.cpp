@@ -60,7 +60,7 @@ void BackupKeeper::finish() {
   std::unique_lock lock(mutex_);
   is_finishing_ = true;
   wake_.notify_all();
-  if (!wake_.wait_for(lock, kFinishTime, [this] { return has_finished_; }) || has_failed_)
+  if (!wake_.wait_for(lock, kFinishTime, [this] { return has_finished_; }) || failure_)
     spdlog::warn("the backup lacks the latest writes until a node of this cluster leads again");
 }
 
@@ -72,8 +72,7 @@ void BackupKeeper::run(const std::stop_token& stop) {
   for (const char* suffix : {"", ".partial"}) fs::remove(snapshot_file_ + suffix, ignored);
   for (bool is_finishing = false; !is_finishing;) {
     attempt([&] { return keep_up(stop); });
-    const auto pause =
-        catalog_ || has_failed_ ? options_.every : std::min(options_.every, kLookTime);
+    const auto pause = catalog_ || failure_ ? options_.every : std::min(options_.every, kLookTime);
     std::unique_lock lock(mutex_);
     is_finishing = wake_.wait_for(lock, stop, pause, [this] { return is_finishing_; });
     if (stop.stop_requested()) return;
@@ -95,13 +94,14 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
     ++failures;
     // What is there may have changed, or only part of it was written.
     catalog_.reset();
-    const bool is_news = !has_failed_ && done.error().code != ErrorCode::shutting_down;
+    const ErrorCode cause = done.error().code;
+    const bool is_news = cause != failure_ && cause != ErrorCode::shutting_down;
     spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
                 "the backup is not up to date: {}", done.error().message);
-  } else if (has_failed_) {
+  } else if (failure_) {
     spdlog::info("the backup is up to date again");
   }
-  has_failed_ = !done;
+  failure_ = done ? std::nullopt : std::optional(done.error().code);
   backup_failure() = done ? nullptr : std::make_shared<const std::string>(done.error().message);
 }
 
@@ -142,6 +142,9 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
     catalog_.reset();
     return kept;
   }
+  const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
+  // The first leader of a new cluster has nothing to copy yet.
+  if (leader.applied_index == 0) return {};
   if (!catalog_) {
     if (auto opened = open_catalog(status.cluster_id); !opened) return opened;
   }
@@ -151,7 +154,6 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
     if (auto taken = take_snapshot(stop); !taken) return taken;
     go_on_from_snapshot();
   }
-  const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
   // A new leader may need a moment to learn what is decided.
   if (leader.applied_index >= log_end_)
     behind_since_ms_ = 0;

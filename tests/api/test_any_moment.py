@@ -155,6 +155,16 @@ def test_another_cluster_of_the_same_id(make_server, tmp_path):
         assert content_of(tmp_path / f"{cluster}.db", tmp_path / cluster, "SELECT group_concat(a || b, '') FROM t") == content
 
 
+def test_a_new_cluster_reports_no_failure_of_its_backup(make_server, tmp_path):
+    """In about one start of ten, the backup begins between the first election and the first entry."""
+    for number in range(30):
+        server = make_server("--backup-to", tmp_path / f"backups{number}", "--backup-every-ms", 1, folder=str(number))
+        server.must_write("CREATE TABLE t (a)")
+        wait_for_backup(server)
+        assert metric(server, "quorate_backup_failures_total") == 0, server.log()
+        assert server.stop() == 0
+
+
 def test_a_target_that_fails_does_not_stop_writes(make_server, tmp_path):
     (tmp_path / "file").write_text("")
     server = make_server("--backup-to", tmp_path / "file/x", *EVERY)
