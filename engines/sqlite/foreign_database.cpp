@@ -85,8 +85,10 @@ Result<void> settle_all(SQLite::Database& database, bool rebuilds_first) {
   if (rebuilds_first) repair_indexes(database);
   database.exec("PRAGMA ignore_check_constraints = ON");
   if (auto settled = settle_rows(database); !settled) return settled;
-  if (!repair_indexes(database))
-    return fail(ErrorCode::corrupt, "Its indexes do not fit its tables, and cannot be rebuilt.");
+  if (const std::string problem = repair_indexes(database); !problem.empty()) {
+    return fail(ErrorCode::corrupt,
+                "Its indexes do not fit its tables, and cannot be rebuilt: " + problem + ".");
+  }
   transaction.commit();
   return {};
 }

@@ -210,16 +210,17 @@ Damage find_faults(SQLite::Database& database) {
   }
 }
 
-bool repair_indexes(SQLite::Database& database) {
+std::string repair_indexes(SQLite::Database& database) {
   if (const Damage found = find_faults(database); found.problems.empty() && found.is_complete)
-    return true;
+    return {};
   try {
     database.exec("REINDEX");
   } catch (const SQLite::Exception& exception) {
     if (is_database_failure(to_error(exception).code)) throw;
-    return false;
+    return exception.what();
   }
-  return find_faults(database).problems.empty();
+  const Damage left = find_faults(database);
+  return left.problems.empty() ? "" : left.problems.front();
 }
 
 void drop_own_tables(SQLite::Database& database) {

@@ -28,9 +28,9 @@ std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table, V
 // Checks the database for damage. Errors: corrupt.
 Result<void> check_soundness(SQLite::Database& database);
 
-// Rebuilds indexes that do not match their tables. Returns false if that is not enough, or if two
-// rows have the same unique value.
-bool repair_indexes(SQLite::Database& database);
+// Rebuilds indexes that do not match their tables. Returns what is still wrong, for example that
+// two rows have the same unique value, or an empty string.
+std::string repair_indexes(SQLite::Database& database);
 
 // Checks what the authorizer cannot see in a definition. Errors: forbidden_sql, for an object named
 // _cluster_... that is not Quorate's own, and for a foreign key to any _cluster_ table.

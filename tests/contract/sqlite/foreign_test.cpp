@@ -317,7 +317,7 @@ TEST_CASE("sqlite: a VIRTUAL column that fails for a row keeps no backup from be
       {{R"(CREATE TABLE t (j TEXT); INSERT INTO t VALUES (''), ('{}'), ('{}'); CREATE INDEX i ON t (j);
              ALTER TABLE t ADD v TEXT AS (j ->> 'k'); ALTER TABLE t ADD z; PRAGMA writable_schema = ON;
              UPDATE sqlite_schema SET sql = replace(sql, 'INDEX', 'UNIQUE INDEX'))",
-        "cannot be rebuilt"}});
+        "cannot be rebuilt: UNIQUE constraint failed: t.j."}});
 }
 
 TEST_CASE("sqlite: what ordinary statements leave behind is no damage") {
