@@ -91,18 +91,20 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
     done = fail(ErrorCode::internal, exception.what());
   }
   if (!done) {
-    ++failures;
     // What is there may have changed, or only part of it was written.
     catalog_.reset();
-    const ErrorCode cause = done.error().code;
-    const bool is_news = cause != failure_ && cause != ErrorCode::shutting_down;
+    std::string cause = done.error().message;
+    std::erase_if(cause, [](char c) { return c >= '0' && c <= '9'; });
+    const bool is_news = cause != failure_ && done.error().code != ErrorCode::shutting_down;
+    failure_ = std::move(cause);
     spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
                 "the backup is not up to date: {}", done.error().message);
   } else if (failure_) {
     spdlog::info("the backup is up to date again");
+    failure_.reset();
   }
-  failure_ = done ? std::nullopt : std::optional(done.error().code);
   backup_failure() = done ? nullptr : std::make_shared<const std::string>(done.error().message);
+  if (!done) ++failures;
 }
 
 // Adds what a node of this process has applied. It need not be the leader for that.

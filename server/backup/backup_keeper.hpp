@@ -74,8 +74,8 @@ class BackupKeeper {
   std::int64_t behind_since_ms_ = 0;
   // Since when the log's end could not be read. 0: it can.
   std::int64_t unfinished_since_ms_ = 0;
-  // Why the last attempt failed, if it did.
-  std::optional<ErrorCode> failure_;
+  // Why the last attempt failed, if it did. Numbers are left out, because they keep changing.
+  std::optional<std::string> failure_;
   // This process has seen files of the backup.
   bool has_begun_ = false;
   // Guards the two flags below.

@@ -165,6 +165,27 @@ def test_a_new_cluster_reports_no_failure_of_its_backup(make_server, tmp_path):
         assert server.stop() == 0
 
 
+def test_a_backup_that_fails_for_another_reason_says_so(make_server, tmp_path):
+    backups = tmp_path / "backups"
+    server = make_server("--backup-to", backups, *EVERY)
+    server.must_write("CREATE TABLE t (a)")
+    wait_for_backup(server)
+
+    def write_until(failures):
+        deadline = time.monotonic() + PATIENCE_S
+        while metric(server, "quorate_backup_failures_total") < failures:
+            assert time.monotonic() < deadline, server.log()
+            server.must_write("INSERT INTO t VALUES (1)")
+            time.sleep(0.05)
+
+    backups.rename(tmp_path / "elsewhere")
+    write_until(5)
+    backups.write_text("not a folder")
+    write_until(metric(server, "quorate_backup_failures_total") + 5)
+    assert server.log().count("Its files have vanished") == 1, server.log()
+    assert server.log().count("Not a directory") == 1, server.log()
+
+
 def test_a_target_that_fails_does_not_stop_writes(make_server, tmp_path):
     (tmp_path / "file").write_text("")
     server = make_server("--backup-to", tmp_path / "file/x", *EVERY)

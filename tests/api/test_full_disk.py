@@ -210,14 +210,6 @@ def test_a_backup_that_has_no_room_says_how_much_it_needs(small_disk, make_serve
     wait_for(lambda: "must leave 32 MiB for the node" in server.log(), server)
 
 
-def test_a_backup_that_fails_for_another_reason_says_so(small_disk, make_server, tmp_path):
-    backups = tmp_path / "backups"
-    server = make_server("--backup-to", backups, "--backup-every-ms", "200")
-    wait_for(lambda: "must leave 32 MiB for the node" in server.log(), server)
-    backups.write_text("not a folder")
-    wait_for(lambda: server.log().count("the backup is not up to date") > 1, server)
-
-
 def test_a_restore_that_has_no_room_leaves_nothing(small_disk, make_server, tmp_path):
     server = make_server("--db", tmp_path / "a.db", "--backup-to", tmp_path / "backups", "--backup-every-ms", "100")
 
