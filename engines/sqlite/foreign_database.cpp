@@ -79,16 +79,21 @@ Result<void> check_reads(SQLite::Database& database) {
   return {};
 }
 
+Result<void> settle_indexes(SQLite::Database& database) {
+  const std::string problem = repair_indexes(database);
+  if (problem.empty()) return {};
+  return fail(ErrorCode::corrupt,
+              "Its indexes do not fit its tables, and cannot be rebuilt: " + problem + ".");
+}
+
 // Changes nothing that a query can see, and nothing at all if it fails.
 Result<void> settle_all(SQLite::Database& database, bool rebuilds_first) {
   SQLite::Transaction transaction(database);
-  if (rebuilds_first) repair_indexes(database);
+  if (auto rebuilt = rebuilds_first ? settle_indexes(database) : Result<void>(); !rebuilt)
+    return rebuilt;
   database.exec("PRAGMA ignore_check_constraints = ON");
   if (auto settled = settle_rows(database); !settled) return settled;
-  if (const std::string problem = repair_indexes(database); !problem.empty()) {
-    return fail(ErrorCode::corrupt,
-                "Its indexes do not fit its tables, and cannot be rebuilt: " + problem + ".");
-  }
+  if (auto rebuilt = settle_indexes(database); !rebuilt) return rebuilt;
   transaction.commit();
   return {};
 }

@@ -320,6 +320,13 @@ TEST_CASE("sqlite: a VIRTUAL column that fails for a row keeps no backup from be
         "cannot be rebuilt: UNIQUE constraint failed: t.j."}});
 }
 
+TEST_CASE("sqlite: duplicates that a unique index lacks are named in the refusal") {
+  check({{R"(CREATE TABLE t (a); CREATE INDEX i ON t (a) WHERE a > 5; INSERT INTO t VALUES (1), (1);
+             PRAGMA writable_schema = ON;
+             UPDATE sqlite_schema SET sql = 'CREATE UNIQUE INDEX i ON t (a)' WHERE name = 'i')",
+          "UNIQUE constraint failed: t.a."}});
+}
+
 TEST_CASE("sqlite: what ordinary statements leave behind is no damage") {
   const TemporaryDirectory directory;
   const std::filesystem::path file =
