@@ -100,6 +100,8 @@ info:
     | time for a request's header, its body | 10 s, 30 s | 408 `request_timeout`, and closed |
     | idle connection | 60 s | closed |
 
+    The query of a client that hangs up is stopped within about two seconds.
+
     **HTTP.** Connections stay open. Requests can be pipelined; responses come in the same order. A request whose
     framing is ambiguous (Transfer-Encoding other than `chunked`, both Transfer-Encoding and Content-Length, more than
     one Content-Length) gets 400, and the connection is closed. HEAD works wherever GET does. Over HTTP/1.0, NDJSON ends

@@ -156,6 +156,7 @@ HandlerResult stream_query(const Services& services, QueryRequest& request, Inte
   if (!turn)
     co_return fail(ErrorCode::overloaded, "Too many results are being streamed. Retry shortly.");
   const Deadline deadline = deadline_after(request.timeout);
+  const QueryTimeout timeout(services, deadline);
   request.query.is_abandoned = context.is_abandoned;
   ReadOptions options = read_options(request, deadline, context);
   auto start = [&services, &request,
@@ -164,13 +165,13 @@ HandlerResult stream_query(const Services& services, QueryRequest& request, Inte
   };
   Result<std::unique_ptr<QueryStream>> stream =
       co_await await_result<std::unique_ptr<QueryStream>>(deadline, std::move(start));
-  if (!stream) co_return fail(stream);
+  if (!stream) co_return fail(timeout.explain(stream.error()));
   const ResultHead& head = (*stream)->head();
   const Result<void> shape =
       media == Media::csv ? Result<void>() : check_shape(request, head.columns);
   if (!shape) co_return fail(shape);
   Result<ResultChunk> first = co_await await_chunk(**stream);
-  if (!first) co_return fail(first);
+  if (!first) co_return fail(timeout.explain(first.error()));
 
   auto format = media == Media::csv ? make_csv() : make_ndjson(request.shape, head, integers);
   HttpResponse response{.content_type = format->content_type(), .index = head.index};

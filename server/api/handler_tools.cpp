@@ -79,13 +79,25 @@ HttpResponse needs_http_1_1(const HttpRequest& request, std::string_view detail)
   return response;
 }
 
+QueryTimeout::QueryTimeout(const Services& services, Deadline deadline)
+    : deadline_(deadline),
+      is_hurried_(deadline - std::chrono::steady_clock::now() <
+                  services.limits.statement_time * 9 / 10) {}
+
+Error QueryTimeout::explain(Error error) const {
+  const bool is_late = error.code == ErrorCode::statement_timeout && is_hurried_ &&
+                       std::chrono::steady_clock::now() >= deadline_;
+  if (!is_late) return error;
+  return {.code = ErrorCode::deadline_exceeded,
+          .message = "The query did not finish within timeout_ms."};
+}
+
 boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& services, Query query,
                                                              ReadOptions options) {
   query.deadline = options.deadline;
   query.is_abandoned = options.context.is_abandoned;
   const Deadline deadline = options.deadline;
-  const bool is_hurried =
-      deadline - std::chrono::steady_clock::now() < services.limits.statement_time * 9 / 10;
+  const QueryTimeout timeout(services, deadline);
   auto at_once = services.database.try_fast_query(query, options);
   auto start = [&](Database::Callback<QueryResponse> done) {
     services.database.query(std::move(query), std::move(options), std::move(done));
@@ -93,11 +105,7 @@ boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& ser
   Result<QueryResponse> answer =
       at_once ? std::move(*at_once)
               : co_await await_result<QueryResponse>(deadline, std::move(start));
-  // The statement may not be to blame, so a retry can succeed.
-  const bool is_late = !answer && answer.error().code == ErrorCode::statement_timeout &&
-                       is_hurried && std::chrono::steady_clock::now() >= deadline;
-  if (is_late)
-    co_return fail(ErrorCode::deadline_exceeded, "The query did not finish within timeout_ms.");
+  if (!answer) co_return fail(timeout.explain(std::move(answer.error())));
   co_return answer;
 }
 

@@ -58,6 +58,19 @@ boost::asio::awaitable<Result<JsonValue>> read_body(std::string_view body, JsonL
 Result<void> check_query_parameters(const HttpRequest& request,
                                     std::initializer_list<std::string_view> known);
 
+// Tells a query that ran out of its client's timeout_ms from one that is too slow for the server.
+// Only the former may succeed if it is retried. Must be created when the query begins.
+class QueryTimeout {
+ public:
+  QueryTimeout(const Services& services, Deadline deadline);
+  // Returns what the client is told about an error of the query.
+  Error explain(Error error) const;
+
+ private:
+  Deadline deadline_;
+  bool is_hurried_;
+};
+
 // Runs a query, at once if it is certain to be fast. The options' deadline and client apply to it.
 boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& services, Query query,
                                                              ReadOptions options);

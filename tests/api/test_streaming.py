@@ -194,7 +194,7 @@ def test_errors_before_the_first_byte_are_problems(server):
     started = time.monotonic()
     slow = stream(server, numbers(10**9, " WHERE i < 0").replace("SELECT i WHERE i < 0 FROM n", "SELECT i FROM n WHERE i < 0"),
                   timeout_ms=300)
-    assert_problem(slow, 422, "statement_timeout")
+    assert_problem(slow, 503, "deadline_exceeded")
     assert time.monotonic() - started < 5
 
 
