@@ -29,6 +29,7 @@ constexpr std::chrono::seconds kFinishTime{3};
 // Other processes that are stopping, too, may forward writes for a moment longer.
 constexpr std::chrono::milliseconds kQuietTime{50};
 constexpr int kLastRounds = 10;
+constexpr std::chrono::seconds kLongestQuiet{3'600};
 
 const NodeConfig* find_node(const ClusterConfig& config, const std::string& id) {
   const auto found = std::ranges::find(config.nodes, id, &NodeConfig::id);
@@ -93,18 +94,26 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
   if (!done) {
     // What is there may have changed, or only part of it was written.
     catalog_.reset();
-    std::string cause = done.error().message;
-    std::erase_if(cause, [](char c) { return c >= '0' && c <= '9'; });
-    const bool is_news = cause != failure_ && done.error().code != ErrorCode::shutting_down;
-    failure_ = std::move(cause);
-    spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
-                "the backup is not up to date: {}", done.error().message);
+    log_failure(done.error());
   } else if (failure_) {
     spdlog::info("the backup is up to date again");
     failure_.reset();
   }
   backup_failure() = done ? nullptr : std::make_shared<const std::string>(done.error().message);
   if (!done) ++failures;
+}
+
+void BackupKeeper::log_failure(const Error& error) {
+  Failure& failure = failure_ ? *failure_ : failure_.emplace(Failure{});
+  const auto now = std::chrono::steady_clock::now();
+  const bool is_news = error.message != failure.message && now >= failure.quiet_until &&
+                       error.code != ErrorCode::shutting_down;
+  spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
+              "the backup is not up to date: {}", error.message);
+  if (!is_news) return;
+  failure = {.message = error.message,
+             .quiet_until = now + failure.pause,
+             .pause = std::min(2 * failure.pause, kLongestQuiet)};
 }
 
 // Adds what a node of this process has applied. It need not be the leader for that.

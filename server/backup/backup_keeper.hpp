@@ -40,6 +40,7 @@ class BackupKeeper {
  private:
   void run(const std::stop_token& stop);
   Result<void> keep_up(const std::stop_token& stop);
+  void log_failure(const Error& error);
   void attempt(const std::function<Result<void>()>& work);
   Result<void> keep_rest(const ClusterStatus& status);
   Result<void> keep_last_writes();
@@ -74,8 +75,15 @@ class BackupKeeper {
   std::int64_t behind_since_ms_ = 0;
   // Since when the log's end could not be read. 0: it can.
   std::int64_t unfinished_since_ms_ = 0;
-  // Why the last attempt failed, if it did. Numbers are left out, because they keep changing.
-  std::optional<std::string> failure_;
+  // What the log says about the attempts that have failed since the last success.
+  struct Failure {
+    std::string message;
+    // Another message is not logged before that. The pause doubles each time, because a message may
+    // name another file at each attempt.
+    std::chrono::steady_clock::time_point quiet_until;
+    std::chrono::seconds pause{1};
+  };
+  std::optional<Failure> failure_;
   // This process has seen files of the backup.
   bool has_begun_ = false;
   // Guards the two flags below.

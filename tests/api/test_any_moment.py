@@ -2,12 +2,15 @@
 
 import concurrent.futures
 import contextlib
+import http.server
 import os
 import random
 import shutil
 import sqlite3
 import subprocess
+import threading
 import time
+import uuid
 
 import pytest
 import requests
@@ -36,6 +39,14 @@ def wait_for_backup(server):
         assert time.monotonic() < deadline, server.log()
         time.sleep(0.02)
     return index
+
+
+def write_until(server, condition):
+    deadline = time.monotonic() + PATIENCE_S
+    while not condition():
+        assert time.monotonic() < deadline, server.log()
+        server.must_write("INSERT INTO t VALUES (1)")
+        time.sleep(0.05)
 
 
 CONTENT = "SELECT group_concat(a || b) FROM (SELECT a, b FROM t ORDER BY a)"
@@ -170,20 +181,38 @@ def test_a_backup_that_fails_for_another_reason_says_so(make_server, tmp_path):
     server = make_server("--backup-to", backups, *EVERY)
     server.must_write("CREATE TABLE t (a)")
     wait_for_backup(server)
-
-    def write_until(failures):
-        deadline = time.monotonic() + PATIENCE_S
-        while metric(server, "quorate_backup_failures_total") < failures:
-            assert time.monotonic() < deadline, server.log()
-            server.must_write("INSERT INTO t VALUES (1)")
-            time.sleep(0.05)
-
     backups.rename(tmp_path / "elsewhere")
-    write_until(5)
+    write_until(server, lambda: "Its files have vanished" in server.log())
     backups.write_text("not a folder")
-    write_until(metric(server, "quorate_backup_failures_total") + 5)
-    assert server.log().count("Its files have vanished") == 1, server.log()
-    assert server.log().count("Not a directory") == 1, server.log()
+    write_until(server, lambda: "Not a directory" in server.log())
+
+
+def test_a_failure_that_names_another_file_each_time_does_not_flood_the_log(make_server):
+    class ReadOnlyBucket(http.server.BaseHTTPRequestHandler):
+        def answer(self, status, body):
+            self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            self.send_response(status)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body.encode())
+
+        def do_GET(self):
+            self.answer(200, "<ListBucketResult></ListBucketResult>")
+
+        def do_PUT(self):
+            self.answer(403, f"<Error><Message>Request {uuid.uuid4()} is denied.</Message></Error>")
+
+        do_DELETE = do_PUT
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), ReadOnlyBucket) as bucket:
+        threading.Thread(target=bucket.serve_forever, daemon=True).start()
+        keys = {"AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret",
+                "AWS_ENDPOINT_URL_S3": f"http://127.0.0.1:{bucket.server_port}"}
+        server = make_server("--backup-to", "s3://bucket", *EVERY, environment=keys)
+        server.must_write("CREATE TABLE t (a)")
+        write_until(server, lambda: metric(server, "quorate_backup_failures_total") >= 30)
+        assert 1 <= server.log().count("is denied") <= 7, server.log()
+        bucket.shutdown()
 
 
 def test_a_target_that_fails_does_not_stop_writes(make_server, tmp_path):
