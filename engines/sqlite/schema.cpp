@@ -52,7 +52,7 @@ TableColumns columns_of(SQLite::Database& database, const std::string& table) {
 
 // Returns a query for all rows, in an order that is the same on all replicas.
 std::string ordered_rows(SQLite::Database& database, const ListedTable& table) {
-  const std::string from = " FROM main." + quoted(table.name) + " NOT INDEXED";
+  const std::string from = from_table(database, table);
   if (table.name == "sqlite_sequence")
     return "SELECT name, seq FROM main.sqlite_sequence ORDER BY name, rowid";
   const TableColumns columns = columns_of(database, table.name);
@@ -126,6 +126,19 @@ std::uint64_t schema_hash(SQLite::Database& database) {
   ValueDigest digest;
   feed_schema(database, digest);
   return std::max<std::uint64_t>(digest.finish().low, 1);
+}
+
+std::string from_table(SQLite::Database& database, const ListedTable& table) {
+  const std::string from = " FROM main." + quoted(table.name);
+  // SQLite ignores NOT INDEXED for such a table.
+  if (table.without_rowid) {
+    for (SQLite::Statement index = pragma(database, "index_list", table.name);
+         index.executeStep();) {
+      if (index.getColumn("origin").getString() == "pk")
+        return from + " INDEXED BY " + quorate::quoted(index.getColumn("name").getString());
+    }
+  }
+  return from + " NOT INDEXED";
 }
 
 std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table,

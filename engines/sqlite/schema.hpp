@@ -21,6 +21,9 @@ void feed_schema(SQLite::Database& database, ValueDigest& digest);
 // Returns a hash of all user objects' definitions. Never 0.
 std::uint64_t schema_hash(SQLite::Database& database);
 
+// Returns a FROM clause that reads the table itself, and never an index instead.
+std::string from_table(SQLite::Database& database, const ListedTable& table);
+
 // Adds all rows of a table to a digest, in the order of the primary key or rowid. Returns the
 // number of rows.
 std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table, ValueDigest& digest);

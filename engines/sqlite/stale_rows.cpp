@@ -82,7 +82,8 @@ std::string is_converted(const StoredColumn& column) {
 
 // Finds what write_again() may miss: it skips some rows, and an UPDATE checks NOT NULL only for the
 // columns that it sets.
-Result<void> check_values(SQLite::Database& database, const TableShape& shape) {
+Result<void> check_values(SQLite::Database& database, const TableShape& shape,
+                          const std::string& from) {
   std::string cases;
   for (const StoredColumn& column : stored_columns(database, shape.name)) {
     // SQLite does not evaluate IS NULL for such a column.
@@ -90,8 +91,7 @@ Result<void> check_values(SQLite::Database& database, const TableShape& shape) {
     if (!column.affinity.empty()) cases += " WHEN " + is_converted(column) + " THEN 'type'";
   }
   if (cases.empty()) return {};
-  SQLite::Statement found(
-      database, "SELECT CASE" + cases + " END FROM main." + quoted(shape.name) + " NOT INDEXED");
+  SQLite::Statement found(database, "SELECT CASE" + cases + " END" + from);
   while (found.executeStep()) {
     if (found.isColumnNull(0)) continue;
     if (found.getColumn(0).getString() == "type") return would_change(shape);
@@ -101,7 +101,8 @@ Result<void> check_values(SQLite::Database& database, const TableShape& shape) {
 }
 
 // A REAL column may hold two large integers that are read as the same number.
-Result<void> check_keys(SQLite::Database& database, const TableShape& shape) {
+Result<void> check_keys(SQLite::Database& database, const TableShape& shape,
+                        const std::string& from) {
   std::string key;
   bool has_real = false;
   for (const std::size_t column : shape.key) {
@@ -109,8 +110,8 @@ Result<void> check_keys(SQLite::Database& database, const TableShape& shape) {
     has_real |= shape.columns[column].is_real;
   }
   if (!has_real) return {};
-  SQLite::Statement twins(database, "SELECT 1 FROM main." + quoted(shape.name) + " GROUP BY " +
-                                        key + " HAVING count(*) > 1");
+  SQLite::Statement twins(database,
+                          "SELECT 1" + from + " GROUP BY " + key + " HAVING count(*) > 1");
   return twins.executeStep() ? unwritable(shape, "another one has the same key") : Result<void>();
 }
 
@@ -122,7 +123,8 @@ Digest digest_rows(SQLite::Database& database, const ListedTable& table) {
 
 // Skips rows that clients cannot write as they are, either: the table needs another program's
 // function, or a VIRTUAL column fails for the row. Quorate's own backups may have those.
-Result<void> write_again(SQLite::Database& database, const TableShape& shape) {
+Result<void> write_again(SQLite::Database& database, const TableShape& shape,
+                         const std::string& from) {
   const std::string table = "main." + quoted(shape.name);
   const auto key_values = static_cast<int>(shape.key_values());
   std::string key = shape.row_id;
@@ -130,7 +132,7 @@ Result<void> write_again(SQLite::Database& database, const TableShape& shape) {
     key += (key.empty() ? "" : ", ") + quoted(shape.columns[column].name);
   const std::string sql =
       "UPDATE OR ABORT " + table + " SET " + same_value(shape) + " WHERE " + shape.where_key();
-  RawStatement keys(database.getHandle(), "SELECT " + key + " FROM " + table + " NOT INDEXED");
+  RawStatement keys(database.getHandle(), "SELECT " + key + from);
   std::optional<RawStatement> update;
   while (keys.step()) {
     try {
@@ -167,10 +169,11 @@ Result<void> settle_rows(SQLite::Database& database) {
     const TableShape* const shape = shapes.find(table.name);
     const char* const name = table.name.c_str();
     if (shape == nullptr || is_sqlite_object(name) || is_cluster_object(name)) continue;
-    if (auto fit = check_values(database, *shape); !fit) return fit;
-    if (auto fit = check_keys(database, *shape); !fit) return fit;
+    const std::string from = from_table(database, table);
+    if (auto fit = check_values(database, *shape, from); !fit) return fit;
+    if (auto fit = check_keys(database, *shape, from); !fit) return fit;
     const Digest before = digest_rows(database, table);
-    if (auto written = write_again(database, *shape); !written) return written;
+    if (auto written = write_again(database, *shape, from); !written) return written;
     if (digest_rows(database, table) != before) return would_change(*shape);
   }
   return check_sequences(database);

@@ -320,6 +320,18 @@ TEST_CASE("sqlite: a VIRTUAL column that fails for a row keeps no backup from be
         "cannot be rebuilt: UNIQUE constraint failed: t.j."}});
 }
 
+TEST_CASE("sqlite: the rows of a table without row ids are not read from an unfit index") {
+  check(
+      {{R"(CREATE TABLE t (id INT PRIMARY KEY, a, b) WITHOUT ROWID; INSERT INTO t VALUES (1, 1, 5);
+             CREATE INDEX i ON t (a); PRAGMA writable_schema = ON;
+             UPDATE sqlite_schema SET sql = 'CREATE INDEX i ON t (a, b)' WHERE name = 'i')"},
+       // The index lacks the row whose value would be converted.
+       {R"(CREATE TABLE t (id PRIMARY KEY, a, b) WITHOUT ROWID; INSERT INTO t VALUES (1, '1', 5);
+             CREATE INDEX i ON t (a) WHERE 0; PRAGMA writable_schema = ON;
+             UPDATE sqlite_schema SET sql = replace(replace(sql, ' WHERE 0', ''), ' a,', ' a INT,'))",
+        "change when they are written again"}});
+}
+
 TEST_CASE("sqlite: duplicates that a unique index lacks are named in the refusal") {
   check({{R"(CREATE TABLE t (a); CREATE INDEX i ON t (a) WHERE a > 5; INSERT INTO t VALUES (1), (1);
              PRAGMA writable_schema = ON;
