@@ -1,0 +1,32 @@
+"""What the tests of --backup-to share."""
+
+import os
+import subprocess
+import time
+
+import requests
+
+from conftest import BINARY
+
+PATIENCE_S = 60
+EVERY = ("--backup-every-ms", 50)
+
+
+def run(*arguments):
+    return subprocess.run([str(BINARY), *map(str, arguments)], capture_output=True, text=True, timeout=PATIENCE_S,
+                          env={key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")})
+
+
+def metric(server, name):
+    lines = requests.get(server.url + "/metrics", timeout=PATIENCE_S).text.splitlines()
+    return next((float(line.split()[-1]) for line in lines if line.startswith(name + " ")), 0)
+
+
+def wait_for_backup(server):
+    """Until everything that is committed now is kept."""
+    index = server.get("/v1/cluster").json()["commit_index"]
+    deadline = time.monotonic() + PATIENCE_S
+    while metric(server, "quorate_backup_index") < index:
+        assert time.monotonic() < deadline, server.log()
+        time.sleep(0.02)
+    return index
