@@ -11,6 +11,7 @@
 #include "core/storage/file.hpp"
 #include "engines/sqlite/definition_checks.hpp"
 #include "engines/sqlite/pragmas.hpp"
+#include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/stale_rows.hpp"
 #include "engines/sqlite/table_descriptions.hpp"
@@ -79,6 +80,19 @@ Result<void> check_reads(SQLite::Database& database) {
   return {};
 }
 
+// SQLite takes a table's name from its definition, and lets sqlite_master spell it in another case.
+Result<void> check_spelling(SQLite::Database& database) {
+  for (const ListedTable& table : list_tables(database.getHandle())) {
+    if (table.type == "view" || table.type == "virtual") continue;
+    const RawStatement rows(database.getHandle(), "SELECT * FROM main." + quoted(table.name));
+    const char* const defined = sqlite3_column_table_name(rows.handle(), 0);
+    if (defined == nullptr || table.name == defined) continue;
+    return fail(ErrorCode::corrupt, "The table " + std::string(defined) + " is listed as " +
+                                        table.name + " in sqlite_master. VACUUM mends that.");
+  }
+  return {};
+}
+
 Result<void> settle_indexes(SQLite::Database& database) {
   const std::string problem = repair_indexes(database);
   if (problem.empty()) return {};
@@ -127,9 +141,9 @@ Result<void> try_out(const std::filesystem::path& file) {
 }  // namespace
 
 Result<void> check_foreign(SQLite::Database& database) {
-  for (const auto check :
-       {check_encoding, check_soundness, check_cluster_names, check_virtual_tables,
-        check_rows_have_names, check_computed_values, check_reads, settle_content}) {
+  for (const auto check : {check_encoding, check_soundness, check_cluster_names,
+                           check_virtual_tables, check_rows_have_names, check_computed_values,
+                           check_reads, check_spelling, settle_content}) {
     if (auto passed = check(database); !passed) return passed;
   }
   return {};
