@@ -150,6 +150,13 @@ ChangeCapture::Table& ChangeCapture::table_named(std::string_view name) {
 void ChangeCapture::note(sqlite3* database, int operation, Table& table, std::int64_t old_id,
                          std::int64_t new_id) {
   if (guard_.refusal()) return;
+  // A statement may do without computing the index, but followers may not.
+  if (table.shape != nullptr && table.shape->has_foreign_index) {
+    guard_.stop(ErrorCode::sql_error,
+                "The statement changes a table whose index needs another program's function or "
+                "collation. Drop that index first.");
+    return;
+  }
   if (table.shape != nullptr && !table.shape->checked.empty() && operation != SQLITE_DELETE)
     check_types(database, *table.shape, operation);
   const bool has_former = operation != SQLITE_INSERT;

@@ -91,6 +91,16 @@ bool is_computed(SQLite::Database& database, const std::string& table, const std
   return false;
 }
 
+bool can_compute_indexes(SQLite::Database& database, const std::string& table) {
+  try {
+    const RawStatement only_compiled(database.getHandle(), "REINDEX main." + quoted(table));
+    return true;
+  } catch (const SQLite::Exception& failure) {
+    if (failure.getErrorCode() != SQLITE_ERROR) throw;
+    return false;
+  }
+}
+
 }  // namespace
 
 // If a key column compares 'a' equal to 'A', it is also compared exactly, so that the key 'a' does
@@ -166,6 +176,8 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
           place && !index.is_partial ? TableShape::bit(*place) : TableShape::kAllColumns;
     }
   }
+  shape->has_foreign_index =
+      shape->has_computed_index && !can_compute_indexes(database_, shape->name);
   return shape;
 }
 

@@ -79,6 +79,8 @@ struct TableShape {
   bool has_stored_number = false;
   // An index with a WHERE clause, an expression or a VIRTUAL column.
   bool has_computed_index = false;
+  // Such an index needs a function or collation that only another program has.
+  bool has_foreign_index = false;
   // Whether the table uses AUTOINCREMENT.
   bool is_autoincrement = false;
   // Columns that are part of a unique constraint, including through an expression. When rows change

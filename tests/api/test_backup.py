@@ -1,6 +1,7 @@
 """GET /v1/backup and POST /v1/restore: the content as a file, and a file as the content."""
 
 import concurrent.futures
+import contextlib
 import os
 import socket
 import sqlite3
@@ -233,3 +234,20 @@ def test_what_was_answered_under_a_key_before_is_not_known_after(own, tmp_path):
     assert own.rows("SELECT count(*) FROM t") == [[0]]
     assert own.session.post(own.url + "/v1/transactions", json=body, headers=headers).status_code == 200
     assert own.rows("SELECT count(*) FROM t") == [[1]], "its effect is gone with it, so it is run again"
+
+
+@pytest.mark.parametrize("options, delete", [("WITHOUT ROWID", "DELETE FROM t"), ("", "DELETE FROM t INDEXED BY i")])
+def test_an_index_that_needs_another_programs_function_keeps_its_table_from_changing(make_server, tmp_path, options, delete):
+    """A statement that scans the index need not compute it, but a follower must."""
+    with contextlib.closing(sqlite3.connect(tmp_path / "app.db")) as database:
+        database.create_function("app", 1, lambda value: value, deterministic=True)
+        database.executescript(f"CREATE TABLE t (a INTEGER PRIMARY KEY, b) {options}; INSERT INTO t VALUES (1, 1); "
+                               "CREATE INDEX i ON t (app(b))")
+    server = make_server()
+    assert restore(server, (tmp_path / "app.db").read_bytes()).status_code == 200
+    assert "Drop that index" in assert_problem(server.write(delete), 422, "sql_error")["detail"]
+    assert server.rows("SELECT a FROM t") == [[1]]
+    server.must_write("DROP INDEX i", "DELETE FROM t")
+    server.wait_caught_up()
+    assert server.verify()["equal"]
+    assert "quarantined" not in server.log()
