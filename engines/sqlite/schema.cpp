@@ -12,6 +12,7 @@
 #include "engines/sqlite/authorizer.hpp"
 #include "engines/sqlite/pragmas.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
+#include "engines/sqlite/table_shape.hpp"
 
 namespace quorate {
 namespace {
@@ -183,8 +184,8 @@ class WithoutChecks {
 struct Damage {
   // Up to 100.
   std::vector<std::string> problems;
-  // False if a VIRTUAL column has failed for a row, which ends the check. All pages have been
-  // checked by then, but not all indexes.
+  // False if not all indexes have been checked. A VIRTUAL column that fails for a row ends the
+  // check, but only after all pages have been checked.
   bool is_complete = true;
 };
 
@@ -212,22 +213,29 @@ Result<void> check_soundness(SQLite::Database& database) {
   return fail(ErrorCode::corrupt, "The database is damaged: " + damage.problems.front() + ".");
 }
 
-// Finds none if an index needs a function or collation that is missing here. Such an index can be
-// neither checked nor used.
+// Checks nothing if any index needs a function or collation that is missing here.
 Damage find_faults(SQLite::Database& database) {
   try {
     return find_damage(database, "integrity_check");
   } catch (const SQLite::Exception& exception) {
     if (is_database_failure(to_error(exception).code)) throw;
-    return {};
+    return {.is_complete = false};
   }
 }
 
 std::string repair_indexes(SQLite::Database& database) {
   if (const Damage found = find_faults(database); found.problems.empty() && found.is_complete)
     return {};
+  std::vector<std::string> indexes;
+  for (const ListedTable& table : list_tables(database.getHandle())) {
+    if (table.type != "table" && table.type != "shadow") continue;
+    for (SQLite::Statement list = pragma(database, "index_list", table.name); list.executeStep();)
+      indexes.push_back(list.getColumn("name").getString());
+  }
   try {
-    database.exec("REINDEX");
+    for (const std::string& index : indexes) {
+      if (can_reindex(database, index)) database.exec("REINDEX main." + quoted(index));
+    }
   } catch (const SQLite::Exception& exception) {
     if (is_database_failure(to_error(exception).code)) throw;
     return exception.what();

@@ -91,16 +91,6 @@ bool is_computed(SQLite::Database& database, const std::string& table, const std
   return false;
 }
 
-bool can_compute_indexes(SQLite::Database& database, const std::string& table) {
-  try {
-    const RawStatement only_compiled(database.getHandle(), "REINDEX main." + quoted(table));
-    return true;
-  } catch (const SQLite::Exception& failure) {
-    if (failure.getErrorCode() != SQLITE_ERROR) throw;
-    return false;
-  }
-}
-
 }  // namespace
 
 // If a key column compares 'a' equal to 'A', it is also compared exactly, so that the key 'a' does
@@ -176,8 +166,7 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
           place && !index.is_partial ? TableShape::bit(*place) : TableShape::kAllColumns;
     }
   }
-  shape->has_foreign_index =
-      shape->has_computed_index && !can_compute_indexes(database_, shape->name);
+  shape->has_foreign_index = shape->has_computed_index && !can_reindex(database_, shape->name);
   return shape;
 }
 
@@ -268,6 +257,16 @@ bool TableShapes::is_unfit_default(const std::string& bytes) {
   RawStatement stored(scratch_->getHandle(), "SELECT c FROM d");
   if (stored.step()) put_canonical(written, stored.column(0));
   return written != bytes;
+}
+
+bool can_reindex(SQLite::Database& database, const std::string& name) {
+  try {
+    const RawStatement only_compiled(database.getHandle(), "REINDEX main." + quoted(name));
+    return true;
+  } catch (const SQLite::Exception& failure) {
+    if (failure.getErrorCode() != SQLITE_ERROR) throw;
+    return false;
+  }
 }
 
 std::string find_unaddressable_table(SQLite::Database& database) {

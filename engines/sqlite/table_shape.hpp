@@ -122,6 +122,10 @@ class TableShapes {
   std::optional<SQLite::Database> scratch_;
 };
 
+// Returns false if this index, or one of this table, needs a function or collation that is missing
+// here. Throws SQLite::Exception.
+bool can_reindex(SQLite::Database& database, const std::string& name);
+
 // Returns a table whose changes cannot be replicated, because its columns hide all names of the
 // rowid or leave no room for it; empty if there is none. Throws SQLite::Exception.
 std::string find_unaddressable_table(SQLite::Database& database);

@@ -83,6 +83,11 @@ TEST_CASE("sqlite: collations and functions that only another program has") {
        "('x'), ('y')",
        "LOCALIZED"},
       {"CREATE TABLE t (a); CREATE INDEX i ON t (app(a)); INSERT INTO t VALUES (1), (2)"},
+      // It does not keep the other indexes from being checked.
+      {"CREATE TABLE t (a); CREATE INDEX i ON t (app(a)); CREATE INDEX j ON t (a) WHERE 0; "
+       "INSERT INTO t VALUES ('{'); PRAGMA writable_schema = ON; "
+       "UPDATE sqlite_schema SET sql = 'CREATE INDEX j ON t (json(a))' WHERE name = 'j'",
+       "cannot be rebuilt: malformed JSON"},
       {"CREATE TABLE t (a, b AS (app(a))); INSERT INTO t (a) VALUES (1), (2)", "app"},
       {"CREATE TABLE t (a, b AS (app(a)) STORED); INSERT INTO t (a) VALUES (1), (2)"},
       {"CREATE TABLE t (a CHECK (app(a))); INSERT INTO t (a) VALUES (1), (2)"},
