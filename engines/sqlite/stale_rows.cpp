@@ -121,6 +121,19 @@ Digest digest_rows(SQLite::Database& database, const ListedTable& table) {
   return digest.finish();
 }
 
+// For a table that needs another program's function. Once the index or column that needs it is
+// dropped, rows can be written, and a STORED column that is out of date would do harm.
+Result<void> skip_table(SQLite::Database& database, const TableShape& shape,
+                        const std::string& why) {
+  int stored = 0;
+  for (SQLite::Statement info = pragma(database, "table_xinfo", shape.name); info.executeStep();)
+    stored += info.getColumn("hidden").getInt() == kStoredColumn ? 1 : 0;
+  if (stored == 0 || (stored == 1 && !shape.has_foreign_index)) return {};
+  return fail(ErrorCode::sql_error, "The STORED columns of the table " + shape.name +
+                                        " cannot be checked: " + why +
+                                        ". Drop the index or column that needs this first.");
+}
+
 // Skips rows that clients cannot write as they are, either: the table needs another program's
 // function, or a VIRTUAL column fails for the row. Quorate's own backups may have those.
 Result<void> write_again(SQLite::Database& database, const TableShape& shape,
@@ -145,7 +158,7 @@ Result<void> write_again(SQLite::Database& database, const TableShape& shape,
     } catch (const SQLite::Exception& failure) {
       const int code = failure.getExtendedErrorCode();
       if (code == SQLITE_CORRUPT_INDEX || is_database_failure(to_error(failure).code)) throw;
-      if (!update) break;
+      if (!update) return skip_table(database, shape, failure.what());
       if ((code & 0xff) == SQLITE_CONSTRAINT && code != SQLITE_CONSTRAINT_DATATYPE)
         return unwritable(shape, failure.what());
     }

@@ -90,6 +90,11 @@ TEST_CASE("sqlite: collations and functions that only another program has") {
        "cannot be rebuilt: malformed JSON"},
       {"CREATE TABLE t (a, b AS (app(a))); INSERT INTO t (a) VALUES (1), (2)", "app"},
       {"CREATE TABLE t (a, b AS (app(a)) STORED); INSERT INTO t (a) VALUES (1), (2)"},
+      {"CREATE TABLE t (a, b AS (a) STORED); CREATE INDEX i ON t (app(a)); INSERT INTO t VALUES "
+       "(1)",
+       "cannot be checked"},
+      {"CREATE TABLE t (a, b AS (a) STORED, c AS (app(a)) STORED); INSERT INTO t VALUES (1)",
+       "cannot be checked"},
       {"CREATE TABLE t (a CHECK (app(a))); INSERT INTO t (a) VALUES (1), (2)"},
       {"CREATE TABLE t (a); CREATE TRIGGER x AFTER INSERT ON t BEGIN SELECT app(1); END"},
       {"CREATE VIEW v AS SELECT app(1); CREATE VIEW w AS SELECT * FROM gone"},
