@@ -127,6 +127,7 @@ def test_any_sqlite_database_can_be_restored_also_in_many_pieces(own, tmp_path):
 def test_a_database_of_another_cluster_leaves_its_identity_behind(own, make_server, tmp_path):
     other = make_server(folder="other")
     other.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY, v)", "INSERT INTO t VALUES (1, 'other')")
+    other.wait_caught_up()  # n1 may be a follower
     assert other.stop() == 0
     before = own.get("/v1/cluster").json()["cluster_id"]
     response = restore(own, other.database("n1").read_bytes())
