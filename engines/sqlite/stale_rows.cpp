@@ -159,7 +159,9 @@ Result<void> write_again(SQLite::Database& database, const TableShape& shape,
       const int code = failure.getExtendedErrorCode();
       if (code == SQLITE_CORRUPT_INDEX || is_database_failure(to_error(failure).code)) throw;
       if (!update) return skip_table(database, shape, failure.what());
-      if ((code & 0xff) == SQLITE_CONSTRAINT && code != SQLITE_CONSTRAINT_DATATYPE)
+      if (code == SQLITE_CONSTRAINT_DATATYPE) continue;
+      const bool has_only_stored = shape.has_generated_columns && !shape.has_virtual_columns;
+      if ((code & 0xff) == SQLITE_CONSTRAINT || has_only_stored)
         return unwritable(shape, failure.what());
     }
   }

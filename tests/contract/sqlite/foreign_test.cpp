@@ -186,6 +186,9 @@ TEST_CASE("sqlite: schemas that no statement could have made") {
       {"CREATE TABLE w (rowid, _rowid_, oid, PRIMARY KEY (oid DESC, rowid)) WITHOUT ROWID; "
        "INSERT INTO w VALUES (1, 2, 3)"},
       {"CREATE TABLE v (rowid, _rowid_, oid)", "row id"},
+      {"CREATE TABLE t (a, s AS (hex(a)) STORED); INSERT INTO t VALUES ('{'); PRAGMA "
+       "writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'hex', 'json')",
+       "malformed JSON"},
       {"CREATE TABLE t (a); PRAGMA writable_schema = ON; UPDATE sqlite_schema SET name = 'T'",
        "t is listed as T"},
   });
