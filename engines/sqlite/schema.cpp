@@ -133,10 +133,8 @@ std::string from_table(SQLite::Database& database, const ListedTable& table) {
   const std::string from = " FROM main." + quoted(table.name);
   // SQLite ignores NOT INDEXED for such a table.
   if (table.without_rowid) {
-    for (SQLite::Statement index = pragma(database, "index_list", table.name);
-         index.executeStep();) {
-      if (index.getColumn("origin").getString() == "pk")
-        return from + " INDEXED BY " + quorate::quoted(index.getColumn("name").getString());
+    for (const ListedIndex& index : indexes_of(database, table.name)) {
+      if (index.is_key) return from + " INDEXED BY " + quorate::quoted(index.name);
     }
   }
   return from + " NOT INDEXED";
@@ -229,8 +227,7 @@ std::string repair_indexes(SQLite::Database& database) {
   std::vector<std::string> indexes;
   for (const ListedTable& table : list_tables(database.getHandle())) {
     if (table.type != "table" && table.type != "shadow") continue;
-    for (SQLite::Statement list = pragma(database, "index_list", table.name); list.executeStep();)
-      indexes.push_back(list.getColumn("name").getString());
+    for (const ListedIndex& index : indexes_of(database, table.name)) indexes.push_back(index.name);
   }
   try {
     for (const std::string& index : indexes) {

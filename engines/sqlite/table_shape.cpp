@@ -57,26 +57,6 @@ bool has_real_affinity(std::string type) {
   return has_any({"REAL", "FLOA", "DOUB"}) && !has_any({"INT", "CHAR", "CLOB", "TEXT", "BLOB"});
 }
 
-struct Index {
-  std::string name;
-  bool is_unique;
-  // Belongs to the PRIMARY KEY.
-  bool is_key;
-  bool is_partial;
-};
-
-std::vector<Index> indexes_of(SQLite::Database& database, const std::string& table) {
-  std::vector<Index> indexes;
-  SQLite::Statement list = pragma(database, "index_list", table);
-  while (list.executeStep()) {
-    indexes.push_back({.name = list.getColumn(1).getString(),
-                       .is_unique = list.getColumn(2).getInt() != 0,
-                       .is_key = list.getColumn(3).getString() == "pk",
-                       .is_partial = list.getColumn(4).getInt() != 0});
-  }
-  return indexes;
-}
-
 // Whether the index has an expression or a VIRTUAL column.
 bool is_computed(SQLite::Database& database, const std::string& table, const std::string& index) {
   std::vector<int> columns;
@@ -130,8 +110,8 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
   shape->name = listed->name;
   const bool has_row_id = !listed->without_rowid;
   const std::vector<int> key = describe_columns(*shape, listed->is_strict);
-  const std::vector<Index> indexes = indexes_of(database_, table);
-  const auto key_index = std::ranges::find(indexes, true, &Index::is_key);
+  const std::vector<ListedIndex> indexes = indexes_of(database_, table);
+  const auto key_index = std::ranges::find(indexes, true, &ListedIndex::is_key);
   if (!has_row_id) {
     const IndexKey index = key_of_index(database_, *shape, key_index->name);
     for (const auto& place : index.places)
@@ -158,7 +138,7 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
   } else if (shape->row_id.empty() || shape->columns.size() >= kMaxColumns) {
     return nullptr;
   }
-  for (const Index& index : indexes) {
+  for (const ListedIndex& index : indexes) {
     shape->has_computed_index |= index.is_partial || is_computed(database_, table, index.name);
     if (!index.is_unique || (index.is_key && !has_row_id)) continue;
     for (const auto& place : key_of_index(database_, *shape, index.name).places) {
@@ -257,6 +237,18 @@ bool TableShapes::is_unfit_default(const std::string& bytes) {
   RawStatement stored(scratch_->getHandle(), "SELECT c FROM d");
   if (stored.step()) put_canonical(written, stored.column(0));
   return written != bytes;
+}
+
+std::vector<ListedIndex> indexes_of(SQLite::Database& database, const std::string& table) {
+  std::vector<ListedIndex> indexes;
+  SQLite::Statement list = pragma(database, "index_list", table);
+  while (list.executeStep()) {
+    indexes.push_back({.name = list.getColumn(1).getString(),
+                       .is_unique = list.getColumn(2).getInt() != 0,
+                       .is_key = list.getColumn(3).getString() == "pk",
+                       .is_partial = list.getColumn(4).getInt() != 0});
+  }
+  return indexes;
 }
 
 bool can_reindex(SQLite::Database& database, const std::string& name) {

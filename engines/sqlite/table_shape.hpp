@@ -122,6 +122,17 @@ class TableShapes {
   std::optional<SQLite::Database> scratch_;
 };
 
+struct ListedIndex {
+  std::string name;
+  bool is_unique;
+  // Belongs to the PRIMARY KEY.
+  bool is_key;
+  bool is_partial;
+};
+
+// Throws SQLite::Exception.
+std::vector<ListedIndex> indexes_of(SQLite::Database& database, const std::string& table);
+
 // Returns false if this index, or one of this table, needs a function or collation that is missing
 // here. Throws SQLite::Exception.
 bool can_reindex(SQLite::Database& database, const std::string& name);
