@@ -1,8 +1,10 @@
 # One folder per kind of test; each makes its own executable and add_test()s it, and `./dev test` runs them by folder.
 
-# The main() of every doctest executable.
+# The main() of a doctest executable, without and with the engines.
 add_library(doctest_main STATIC doctest_main.cpp)
 target_link_libraries(doctest_main PUBLIC doctest::doctest)
+add_library(engine_main STATIC engine_main.cpp)
+target_link_libraries(engine_main PUBLIC doctest::doctest PRIVATE quorate_engines)
 
 file(GLOB groups CONFIGURE_DEPENDS */CMakeLists.txt)
 foreach(group ${groups})

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <mutex>
+#include <stdexcept>
 
 #include "engines/sqlite/mapping_guard.hpp"
 #include "engines/sqlite/repeatable.hpp"
@@ -35,7 +36,8 @@ void prepare_once() {
   // for every allocation.
   sqlite3_config(SQLITE_CONFIG_STMTJRNL_SPILL, kSavepointSpillBytes);
   sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
-  install_counted_memory();
+  if (install_counted_memory() != SQLITE_OK)
+    throw std::logic_error("SQLite was used before prepare_sqlite(), so requests have no limits.");
   guard_mappings();
   install_repeatable_clock();
   setenv("TZ", "UTC0", 1);

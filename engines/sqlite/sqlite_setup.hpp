@@ -5,7 +5,7 @@
 
 namespace quorate {
 
-// Must be called before any connection is opened; only the first call has an effect. Also makes
+// Must be called before SQLite is used, or it throws; only the first call has an effect. Also makes
 // 'localtime' mean UTC, so that results do not depend on which node is the leader.
 void prepare_sqlite();
 

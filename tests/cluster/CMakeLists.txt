@@ -1,6 +1,6 @@
 # Whole clusters on real SQLite files, in one process.
 add_executable(cluster_tests embedded_cluster_test.cpp files_test.cpp distrusted_copies_test.cpp harness.cpp)
-target_link_libraries(cluster_tests PRIVATE doctest_main quorate_server SQLiteCpp)
+target_link_libraries(cluster_tests PRIVATE engine_main quorate_server SQLiteCpp)
 
 # Takes the place of this release in test_upgrades.py, and is replaced by it.
 add_executable(quorate-next next_release.cpp ${PROJECT_SOURCE_DIR}/server/main.cpp)

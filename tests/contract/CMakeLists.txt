@@ -41,5 +41,5 @@ add_executable(contract_tests
   sqlite/self_damage_test.cpp
   sqlite/statement_test.cpp
 )
-target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 doctest_main)
+target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 engine_main)
 add_test(NAME contract COMMAND contract_tests)
