@@ -140,15 +140,19 @@ std::string from_table(SQLite::Database& database, const ListedTable& table) {
   return from + " NOT INDEXED";
 }
 
-std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table,
-                         ValueDigest& digest) {
-  SQLite::Statement rows(database, ordered_rows(database, table));
+std::uint64_t feed_rows(SQLite::Database& database, const std::string& query, ValueDigest& digest) {
+  SQLite::Statement rows(database, query);
   std::uint64_t count = 0;
   while (rows.executeStep()) {
     ++count;
     for (int i = 0; i < rows.getColumnCount(); ++i) feed_column(digest, rows.getColumn(i));
   }
   return count;
+}
+
+std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table,
+                         ValueDigest& digest) {
+  return feed_rows(database, ordered_rows(database, table), digest);
 }
 
 // Returns false for problems that ordinary statements can cause in a sound database: ALTER TABLE

@@ -2,7 +2,9 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -11,6 +13,7 @@
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/schema.hpp"
 #include "engines/sqlite/sqlite_error.hpp"
+#include "engines/sqlite/statement_text.hpp"
 #include "engines/sqlite/table_shape.hpp"
 
 namespace quorate {
@@ -39,22 +42,26 @@ std::unexpected<Error> unwritable(const TableShape& shape, const std::string& wh
                                         ". Mend or delete it first.");
 }
 
-struct StoredColumn {
+struct Column {
+  std::string name;
   // As an SQL expression that needs no collation of another program.
   std::string value;
+  // As in pragmas.hpp.
+  int kind = kOrdinaryColumn;
   bool is_required = false;
   // "INT", "NUM", "REAL", "TEXT" or empty.
   std::string affinity = {};
 };
 
-std::vector<StoredColumn> stored_columns(SQLite::Database& database, const std::string& table) {
-  std::vector<StoredColumn> columns;
+std::vector<Column> columns_of(SQLite::Database& database, const std::string& table) {
+  std::vector<Column> columns;
   std::string list;
   for (SQLite::Statement info = pragma(database, "table_xinfo", table); info.executeStep();) {
-    if (info.getColumn("hidden").getInt() == kVirtualColumn) continue;
-    columns.push_back(
-        {.value = quorate::quoted(info.getColumn("name").getString()) + " COLLATE BINARY",
-         .is_required = info.getColumn("notnull").getInt() != 0});
+    const std::string name = info.getColumn("name").getString();
+    columns.push_back({.name = name,
+                       .value = quoted(name) + " COLLATE BINARY",
+                       .kind = info.getColumn("hidden").getInt(),
+                       .is_required = info.getColumn("notnull").getInt() != 0});
     list += (list.empty() ? "" : ", ") + columns.back().value;
   }
   // The columns of such a table have their affinities as their types.
@@ -66,8 +73,17 @@ std::vector<StoredColumn> stored_columns(SQLite::Database& database, const std::
   return columns;
 }
 
+// Returns "c1, c2, ...".
+std::string list_of(const std::vector<Column>& columns, int kind) {
+  std::string list;
+  for (const Column& column : columns) {
+    if (column.kind == kind) list += (list.empty() ? "" : ", ") + quoted(column.name);
+  }
+  return list;
+}
+
 // Returns a condition for the values that the column would convert.
-std::string is_converted(const StoredColumn& column) {
+std::string is_converted(const Column& column) {
   const std::string type = "typeof(" + column.value + ")";
   if (column.affinity == "TEXT") return type + " IN ('integer', 'real')";
   const auto equals = [&column](const char* cast) {
@@ -83,9 +99,10 @@ std::string is_converted(const StoredColumn& column) {
 // Finds what write_again() may miss: it skips some rows, and an UPDATE checks NOT NULL only for the
 // columns that it sets.
 Result<void> check_values(SQLite::Database& database, const TableShape& shape,
-                          const std::string& from) {
+                          const std::vector<Column>& columns, const std::string& from) {
   std::string cases;
-  for (const StoredColumn& column : stored_columns(database, shape.name)) {
+  for (const Column& column : columns) {
+    if (column.kind == kVirtualColumn) continue;
     // SQLite does not evaluate IS NULL for such a column.
     if (column.is_required) cases += " WHEN typeof(" + column.value + ") = 'null' THEN 'null'";
     if (!column.affinity.empty()) cases += " WHEN " + is_converted(column) + " THEN 'type'";
@@ -121,23 +138,69 @@ Digest digest_rows(SQLite::Database& database, const ListedTable& table) {
   return digest.finish();
 }
 
-// For a table that needs another program's function. Once the index or column that needs it is
-// dropped, rows can be written, and a STORED column that is out of date would do harm.
-Result<void> skip_table(SQLite::Database& database, const TableShape& shape,
-                        const std::string& why) {
-  int stored = 0;
-  for (SQLite::Statement info = pragma(database, "table_xinfo", shape.name); info.executeStep();)
-    stored += info.getColumn("hidden").getInt() == kStoredColumn ? 1 : 0;
-  if (stored == 0 || (stored == 1 && !shape.has_foreign_index)) return {};
-  return fail(ErrorCode::sql_error, "The STORED columns of the table " + shape.name +
-                                        " cannot be checked: " + why +
-                                        ". Drop the index or column that needs this first.");
+// Creates temp.bare, which computes the same STORED columns as the table. It has no constraint or
+// index, and only the VIRTUAL columns that those need, so nothing else can refuse a row.
+void create_bare_table(SQLite::Database& database, const std::string& table,
+                       const std::vector<Column>& columns) {
+  SQLite::Statement found(database,
+                          "SELECT sql FROM main.sqlite_master WHERE rootpage > 0 AND "
+                          "type = 'table' COLLATE NOCASE AND name = ?");
+  found.bind(1, table);
+  found.executeStep();
+  const std::string definition = found.getColumn(0).getString();
+  const std::vector<std::string_view> expressions = generated_expressions(definition);
+  std::string list;
+  std::size_t generated = 0;
+  for (const Column& column : columns) {
+    const char* collation = "BINARY";
+    sqlite3_table_column_metadata(database.getHandle(), "main", table.c_str(), column.name.c_str(),
+                                  nullptr, &collation, nullptr, nullptr, nullptr);
+    list += (list.empty() ? "" : ", ") + quoted(column.name) + " " + column.affinity + " COLLATE " +
+            quoted(collation);
+    if (column.kind != kOrdinaryColumn) list += " AS " + std::string(expressions.at(generated++));
+    if (column.kind == kStoredColumn) list += " STORED";
+  }
+  database.exec("CREATE TEMP TABLE bare (" + list + ")");
+  // SQLite keeps a column that another one needs.
+  for (const Column& column : std::views::reverse(columns)) {
+    if (column.kind == kVirtualColumn)
+      database.tryExec("ALTER TABLE temp.bare DROP COLUMN " + quoted(column.name));
+  }
+}
+
+Digest digest_query(SQLite::Database& database, const std::string& sql) {
+  ValueDigest digest;
+  feed_rows(database, sql, digest);
+  return digest.finish();
+}
+
+// For a table with rows that cannot be written now. They can be once the obstacle is gone, and a
+// STORED column that is out of date would then do harm.
+Result<void> check_stored_columns(SQLite::Database& database, const TableShape& shape,
+                                  const std::vector<Column>& columns, const std::string& from) {
+  const std::string stored = list_of(columns, kStoredColumn);
+  if (stored.empty()) return {};
+  const std::string ordinary = list_of(columns, kOrdinaryColumn);
+  try {
+    create_bare_table(database, shape.name, columns);
+    database.exec("INSERT INTO temp.bare (" + ordinary + ") SELECT " + ordinary + from);
+  } catch (const SQLite::Exception& failure) {
+    if (is_database_failure(to_error(failure).code)) throw;
+    return fail(ErrorCode::sql_error, "The STORED columns of the table " + shape.name +
+                                          " cannot be computed: " + failure.what() +
+                                          ". Mend the rows, or drop the column that fails.");
+  }
+  const bool is_current = digest_query(database, "SELECT " + stored + from) ==
+                          digest_query(database, "SELECT " + stored + " FROM temp.bare");
+  database.exec("DROP TABLE temp.bare");
+  return is_current ? Result<void>() : would_change(shape);
 }
 
 // Skips rows that clients cannot write as they are, either: the table needs another program's
-// function, or a VIRTUAL column fails for the row. Quorate's own backups may have those.
+// function, or a VIRTUAL column or a STRICT type fails for the row. Quorate's own backups may have
+// those.
 Result<void> write_again(SQLite::Database& database, const TableShape& shape,
-                         const std::string& from) {
+                         const std::vector<Column>& columns, const std::string& from) {
   const std::string table = "main." + quoted(shape.name);
   const auto key_values = static_cast<int>(shape.key_values());
   std::string key = shape.row_id;
@@ -147,6 +210,7 @@ Result<void> write_again(SQLite::Database& database, const TableShape& shape,
       "UPDATE OR ABORT " + table + " SET " + same_value(shape) + " WHERE " + shape.where_key();
   RawStatement keys(database.getHandle(), "SELECT " + key + from);
   std::optional<RawStatement> update;
+  bool has_skipped = false;
   while (keys.step()) {
     try {
       if (!update) update.emplace(database.getHandle(), sql);
@@ -158,14 +222,18 @@ Result<void> write_again(SQLite::Database& database, const TableShape& shape,
     } catch (const SQLite::Exception& failure) {
       const int code = failure.getExtendedErrorCode();
       if (code == SQLITE_CORRUPT_INDEX || is_database_failure(to_error(failure).code)) throw;
-      if (!update) return skip_table(database, shape, failure.what());
-      if (code == SQLITE_CONSTRAINT_DATATYPE) continue;
-      const bool has_only_stored = shape.has_generated_columns && !shape.has_virtual_columns;
-      if ((code & 0xff) == SQLITE_CONSTRAINT || has_only_stored)
+      if ((code & 0xff) == SQLITE_CONSTRAINT && code != SQLITE_CONSTRAINT_DATATYPE)
         return unwritable(shape, failure.what());
+      has_skipped = true;
+      if (!update) break;
     }
   }
-  return {};
+  keys.reset();
+  // If the only STORED column needs the missing function, no row is written until it is dropped.
+  if (!update && !shape.has_foreign_index &&
+      std::ranges::count(columns, kStoredColumn, &Column::kind) == 1)
+    return {};
+  return has_skipped ? check_stored_columns(database, shape, columns, from) : Result<void>();
 }
 
 Result<void> check_sequences(SQLite::Database& database) {
@@ -185,10 +253,11 @@ Result<void> settle_rows(SQLite::Database& database) {
     const char* const name = table.name.c_str();
     if (shape == nullptr || is_sqlite_object(name) || is_cluster_object(name)) continue;
     const std::string from = from_table(database, table);
-    if (auto fit = check_values(database, *shape, from); !fit) return fit;
+    const std::vector<Column> columns = columns_of(database, table.name);
+    if (auto fit = check_values(database, *shape, columns, from); !fit) return fit;
     if (auto fit = check_keys(database, *shape, from); !fit) return fit;
     const Digest before = digest_rows(database, table);
-    if (auto written = write_again(database, *shape, from); !written) return written;
+    if (auto written = write_again(database, *shape, columns, from); !written) return written;
     if (digest_rows(database, table) != before) return would_change(*shape);
   }
   return check_sequences(database);

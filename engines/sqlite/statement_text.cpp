@@ -235,6 +235,17 @@ bool may_generate_columns(std::string_view sql) {
   return false;
 }
 
+std::vector<std::string_view> generated_expressions(std::string_view definition) {
+  std::vector<std::string_view> expressions;
+  const char* begin = nullptr;
+  int depth = 0;
+  for (const std::string_view token : computing_tokens(definition, false)) {
+    if (token == "(" && depth++ == 0) begin = token.data();
+    if (token == ")" && --depth == 0) expressions.emplace_back(begin, token.data() + 1);
+  }
+  return expressions;
+}
+
 bool stores_built_json(std::string_view sql, bool is_index) {
   constexpr std::array kBuilders{"array", "insert", "object", "quote", "replace", "set"};
   const auto builds = [&](const std::string& name) {

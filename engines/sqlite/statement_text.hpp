@@ -57,6 +57,9 @@ std::size_t comparisons_of(std::string_view sql);
 // Returns true if the text has "AS (", as each generated column does.
 bool may_generate_columns(std::string_view sql);
 
+// Returns the expression of each generated column in the definition of a table, in parentheses.
+std::vector<std::string_view> generated_expressions(std::string_view definition);
+
 // Whether the definition of an index, or a generated column in that of a table, calls a function
 // that builds JSON from values.
 bool stores_built_json(std::string_view sql, bool is_index);
