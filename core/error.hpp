@@ -45,7 +45,7 @@ enum class ErrorCode {
   overloaded,
   // No leader was found before the deadline.
   no_leader,
-  // dual_write: a node refused or did not respond; `node` names it.
+  // A node cannot do its part now, for example in dual_write; `node` may name it.
   node_unavailable,
   // dual_write: the data of a node differs from the leader's; `node` names it.
   replica_mismatch,

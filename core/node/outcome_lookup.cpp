@@ -47,14 +47,14 @@ std::optional<Result<WriteReceipt>> OutcomeLookup::outcome_of(const Submission& 
     if (!kept) return fail(kept);
     if (*kept) return std::move(**kept);
     if (!transaction.forwarded || submission.since >= restored_at_) return std::nullopt;
-    return fail(ErrorCode::leadership_lost,
+    return fail(ErrorCode::node_unavailable,
                 "The database was restored while the transaction was under way. It may be in the "
                 "restored content.",
                 Outcome::unknown);
   }
   if (transaction.forwarded && !recent_.reaches_back_to(submission.since)) {
     return fail(
-        ErrorCode::leadership_lost,
+        ErrorCode::node_unavailable,
         "The leader cannot tell whether the transaction has run: it has restarted, or applied too "
         "much else, since the transaction was sent.",
         Outcome::unknown);

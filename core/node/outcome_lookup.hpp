@@ -29,7 +29,8 @@ class OutcomeLookup {
   // transaction has to be run. This takes all committed transactions into account, because no other
   // batch is in flight while one is being prepared. Error: idempotency_key_reused.
   Result<std::optional<WriteReceipt>> outcome_under(const IdempotencyKey& key) const;
-  // Returns the outcome of a transaction that already has one, or nullopt if it has to be run.
+  // Returns the outcome of a transaction that already has one, or nullopt if it has to be run. If
+  // this leader cannot tell, it never will, so its error does not make the sender try again.
   std::optional<Result<WriteReceipt>> outcome_of(const Submission& submission) const;
   // Answers a write that was sent to this node as the leader of `term`, which it is not. The write
   // was not applied, unless another copy of the message may have arrived earlier. Copies that

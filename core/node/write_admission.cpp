@@ -52,9 +52,6 @@ std::vector<Submission> WritePipeline::admitted(std::vector<Submission> submissi
     const Transaction& transaction = submission.transaction;
     const bool is_next = order_.admit(submission.place);
     if (auto outcome = outcomes_.outcome_of(submission)) {
-      // Its sender will try again.
-      if (!*outcome && outcome->error().code == ErrorCode::leadership_lost)
-        order_.postpone(submission.place);
       // A key may be free again by now, so this answer must be confirmed. Any other known outcome
       // is final.
       const bool may_change =

@@ -61,7 +61,9 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
      "number of seconds in Retry-After. GET /v1/cluster shows the state of each node."},
     {"node_unavailable", 503, "Node unavailable",
      "In dual_write mode every data node must take part, and `node` did not: nothing was applied "
-     "on any node. Or the node you asked is down or catching up. Retry later, or ask another node. "
+     "on any node. Or the node you asked is down or catching up. Or the leader cannot tell whether "
+     "the transaction has run, for example after a restore; then `outcome` is unknown. "
+     "Retry later, or ask another node. "
      "An operator can bring the node back, or switch the mode to quorum."},
     {"replica_mismatch", 500, "Replica mismatch",
      "A replica holds other data than the leader, so dual_write could not apply the transaction on "

@@ -1,6 +1,7 @@
 """The lines of a stream of transactions run in their order, whatever happens to the cluster meanwhile."""
 
 import concurrent.futures
+import itertools
 import json
 import time
 
@@ -85,3 +86,33 @@ def test_lines_that_wait_in_vain_blame_no_leader(make_cluster):
     lines = [line(QUICK, 0)] * 100 + ([line(SLOW, 0)] * 3 + [line(QUICK, 0, timeout_ms=100)] * 20) * 3
     assert "leader changed" not in json.dumps(stream(cluster["n2"], b"".join(lines)))
     assert "leader changed" not in cluster["n1"].log()
+
+
+@pytest.mark.parametrize("has_keys", [False, True])
+def test_a_restore_holds_up_no_line_until_its_deadline(make_cluster, has_keys):
+    cluster = make_cluster(3, flags=PATIENT)
+    cluster["n1"].must_write(TABLE)
+    backup = cluster["n1"].request("GET", "/v1/backup").content
+
+    def body(pool):
+        restored, rounds_after = None, 0
+        for first in itertools.count(0, 50):
+            yield b"".join(line(QUICK, i, **({"idempotency_key": f"k{i}"} if has_keys else {}))
+                           for i in range(first, first + 50))
+            time.sleep(0.002 if restored is None or not restored.done() else 0.02)
+            restored = restored or pool.submit(requests.post, cluster["n1"].url + "/v1/restore", data=backup, timeout=60,
+                                               headers={"Content-Type": "application/octet-stream"})
+            rounds_after += restored.done()
+            if rounds_after == 20:
+                restores.append(restored.result())
+                return
+
+    restores = []
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        *outcomes, _ = stream(cluster["n2"], body(pool))
+    assert restores[0].status_code == 200
+    assert "deadline" not in json.dumps([outcome for outcome in outcomes if "error" in outcome])
+    restored_at = restores[0].json()["index"]
+    seen = lines_seen(cluster["n2"])
+    assert seen == sorted(set(seen))
+    assert {i for i, outcome in enumerate(outcomes) if outcome.get("index", 0) > restored_at} <= set(seen)
