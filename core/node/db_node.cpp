@@ -26,7 +26,7 @@ DbNode::~DbNode() {
   writes_.fail_deciding("stopped");
   const Error stopped{.code = ErrorCode::shutting_down,
                       .message = "Node " + id() + " has stopped."};
-  reads_.fail_all(stopped);
+  reads_.fail_all();
   verifier_.fail_all(stopped);
   members_.fail_all(stopped);
   if (!untouched.empty()) node_.options.observer.on_returned(std::move(untouched));

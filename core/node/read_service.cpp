@@ -47,6 +47,12 @@ std::optional<Result<QueryResult>> read_at_once_with(Reader& reader, const Query
   return to_rows(*schema, query);
 }
 
+// Only the node has stopped, for example to put restored content in place. The process may go on.
+Error interrupted() {
+  return {.code = ErrorCode::node_unavailable,
+          .message = "The node stopped before the query was done. Retry shortly."};
+}
+
 constexpr std::int64_t kResponsiveUs = 300'000;
 constexpr std::int64_t kCopyPatienceUs = 1'000'000;
 // Limited because each one has its own page cache.
@@ -170,6 +176,10 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
     }
   }
   for (auto& [index, waiter] : late) {
+    if (waiter.deadline_us > now_us) {
+      waiter.then(fail(interrupted()));
+      continue;
+    }
     std::string why = "Node " + node_.id() + " has applied index " +
                       std::to_string(node_.applied.index) + " and did not reach " +
                       std::to_string(index) + " in time.";
@@ -179,8 +189,8 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
   streams_.end_expired(now_us, is_disk_full);
 }
 
-void ReadService::fail_all(const Error& why) {
-  for (auto& [index, waiter] : std::exchange(waiters_, {})) waiter.then(fail(why));
+void ReadService::fail_all() {
+  for (auto& [index, waiter] : std::exchange(waiters_, {})) waiter.then(fail(interrupted()));
 }
 
 Result<QueryResponse> ReadService::run_query(Query& query) {
@@ -193,11 +203,7 @@ Result<QueryResponse> ReadService::run_query(Query& query) {
   query_times_.record(query.sql, node_.options.readers.now_us() - begin);
   give_back_reader(std::move(*reader));
   if (!result && result.error().code == ErrorCode::corrupt) verifier_.suspect_copy();
-  if (!result && result.error().code == ErrorCode::shutting_down) {
-    // Only the node has stopped; the process may go on.
-    result.error() = {.code = ErrorCode::node_unavailable,
-                      .message = "The node stopped while the query ran."};
-  }
+  if (!result && result.error().code == ErrorCode::shutting_down) return fail(interrupted());
   if (!result) return fail(result);
   return QueryResponse{.result = std::move(*result), .node = node_.id()};
 }

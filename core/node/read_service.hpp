@@ -52,7 +52,7 @@ class ReadService {
   // [any]
   std::size_t streams() const { return streams_.count(); }
   // Fails all waiting reads.
-  void fail_all(const Error& why);
+  void fail_all();
 
  private:
   struct IdleReader {
