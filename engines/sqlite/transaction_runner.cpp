@@ -269,6 +269,7 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   if (auto permitted = client.check_rights(rights); !permitted) return fail(permitted);
   capture_.expect(client.writes(), client.known_writes());
   const std::size_t schema_before = client.is_definition() ? schema_bytes(connection_.handle()) : 0;
+  const std::int64_t inserted_before = sqlite3_last_insert_rowid(connection_.handle());
   std::optional<AlterCheck> alter;
   if (client.is_definition()) {
     if (limits.definitions) return std::unexpected(*limits.definitions);
@@ -299,6 +300,8 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
                       .message = capture_.wrong_type(),
                       .constraint = FailedConstraint{"type"}});
   }
+  // A new virtual table inserts rows of its own.
+  if (client.is_definition()) sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
   result.last_insert_id = sqlite3_last_insert_rowid(connection_.handle());
   if (client.is_definition()) {
     if (auto fits = check_compilable(connection_.database(), connection_.guard(), statement.sql);

@@ -1,6 +1,8 @@
 // Tests the statement cache and the parsing of statement texts.
+#include <ranges>
 #include "engines/sqlite/statement_cache.hpp"
 #include "engines/sqlite/statement_text.hpp"
+
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {
@@ -79,6 +81,17 @@ TEST_CASE("sqlite: text that is not UTF-8 is delivered as it is") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (a)", "INSERT INTO t VALUES (CAST(x'ff41' AS TEXT))"});
   CHECK(engine.value("SELECT a FROM t") == text("\xff\x41"));
+}
+
+TEST_CASE("sqlite: what a new virtual table inserts for itself is not the last insert") {
+  TestEngine engine("sqlite");
+  const auto outcome = engine.apply(Batch{transaction(
+      {statement("CREATE TABLE t (id INTEGER PRIMARY KEY)"), statement("INSERT INTO t VALUES (3)"),
+       statement("CREATE VIRTUAL TABLE f USING fts5 (a)"),
+       statement("CREATE VIRTUAL TABLE r USING rtree (id, a, b)"), statement("ANALYZE"),
+       statement("SELECT 1")})});
+  for (const StatementResult& result : outcome.transactions[0]->statements | std::views::drop(1))
+    CHECK(result.last_insert_id == 3);
 }
 
 }  // namespace
