@@ -120,7 +120,8 @@ JsonRowsMember transaction_rows(const CoreLimits& limits) {
       .limits = {.rows = limits.parameter_rows, .values_per_row = limits.parameters_per_statement}};
 }
 
-Result<TransactionRequest> decode_transaction(JsonValue& body, const CoreLimits& limits) {
+Result<TransactionRequest> decode_transaction(JsonValue& body, const CoreLimits& limits,
+                                              std::string_view taken) {
   const JsonPointer root;
   Result<JsonValue::Object*> object = expect_object(root, body);
   if (!object) return fail(object);
@@ -138,7 +139,8 @@ Result<TransactionRequest> decode_transaction(JsonValue& body, const CoreLimits&
     } else if (member.name == "timeout_ms") {
       store(expect_timeout(field, member.value, limits), request.timeout, error);
     } else {
-      return unknown_field(root, member.name, kTransactionFields);
+      const std::string more = taken.empty() ? "" : ", " + std::string(taken);
+      return unknown_field(root, member.name, std::string(kTransactionFields) + more);
     }
     if (error) return fail(std::move(*error));
   }

@@ -21,8 +21,9 @@ struct TransactionRequest {
 JsonRowsMember transaction_rows(const CoreLimits& limits);
 
 // Decodes a body that was read with transaction_rows(). Errors: malformed_request, limit_exceeded.
-// Errors in a statement include its position.
-Result<TransactionRequest> decode_transaction(JsonValue& body, const CoreLimits& limits);
+// Errors in a statement include its position. `taken` names a field that the caller handles itself.
+Result<TransactionRequest> decode_transaction(JsonValue& body, const CoreLimits& limits,
+                                              std::string_view taken = {});
 
 // One request of several for the same transaction.
 struct InteractiveRequest {

@@ -42,7 +42,8 @@ Result<TransactionRequest> decode_line(const Services& services, std::string_vie
       object->erase(given);
     }
   }
-  Result<TransactionRequest> request = decode_transaction(*json, services.limits);
+  Result<TransactionRequest> request =
+      decode_transaction(*json, services.limits, "idempotency_key");
   if (!request) return request;
   if (auto valid = check_mode(services, request->transaction); !valid) return fail(valid);
   if (!key.empty()) give_key(request->transaction, std::move(key), services.limits);

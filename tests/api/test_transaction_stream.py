@@ -129,6 +129,7 @@ def test_a_line_can_have_a_key(server, table):
     outcomes = stream(server, once + once)
     assert server.are_same(outcomes[0], outcomes[1]) and count(server, table) == 1
     assert "idempotency_key" in stream(server, line("SELECT 1", idempotency_key=7))[0]["error"]["detail"]
+    assert "idempotency_key" in stream(server, line("SELECT 1", key="k"))[0]["error"]["detail"]
 
 
 def test_a_line_with_a_key_that_may_be_repeated_is_never_called_not_applied(make_server):
