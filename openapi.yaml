@@ -2596,9 +2596,11 @@ paths:
         Puts a database file of the storage engine, such as GET /v1/backup gives, in the place of everything that the
         database holds, on every node at the same index. The file goes to all nodes through the replicated log as it arrives;
         until its last byte has, nothing changes, and writes go on. What was written before the index of the answer and is
-        not in the file is gone then, Idempotency-Keys too. All nodes put the new content in place at the same time, for
+        not in the file is gone then. All nodes put the new content in place at the same time, for
         which they stop serving for about a second, or for as long as their disks take to copy the file. Nodes that are away
-        do so when they are back.
+        do so when they are back. Requests that are under way at that moment may fail with `node_unavailable`.
+
+        All Idempotency-Keys are forgotten, also those from before the backup. A request that is sent again runs again.
 
         The file is checked as a whole before it replaces anything. It is refused, and nothing changes, if it is damaged, if
         its text is stored in UTF-16, or if it needs a collation, a function or a virtual table that this server does not have.
