@@ -139,7 +139,7 @@ Digest digest_rows(SQLite::Database& database, const ListedTable& table) {
 }
 
 // Creates temp.bare, which computes the same STORED columns as the table. It has no constraint or
-// index, and only the VIRTUAL columns that those need, so nothing else can refuse a row.
+// index, and no VIRTUAL column that was added later, so nothing else can refuse a row.
 void create_bare_table(SQLite::Database& database, const std::string& table,
                        const std::vector<Column>& columns) {
   SQLite::Statement found(database,
@@ -161,10 +161,11 @@ void create_bare_table(SQLite::Database& database, const std::string& table,
     if (column.kind == kStoredColumn) list += " STORED";
   }
   database.exec("CREATE TEMP TABLE bare (" + list + ")");
-  // SQLite keeps a column that another one needs.
+  // SQLite keeps a column that a STORED one needs. That and all before it are as old as the table.
   for (const Column& column : std::views::reverse(columns)) {
-    if (column.kind == kVirtualColumn)
-      database.tryExec("ALTER TABLE temp.bare DROP COLUMN " + quoted(column.name));
+    if (column.kind != kVirtualColumn) continue;
+    if (database.tryExec("ALTER TABLE temp.bare DROP COLUMN " + quoted(column.name)) != SQLITE_OK)
+      break;
   }
 }
 
@@ -194,6 +195,27 @@ Result<void> check_stored_columns(SQLite::Database& database, const TableShape& 
                           digest_query(database, "SELECT " + stored + " FROM temp.bare");
   database.exec("DROP TABLE temp.bare");
   return is_current ? Result<void>() : would_change(shape);
+}
+
+// Writing a row rounds a large integer in a REAL column. So does reading it, but an index holds the
+// integer itself.
+Result<void> check_large_integers(SQLite::Database& database, const TableShape& shape,
+                                  const std::vector<Column>& columns, const std::string& from) {
+  const std::string table = quoted(shape.name);
+  for (const Column& column : columns) {
+    if (column.kind == kVirtualColumn || column.affinity != "REAL") continue;
+    const std::string large = "SELECT +" + column.value + " AS large, count(*) AS times" + from +
+                              " WHERE abs(" + column.value + ") BETWEEN 9e15 AND 1e19 AND typeof(" +
+                              column.value + ") = 'real' GROUP BY 1";
+    if (!SQLite::Statement(database, large).executeStep()) continue;
+    database.exec("CREATE INDEX main._cluster_large ON " + table + " (" + column.value + ")");
+    const std::string rounded =
+        "SELECT 1 FROM (" + large + ") AS seen WHERE times != (SELECT count(*) FROM main." + table +
+        " AS held INDEXED BY _cluster_large WHERE held." + column.value + " = seen.large)";
+    if (SQLite::Statement(database, rounded).executeStep()) return would_change(shape);
+    database.exec("DROP INDEX main._cluster_large");
+  }
+  return {};
 }
 
 // Skips rows that clients cannot write as they are, either: the table needs another program's
@@ -229,11 +251,13 @@ Result<void> write_again(SQLite::Database& database, const TableShape& shape,
     }
   }
   keys.reset();
+  if (!has_skipped) return {};
+  if (auto exact = check_large_integers(database, shape, columns, from); !exact) return exact;
   // If the only STORED column needs the missing function, no row is written until it is dropped.
   if (!update && !shape.has_foreign_index &&
       std::ranges::count(columns, kStoredColumn, &Column::kind) == 1)
     return {};
-  return has_skipped ? check_stored_columns(database, shape, columns, from) : Result<void>();
+  return check_stored_columns(database, shape, columns, from);
 }
 
 Result<void> check_sequences(SQLite::Database& database) {

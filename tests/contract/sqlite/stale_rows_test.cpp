@@ -136,6 +136,21 @@ TEST_CASE("sqlite: STORED columns are checked whatever keeps a row from being wr
   }
 }
 
+TEST_CASE("sqlite: a row that cannot be written hides no integer that would be rounded") {
+  for (const std::string table : {"(d BLOB UNIQUE, j)", "(d BLOB, j PRIMARY KEY) WITHOUT ROWID",
+                                  "(d, j, large BLOB AS (d) STORED)"}) {
+    const auto with = [&table](const std::string& number) {
+      return "CREATE TABLE t " + table + "; INSERT INTO t VALUES (" + number +
+             ", 'x'), (9007199254740992.0, 'y'), (-1e18, 'z'), ('1e18 and more', ''); "
+             "ALTER TABLE t ADD v TEXT AS (json(j)); PRAGMA writable_schema = ON; "
+             "UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', 'REAL')";
+    };
+    const std::string exact = with("9007199254740994.0");
+    const std::string rounded = with("9007199254740993");
+    check({{exact.c_str()}, {rounded.c_str(), "written again"}});
+  }
+}
+
 TEST_CASE("sqlite: STORED columns that are up to date pass that check, however they are computed") {
   for (const char* columns : {
            "a, s AS (\"oid\" || a /* ) */ -- )\n) STORED",
