@@ -55,8 +55,8 @@ std::optional<Result<WriteReceipt>> OutcomeLookup::outcome_of(const Submission& 
   if (transaction.forwarded && !recent_.reaches_back_to(submission.since)) {
     return fail(
         ErrorCode::node_unavailable,
-        "The leader cannot tell whether the transaction has run: it has restarted, or applied too "
-        "much else, since the transaction was sent.",
+        "The leader cannot tell whether the transaction has run: since it was sent, the leader has "
+        "restarted, restored a backup, or applied too much else.",
         Outcome::unknown);
   }
   return std::nullopt;
