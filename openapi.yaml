@@ -3642,7 +3642,7 @@ components:
         last_insert_id:
           description: |
             The rowid that this transaction inserted last, up to and with this statement; 0 if there is none. A string with
-            `integers=string`.
+            `integers=string`. As in SQLite itself, other writes to a virtual table may change it too.
           allOf:
             - $ref: '#/components/schemas/ExactInteger'
         columns:
