@@ -131,7 +131,7 @@ def test_when_somebody_else_has_filled_the_disk_rows_can_be_deleted_and_all_is_w
     before = leader_of(own)
     filler = small_disk / "filler"
     disk = os.statvfs(small_disk)
-    tidying = 4 * 1024 * 1024  # what the nodes need for a moment as soon as space gets low
+    tidying = 7 * 1024 * 1024  # as soon as space gets low, all three may copy these rows out of their logs at once
     with filler.open("wb") as file:  # at once, or the nodes would give it what they hold back for themselves
         os.posix_fallocate(file.fileno(), 0, disk.f_bavail * disk.f_frsize - tidying)
     more = fill_with_rows(own)  # what the nodes had held back for themselves
