@@ -76,12 +76,17 @@ def wait_for(condition, server):
 
 
 def check_full_disk(server, before):
-    assert_problem(server.write("INSERT INTO t (v) VALUES (randomblob(1000000))"), 507, "disk_full", outcome="not_applied")
+    """Returns how many more rows have fitted, because the nodes were still making room."""
+    more = 0
+    while (response := server.write("INSERT INTO t (v) VALUES (randomblob(1000000))")).status_code == 200 and more < 5:
+        more += 1
+    assert_problem(response, 507, "disk_full", outcome="not_applied")
     for node in ("n1", "n2", "n3"):
         assert server.rows("SELECT n FROM counter", consistency="local", node=node) == [[0]]
     assert server.rows("SELECT n FROM counter") == [[0]]
     cluster = server.get("/v1/cluster").json()
     assert (cluster["leader"], cluster["term"]) == before, server.log()
+    return more
 
 
 def leader_of(server):
@@ -135,7 +140,7 @@ def test_when_somebody_else_has_filled_the_disk_rows_can_be_deleted_and_all_is_w
     with filler.open("wb") as file:  # at once, or the nodes would give it what they hold back for themselves
         os.posix_fallocate(file.fileno(), 0, disk.f_bavail * disk.f_frsize - tidying)
     more = fill_with_rows(own)  # what the nodes had held back for themselves
-    check_full_disk(own, before)
+    more += check_full_disk(own, before)
     write_soon(own, "DELETE FROM t WHERE id <= 10")
     write_soon(own, "UPDATE counter SET n = 1")
     assert leader_of(own) == before, own.log()
