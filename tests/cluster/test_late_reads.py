@@ -1,7 +1,6 @@
 """Reads that something gets in the way of."""
 
 import concurrent.futures
-import signal
 
 import requests
 
@@ -15,12 +14,12 @@ def test_a_read_that_no_follower_confirms_ends_at_its_timeout(make_cluster):
     leader.must_write(TABLE)
     followers = cluster.others(leader)
     for node in followers:
-        node.process.send_signal(signal.SIGSTOP)
+        node.pause()
     try:
         response = requests.post(leader.url + "/v1/query", json={"sql": "SELECT 1", "timeout_ms": 100}, timeout=30)
     finally:
         for node in followers:
-            node.process.send_signal(signal.SIGCONT)
+            node.resume()
     # Otherwise, the server would give up on the database after another second.
     assert response.json()["detail"] == "No leader confirmed the read before the deadline."
 
