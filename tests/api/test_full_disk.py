@@ -75,10 +75,10 @@ def wait_for(condition, server):
         time.sleep(0.1)
 
 
-def check_full_disk(server, before):
-    """Returns how many more rows have fitted, because the nodes were still making room."""
+def check_full_disk(server, before, may_fit=0):
+    """Up to `may_fit` more rows may be taken while the nodes are still making room. Returns how many were."""
     more = 0
-    while (response := server.write("INSERT INTO t (v) VALUES (randomblob(1000000))")).status_code == 200 and more < 5:
+    while (response := server.write("INSERT INTO t (v) VALUES (randomblob(1000000))")).status_code == 200 and more < may_fit:
         more += 1
     assert_problem(response, 507, "disk_full", outcome="not_applied")
     for node in ("n1", "n2", "n3"):
@@ -140,7 +140,7 @@ def test_when_somebody_else_has_filled_the_disk_rows_can_be_deleted_and_all_is_w
     with filler.open("wb") as file:  # at once, or the nodes would give it what they hold back for themselves
         os.posix_fallocate(file.fileno(), 0, disk.f_bavail * disk.f_frsize - tidying)
     more = fill_with_rows(own)  # what the nodes had held back for themselves
-    more += check_full_disk(own, before)
+    more += check_full_disk(own, before, may_fit=5)
     write_soon(own, "DELETE FROM t WHERE id <= 10")
     write_soon(own, "UPDATE counter SET n = 1")
     assert leader_of(own) == before, own.log()
