@@ -1,0 +1,131 @@
+"""./dev lint-new, in a small repository of its own: each checker rejects a bad new file, and ignores an old one."""
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+# For each checker: a file that it rejects, and a word of its finding.
+BAD = {
+    "shellcheck": ("script", "#!/bin/sh\nrm $1\n", "SC2086"),
+    "ruff": ("unused.py", "import os\n", "F401"),
+    "mypy": ("untyped.py", "def twice(a):\n    return 2 * a\n", "no-untyped-def"),
+    "biome": ("undeclared.js", "export const a = missing;\n", "noUndeclaredVariables"),
+    "tsc": ("mistyped.ts", 'export const a: number = "one";\n', "TS2322"),
+    "clang-tidy": ("name.cpp", "int BadName() { return 1; }\n", "BadName"),
+}
+OLD = {f"lib/old/{name}": text for name, text, _ in BAD.values()} | {
+    "lib/old/header.hpp": "#pragma once\ninline int OldName() { return 1; }\n",
+    "lib/old/loose.js": "export function twice(a) {\n  return 2 * a;\n}\n",
+}
+
+
+def git(directory, *arguments):
+    author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"]
+    subprocess.run(["git", *author, *arguments], cwd=directory, check=True, capture_output=True)
+
+
+def write(directory, files):
+    for name, text in files.items():
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        (directory / name).write_text(text)
+
+
+def lint(directory, *files, status):
+    done = subprocess.run([sys.executable, "-m", "tools.lint_new", "--since", "base", *files], cwd=directory, text=True,
+                          env={**os.environ, "PYTHONPATH": str(ROOT)}, capture_output=True, timeout=300)
+    assert done.returncode == status, done.stdout + done.stderr
+    return done.stdout + done.stderr
+
+
+@pytest.fixture
+def repository(tmp_path):
+    top = tmp_path / "repository"
+    source = top / "lib/old/name.cpp"
+    commands = [{"file": str(source), "command": f"clang++-19 -I{top} -std=c++23 -Werror -o name.o -c {source}"}]
+    write(top, OLD | {"build/release/compile_commands.json": json.dumps(commands)})
+    for name in (".clang-tidy", ".gitignore", "biome.json", "mypy.ini", "ruff.toml"):
+        shutil.copy(ROOT / name, top)
+    for command in (["init"], ["add", "."], ["commit", "-m", "Base"], ["tag", "base"]):
+        git(top, *command)
+    return top
+
+
+@pytest.mark.parametrize("checker", BAD)
+def test_a_bad_new_file_is_rejected_and_its_old_twin_is_not(repository, checker):
+    name, text, finding = BAD[checker]
+    write(repository, {f"tools/{name}": text})
+    output = lint(repository, status=1)
+    assert f"{checker}: FAILED (files: 1)" in output and finding in output and "lib/old" not in output
+
+
+def test_good_new_files_may_use_bad_old_ones(repository):
+    write(repository, {
+        "lib/new.sh": '#!/bin/sh\nrm "$1"\n',
+        "lib/new.py": "from lib.old import untyped\n\nNAME: str = untyped.__name__\n",
+        "lib/new.js": 'import { h } from "./preact.js";\nimport { twice } from "./old/loose.js";\n\nh(twice(2));\n',
+        "lib/new.cpp": '#include "lib/old/header.hpp"\nint new_name() { return OldName(); }\n',
+    })
+    output = lint(repository, status=0)
+    assert all(f"{checker}: clean (files: 1)" in output for checker in BAD)
+
+
+def test_tests_are_linted_but_need_no_types(repository):
+    write(repository, {f"tests/{BAD[checker][0]}": BAD[checker][1] for checker in ("mypy", "tsc")})
+    lint(repository, status=0)
+    write(repository, {f"tests/{BAD[checker][0]}": BAD[checker][1] for checker in ("ruff", "biome", "clang-tidy")})
+    assert lint(repository, status=1).count(": FAILED") == 3
+
+
+def test_types_are_strict_in_scripts_and_follow_the_project(repository):
+    write(repository, {
+        "lib/loose.js": OLD["lib/old/loose.js"],
+        "client/tsconfig.json": '{"compilerOptions": {"noUncheckedIndexedAccess": true, "types": []}}',
+        "client/first.ts": "export const first = (list: number[]): number => list[0];\n",
+    })
+    output = lint(repository, status=1)
+    assert "lib/loose.js(1,23): error TS7006" in output and "client/first.ts(1," in output
+
+
+@pytest.mark.parametrize("source", ["", '#include "lib/new.hpp"\n'], ids=["alone", "included"])
+def test_a_new_header_is_checked_again_when_it_changes(repository, source):
+    header = '#pragma once\n#include "lib/old/header.hpp"\ninline int new_name() { return OldName(); }\n'
+    write(repository, {"lib/new.cpp": source, "lib/new.hpp": header})
+    lint(repository, status=0)
+    write(repository, {"lib/new.hpp": header.replace("new_name", "NewName")})
+    output = lint(repository, status=1)
+    assert "function 'NewName'" in output and "function 'OldName'" not in output
+
+
+def test_code_that_does_not_compile_is_not_clean(repository):
+    write(repository, {"lib/new.cpp": '#include "lib/missing.hpp"\n'})
+    assert "file not found" in lint(repository, status=1)
+
+
+def test_moved_files_stay_old(repository):
+    git(repository, "mv", "lib/old/script", "renamed")
+    (repository / "lib/old/unused.py").unlink()
+    write(repository, {"lib/old/room/unused.py": "import json\nimport sys\n"})
+    assert lint(repository, status=0) == ""
+    write(repository, {"lib/other/unused.py": "import re\n"})
+    assert "ruff: FAILED (files: 1)" in lint(repository, status=1)
+
+
+def test_only_named_files_are_checked(repository):
+    write(repository, {"good.sh": "#!/bin/sh\ntrue\n", "bad.sh": BAD["shellcheck"][1]})
+    assert "lib/old/script is not a new file" in lint(repository, "./good.sh", "lib/old/script", status=0)
+    assert "SC2086" in lint(repository, "bad.sh", status=1)
+    assert "typo.sh is not a file" in lint(repository, "typo.sh", status=2)
+
+
+def test_without_history_it_says_what_to_do(repository, tmp_path):
+    git(repository, "commit", "--allow-empty", "-m", "Later")
+    git(tmp_path, "clone", "--depth", "1", repository.as_uri(), "shallow")
+    assert "git fetch --unshallow" in lint(tmp_path / "shallow", status=2)
+    shutil.rmtree(repository / ".git")
+    assert "no git history" in lint(repository, status=2)

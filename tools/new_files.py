@@ -1,0 +1,44 @@
+"""Finds the files of the working tree that an earlier commit did not have."""
+
+import subprocess
+from pathlib import Path, PurePosixPath
+
+
+class NoHistoryError(Exception):
+    """The working tree cannot be compared with the commit. The message says what to do."""
+
+
+def git(*arguments: str) -> list[str]:
+    """Runs a command that prints names separated by zero bytes, and returns them."""
+    done = subprocess.run(["git", *arguments], stdout=subprocess.PIPE, text=True, check=True)
+    return done.stdout.split("\0")[:-1]
+
+
+def require_commit(commit: str) -> None:
+    """Raises NoHistoryError unless the current directory is the top of a clone with this commit."""
+    if not Path(".git").exists():
+        raise NoHistoryError(f"This needs commit {commit}, but the directory has no git history. Use `git clone`.")
+    if subprocess.run(["git", "cat-file", "-e", f"{commit}^{{commit}}"], capture_output=True).returncode != 0:
+        raise NoHistoryError(
+            f"This needs commit {commit}, which the clone does not have. "
+            "If the clone is shallow, run `git fetch --unshallow`."
+        )
+
+
+def is_moved(former: PurePosixPath, now: PurePosixPath) -> bool:
+    """Whether a file kept its name and its two top directories, or its only one."""
+    top = former.parent.parts[:2]
+    return former.name == now.name and bool(top) and now.parent.parts[: len(top)] == top
+
+
+def find_new_files(commit: str) -> list[str]:
+    """Returns the new files, tracked or not, without those that were only moved."""
+    require_commit(commit)
+    listed = git("ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    present = {name for name in listed if Path(name).is_file()}
+    old = set(git("ls-tree", "-z", "-r", "--name-only", commit))
+    renamed = set(git("diff", "-z", "--name-only", "--find-renames", "-l0", "--diff-filter=R", commit, "--"))
+    gone = [PurePosixPath(name) for name in old - present]
+    return sorted(
+        name for name in present - old - renamed if not any(is_moved(former, PurePosixPath(name)) for former in gone)
+    )

@@ -1,0 +1,103 @@
+"""Runs clang-tidy on some C and C++ files, and reports nothing about the other files that they include.
+
+A header is checked as part of a source that includes it, or by itself if none of the sources does. A clean result is
+remembered in build/tidy until the file, one that it includes, its flags or the checks change.
+"""
+
+import hashlib
+import json
+import os
+import re
+import shlex
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+CLANG_TIDY = "clang-tidy-19"
+COMPILE_COMMANDS = Path("build/release/compile_commands.json")
+CLEAN_RESULTS = Path("build/tidy")
+DIAGNOSTIC = re.compile(r"^(\S[^:\n]*):\d+:\d+: (?:fatal error|error|warning): .*$", re.MULTILINE)
+
+
+@dataclass
+class Unit:
+    """A file to compile, with every file that the compiler reads for it."""
+
+    file: Path
+    flags: list[str]
+    inputs: set[Path]
+
+
+def read_flags() -> dict[Path, list[str]]:
+    """Returns the compiler's flags for each source of the build, without input and output."""
+    flags = {}
+    for entry in json.loads(COMPILE_COMMANDS.read_text()):
+        words = shlex.split(entry["command"])
+        flags[Path(entry["file"]).resolve()] = words[1 : words.index("-o")]
+    return flags
+
+
+def flags_of(file: Path, known: dict[Path, list[str]]) -> list[str]:
+    """Headers, and sources that this build leaves out, get the flags of the nearest source."""
+    if file in known:
+        return known[file]
+    if file.suffix == ".c":
+        return []
+    sources = (source for source in known if source.suffix == ".cpp")
+    nearest = max(sources, key=lambda source: len(Path(os.path.commonpath([source, file])).parts))
+    return known[nearest] + (["-x", "c++-header"] if file.suffix == ".hpp" else [])
+
+
+def make_unit(file: Path, known: dict[Path, list[str]]) -> Unit:
+    flags = flags_of(file, known)
+    # If this fails, clang-tidy fails too, and says why.
+    rule = subprocess.run(["clang-19", *flags, "-M", file], capture_output=True, text=True).stdout
+    names = shlex.split(rule.replace("\\\n", " "))[1:]
+    return Unit(file, flags, {file, *(Path(name).resolve() for name in names)})
+
+
+def select_findings(output: str, files: set[Path]) -> list[str]:
+    """Returns the diagnostics, with their notes, that lie in these files or are errors of the compiler."""
+    found = list(DIAGNOSTIC.finditer(output))
+    ends = [match.start() for match in found[1:]] + [len(output)]
+    return [
+        output[match.start() : end]
+        for match, end in zip(found, ends, strict=False)
+        if Path(match[1]).resolve() in files or "[clang-diagnostic-error]" in match[0]
+    ]
+
+
+def check_unit(unit: Unit, files: set[Path]) -> list[str]:
+    reported = sorted(unit.inputs & files)
+    headers = "|".join(re.escape(f"/{file.name}") + "$" for file in reported)
+    command = [CLANG_TIDY, "--quiet", f"--header-filter={headers}", str(unit.file), "--", *unit.flags]
+    digest = hashlib.sha256(repr((command, reported)).encode())
+    for file in [Path(".clang-tidy"), Path(__file__), *sorted(unit.inputs)]:
+        digest.update(file.read_bytes())
+    clean = CLEAN_RESULTS / digest.hexdigest()
+    if clean.exists():
+        return []
+    done = subprocess.run(command, capture_output=True, text=True, errors="replace")
+    if done.returncode not in (0, 1) or (done.returncode == 1 and not DIAGNOSTIC.search(done.stdout)):
+        return [f"{CLANG_TIDY} failed on {unit.file}:\n{done.stdout}{done.stderr}"]
+    findings = select_findings(done.stdout, files)
+    if not findings:
+        clean.touch()
+    return findings
+
+
+def tidy(names: list[str]) -> bool:
+    """Prints each finding once. Returns True if there is none."""
+    files = {Path(name).resolve() for name in names}
+    known = read_flags()
+    CLEAN_RESULTS.mkdir(parents=True, exist_ok=True)
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        sources = sorted(file for file in files if file.suffix != ".hpp")
+        units = list(pool.map(lambda file: make_unit(file, known), sources))
+        left_out = sorted(files.difference(*(unit.inputs for unit in units)))
+        units += pool.map(lambda file: make_unit(file, known), left_out)
+        results = pool.map(lambda unit: check_unit(unit, files), units)
+        findings = dict.fromkeys(finding for result in results for finding in result)
+    print("".join(findings), end="")
+    return not findings
