@@ -1,0 +1,188 @@
+"""Runs a binary of any release on the files of a fixture, with the options that all releases share."""
+
+import fcntl
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, TypeVar
+
+import requests
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+BINARY = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).absolute()
+PATIENCE_S = float(os.environ.get("QUORATE_TEST_PATIENCE_S", "90"))
+POLL_S = 0.03
+# Members store each other's addresses, so a fixture keeps its ports: ten, below those of all other tests.
+PORTS_PER_FIXTURE = 10
+
+Json = Any
+Found = TypeVar("Found")
+
+
+def environment() -> dict[str, str]:
+    return {key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")}
+
+
+class Process:
+    """One server. It runs in `directory` and is given relative paths, so no stored file names the machine's."""
+
+    def __init__(self, name: str, directory: pathlib.Path, command: Sequence[str], port: int) -> None:
+        self.name = name
+        self.directory = directory
+        self.command = [*command, "--listen", f"127.0.0.1:{port}"]
+        self.url = f"http://127.0.0.1:{port}"
+        self.log_path = directory.with_name(f"{directory.name}-{name}.log")
+        self.headers: dict[str, str] = {}
+        self.child: subprocess.Popen[bytes] | None = None
+
+    def start(self, *flags: str, variables: Mapping[str, str] | None = None) -> None:
+        settings = [f"{key}={value}" for key, value in (variables or {}).items()]
+        with self.log_path.open("ab") as log:
+            self.child = subprocess.Popen(
+                ["setpriv", "--pdeathsig", "KILL", "env", *settings, *self.command, *flags],
+                cwd=self.directory, env=environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def is_running(self) -> bool:
+        return self.child is not None and self.child.poll() is None
+
+    def send(self, number: signal.Signals) -> None:
+        if self.child is not None:
+            self.child.send_signal(number)
+
+    def wait(self) -> int:
+        """Returns the exit code."""
+        assert self.child is not None
+        return self.child.wait(PATIENCE_S)
+
+    def kill(self) -> None:
+        if self.is_running():
+            self.send(signal.SIGKILL)
+            self.wait()
+
+    def log(self) -> str:
+        return self.log_path.read_text(errors="replace") if self.log_path.exists() else ""
+
+    def request(self, method: str, path: str, headers: Mapping[str, str] | None = None,
+                **options: Json) -> requests.Response:
+        return requests.request(method, self.url + path, headers={**self.headers, **(headers or {})},
+                                timeout=PATIENCE_S, **options)
+
+    def call(self, method: str, path: str, **options: Json) -> Json:
+        """Returns the body of a request that must succeed, or the last line of a stream."""
+        response = self.request(method, path, **options)
+        assert response.ok, f"{self.name}: {method} {path}: {response.text}"
+        return json.loads(response.content.splitlines()[-1])
+
+    def write(self, *statements: str | Json) -> Json:
+        return self.call("POST", "/v1/transactions", json=transaction(*statements))
+
+    def rows(self, sql: str, **fields: Json) -> Json:
+        return self.call("POST", "/v1/query", json={"sql": sql, **fields})["rows"]
+
+    def is_ready(self) -> bool:
+        try:
+            return self.request("GET", "/readyz").ok
+        except requests.ConnectionError:
+            return False
+
+
+def transaction(*statements: str | Json) -> Json:
+    return {"statements": [{"sql": each} if isinstance(each, str) else each for each in statements]}
+
+
+class Deployment:
+    """The processes of one cluster. Holds a lock on its ports until it is closed.
+
+    The layouts are `embedded` (three nodes in one process), `processes` (three), `witness` (two and a witness process)
+    and `shared-witness` (two, and a witness in a directory).
+    """
+
+    def __init__(self, binary: pathlib.Path, directory: pathlib.Path, layout: str, first_port: int) -> None:
+        self.directory = directory
+        self.layout = layout
+        self.lock = (pathlib.Path(tempfile.gettempdir()) / f"quorate-ports-{first_port}.lock").open("a")
+        fcntl.flock(self.lock, fcntl.LOCK_EX)
+        if layout == "embedded":
+            commands = {"all": ["serve", "--data-dir", "."]}
+        else:
+            names = {"processes": ["n1", "n2", "n3"], "witness": ["n1", "n2", "w1"], "shared-witness": ["n1", "n2"]}
+            peers = {name: f"127.0.0.1:{first_port + 5 + i}" for i, name in enumerate(names[layout])}
+            common = ["--data-dir", ".", "--cluster", ",".join(f"{name}={peer}" for name, peer in peers.items())]
+            if layout == "shared-witness":
+                common += ["--witness-lock", "shared"]
+            commands = {name: ["witness" if name == "w1" else "serve", "--node-id", name, "--peer-listen", peer,
+                               *common] for name, peer in peers.items()}
+        self.processes = {name: Process(name, directory, [str(binary), *command], first_port + i)
+                          for i, (name, command) in enumerate(commands.items())}
+
+    def __getitem__(self, name: str) -> Process:
+        return self.processes[name]
+
+    def servers(self) -> list[Process]:
+        """Returns the processes that have data."""
+        return [process for name, process in self.processes.items() if name != "w1"]
+
+    def first(self) -> Process:
+        """Returns a process that runs and has data."""
+        return next(process for process in self.servers() if process.is_running())
+
+    def log_in(self, token: str) -> None:
+        for process in self.processes.values():
+            process.headers = {"Authorization": f"Bearer {token}"}
+
+    def start(self, *flags: str) -> None:
+        """Starts what does not run, and waits until all is ready. A witness does not get the flags."""
+        for process in self.processes.values():
+            if not process.is_running():
+                process.start(*(flags if process in self.servers() else ()))
+        self.wait_ready(*self.processes.values())
+
+    def wait_ready(self, *processes: Process) -> None:
+        def is_ready() -> bool:
+            assert all(process.is_running() for process in processes), self.logs()
+            return all(process.is_ready() for process in processes)
+        self.wait_until(is_ready)
+
+    def wait_settled(self) -> Json:
+        """Waits until every member runs and has applied everything. Returns the cluster's status."""
+        def settled() -> Json:
+            response = self.first().request("GET", "/v1/cluster")
+            status = response.json()
+            is_settled = response.ok and status["leader"] and all(
+                node["state"] == "running" and node["role"] != "learner"
+                and (node["role"] == "witness" or node["applied_index"] == status["commit_index"])
+                for node in status["nodes"])
+            return status if is_settled else None
+        return self.wait_until(settled)
+
+    def wait_until(self, condition: Callable[[], Found]) -> Found:
+        deadline = time.monotonic() + PATIENCE_S
+        while not (found := condition()):
+            assert time.monotonic() < deadline, self.logs()
+            time.sleep(POLL_S)
+        return found
+
+    def stop(self) -> None:
+        running = [process for process in self.processes.values() if process.is_running()]
+        for process in running:
+            process.send(signal.SIGTERM)
+        assert [process.wait() for process in running] == [0] * len(running), self.logs()
+
+    def kill(self) -> None:
+        # Stopped first, so that none reacts to the end of another.
+        for process in self.processes.values():
+            process.send(signal.SIGSTOP)
+        for process in self.processes.values():
+            process.kill()
+
+    def logs(self) -> str:
+        return "\n".join(f"--- {name}\n{process.log()[-4000:]}" for name, process in self.processes.items())
+
+    def close(self) -> None:
+        self.kill()
+        self.lock.close()

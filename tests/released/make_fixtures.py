@@ -1,0 +1,245 @@
+"""Has the binary of a release write the fixtures of that release.
+
+    /usr/bin/python3 tests/released/make_fixtures.py BINARY COMMIT FIRST_PORT
+
+Each fixture is an archive in tests/released/COMMIT: the files of all nodes, and manifest.json with what clients were
+told. A release needs a hundred ports below 20000 that no other one has.
+"""
+
+import argparse
+import datetime
+import json
+import pathlib
+import shutil
+import signal
+import subprocess
+import tarfile
+import tempfile
+import time
+from collections.abc import Callable
+
+import shop
+from deployment import PORTS_PER_FIXTURE, Deployment, Json, Process, transaction
+
+BACKUPS = ("--backup-to", "backups", "--backup-every-ms", "50")
+
+
+class Recording:
+    """Writes to a cluster, and notes in the manifest what was acknowledged."""
+
+    def __init__(self, cluster: Deployment, options: str) -> None:
+        self.cluster = cluster
+        self.has_users = "--admin-token-file" in options
+        self.has_backups = "--backup-to" in options
+        self.rounds = 0
+        self.manifest: Json = {"keys": [], "users": [], "moments": [], "mode": "quorum"}
+
+    def begin(self, with_users: bool = False) -> None:
+        self.cluster.start()
+        self.cluster.wait_settled()
+        if with_users and self.has_users:
+            self.cluster.log_in(self.add_user("ada", {"role": "admin"}))
+        self.cluster.first().write(*shop.SCHEMA)
+        self.write_round()
+        self.manifest["cluster_id"] = self.cluster.wait_settled()["cluster_id"]
+
+    def add_user(self, name: str, rights: Json) -> str:
+        """Returns a token of the new user."""
+        server = self.cluster.first()
+        password = f"the password of {name}"
+        server.call("PUT", f"/v1/users/{name}", json={**rights, "password": password})
+        login = {} if server.headers else {"auth": (name, password)}
+        token: str = server.call("POST", "/v1/tokens", json={"user": name}, **login)["token"]
+        self.manifest["users"].append({"name": name, "password": password, "token": token, **rights})
+        return token
+
+    def write_round(self) -> None:
+        server = self.cluster.first()
+        self.rounds += 1
+        if self.manifest["users"]:
+            self.add_user(f"clerk{self.rounds}", {"role": "read", "tables": {"audit": "none"}})
+        for statements in shop.writes(self.rounds):
+            server.write(*statements)
+        self.write_with_key("POST", "/v1/tables/customer/rows", json={"name": f"Row {self.rounds}"})
+        self.write_with_key("POST", "/v1/ingest?sql=INSERT+INTO+reading+VALUES+(?,?)&rows_per_transaction=2",
+                            data='["a",1]\n["b",2.5]\n["c","three"]\n', content_type="application/x-ndjson")
+        receipt = self.write_with_key("POST", "/v1/transactions", json=transaction(
+            "INSERT INTO reading VALUES ('dice', random()) RETURNING value, randomblob(4), datetime('now')",
+            "UPDATE stock SET count = count + 1"))
+        self.manifest["index"] = receipt["index"]
+        self.manifest["rows"] = {sql: server.rows(sql) for sql in shop.QUERIES}
+
+    def write_with_key(self, method: str, path: str, content_type: str = "application/json", **body: Json) -> Json:
+        headers = {"Idempotency-Key": f"key-{len(self.manifest['keys'])}", "Content-Type": content_type}
+        request = {"method": method, "path": path, "headers": headers, **body}
+        response = self.cluster.first().call(**request)
+        self.manifest["keys"].append({"request": request, "response": response})
+        return response
+
+    def note_moment(self) -> None:
+        time.sleep(1.1)
+        now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+        self.manifest["moments"].append({"time": now, "index": self.manifest["index"], "rows": self.manifest["rows"]})
+
+    def download_backup(self) -> bytes:
+        response = self.cluster.first().request("GET", "/v1/backup")
+        assert response.ok, response.text
+        return response.content
+
+    def prepare_power_failure(self, process: Process, node: str) -> Callable[[], None]:
+        """Returns a function that takes the database of a killed node back to now, as a power failure may: only the
+        log is synced with every write."""
+        directory = self.cluster.directory / node
+        process.send(signal.SIGSTOP)
+        time.sleep(0.1)
+        files = {name: (directory / name).read_bytes() for name in ("data.db", "data.db-wal")}
+        process.send(signal.SIGCONT)
+
+        def lose_writes() -> None:
+            for name, content in files.items():
+                (directory / name).write_bytes(content)
+        return lose_writes
+
+
+def embedded_stopped(recording: Recording) -> None:
+    """With users, a downloaded backup, and a backup directory that has log after its snapshot."""
+    cluster = recording.cluster
+    recording.begin(with_users=True)
+    if recording.has_backups:
+        cluster.stop()
+        cluster.start(*BACKUPS)
+        cluster.wait_until(lambda: any(path.is_file() for path in cluster.directory.glob("backups/**/*")))
+        time.sleep(1)
+    for _ in range(2):
+        recording.write_round()
+        if recording.has_backups:
+            recording.note_moment()
+    (cluster.directory / "backup.db").write_bytes(recording.download_backup())
+    cluster.stop()
+
+
+def embedded_killed(recording: Recording) -> None:
+    """No database has the last round, nor the change of the mode. Each ends at another entry."""
+    cluster = recording.cluster
+    recording.begin()
+    failures = []
+    for node in ("n1", "n3", "n2"):
+        failures.append(recording.prepare_power_failure(cluster["all"], node))
+        recording.write_round()
+    cluster["all"].call("PUT", "/v1/cluster/mode", json={"mode": "dual_write"})
+    recording.manifest["mode"] = "dual_write"
+    recording.write_round()
+    cluster.kill()
+    for lose_writes in failures:
+        lose_writes()
+
+
+def embedded_restored(recording: Recording) -> None:
+    """Killed during a restore. n1 has the restored database, n2 has it ready to install, and n3 has it in its log."""
+    cluster = recording.cluster
+    recording.begin()
+    backup = recording.download_backup()
+    cluster["all"].write("DELETE FROM stock", "DROP TABLE reading")
+    [log] = [lock.parent for lock in cluster.directory.glob("n3/*/lock")]
+    # A directory where the node wants to put a file stops it at that step.
+    obstacles = [cluster.directory / "n2/data.db.restore", log.with_name(log.name + ".replacement-snapshot")]
+    for obstacle in obstacles:
+        (obstacle / "occupied").mkdir(parents=True)
+    receipt = cluster["all"].call("POST", "/v1/restore", data=backup,
+                                  headers={"Content-Type": "application/octet-stream"})
+    # A restore forgets all keys.
+    recording.manifest.update(index=receipt["index"], keys=[])
+    time.sleep(1)
+    cluster.kill()
+    for obstacle in obstacles:
+        shutil.rmtree(obstacle)
+
+
+def processes_stopped(recording: Recording) -> None:
+    recording.begin()
+    recording.write_round()
+    recording.cluster.wait_settled()
+    recording.cluster.stop()
+
+
+def processes_killed(recording: Recording) -> None:
+    """The log of n1 lags, and ends with an entry that was never committed. n2 has applied everything, n3 has not."""
+    cluster = recording.cluster
+    recording.begin(with_users=True)
+    cluster.wait_until(lambda: cluster.wait_settled()["leader"] == "n1")
+    for name in ("n2", "n3"):
+        cluster[name].send(signal.SIGSTOP)
+    lost = {**transaction("INSERT INTO reading VALUES ('never committed', 0)"), "timeout_ms": 300}
+    assert cluster["n1"].request("POST", "/v1/transactions", json=lost).json()["outcome"] == "unknown"
+    cluster.kill()
+    for name in ("n2", "n3"):
+        cluster[name].start()
+    cluster.wait_ready(cluster["n2"], cluster["n3"])
+    recording.write_round()
+    lose_writes = recording.prepare_power_failure(cluster["n3"], "n3")
+    recording.write_round()
+    cluster.kill()
+    lose_writes()
+
+
+def witness_killed(recording: Recording) -> None:
+    """n2 lags. The last round is in the logs of n1 and the witness, and in no database."""
+    cluster = recording.cluster
+    recording.begin()
+    cluster.wait_until(lambda: cluster.wait_settled()["leader"] == "n1")
+    cluster["n2"].kill()
+    recording.write_round()
+    lose_writes = recording.prepare_power_failure(cluster["n1"], "n1")
+    recording.write_round()
+    cluster.kill()
+    lose_writes()
+
+
+def shared_witness_stopped(recording: Recording) -> None:
+    cluster = recording.cluster
+    recording.begin()
+    cluster.wait_until(lambda: len(cluster.wait_settled()["nodes"]) == 3)
+    recording.write_round()
+    cluster.stop()
+
+
+SCENARIOS = [("embedded", embedded_stopped), ("embedded", embedded_killed), ("embedded", embedded_restored),
+             ("processes", processes_stopped), ("processes", processes_killed), ("witness", witness_killed),
+             ("shared-witness", shared_witness_stopped)]
+
+
+def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
+    member.uid = member.gid = member.mtime = 0
+    member.uname = member.gname = ""
+    return member
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("binary", type=lambda path: pathlib.Path(path).absolute())
+    parser.add_argument("commit")
+    parser.add_argument("first_port", type=int)
+    arguments = parser.parse_args()
+    options = subprocess.run([arguments.binary, "serve", "--help"], capture_output=True, text=True, check=True).stdout
+    target = pathlib.Path(__file__).with_name(arguments.commit)
+    target.mkdir(exist_ok=True)
+    for number, (layout, scenario) in enumerate(SCENARIOS):
+        with tempfile.TemporaryDirectory() as scratch:
+            directory = pathlib.Path(scratch) / "data"
+            directory.mkdir()
+            port = arguments.first_port + number * PORTS_PER_FIXTURE
+            recording = Recording(Deployment(arguments.binary, directory, layout, port), options)
+            try:
+                scenario(recording)
+            finally:
+                recording.cluster.close()
+            manifest = {"layout": layout, "first_port": port, **recording.manifest}
+            (directory / "manifest.json").write_text(json.dumps(manifest))
+            path = target / f"{scenario.__name__}.tar.xz"
+            with tarfile.open(path, "w:xz") as archive:
+                archive.add(directory, ".", filter=without_owner)
+            print(f"{path.name}: {path.stat().st_size} bytes")
+
+
+if __name__ == "__main__":
+    main()

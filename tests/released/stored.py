@@ -1,0 +1,70 @@
+"""A fixture, unpacked for today's binary, and the checks that it still holds what its release acknowledged."""
+
+import json
+import pathlib
+import subprocess
+
+from deployment import BINARY, Deployment, Json
+
+HERE = pathlib.Path(__file__).parent
+# Such as "661975b/embedded_stopped".
+FIXTURES = sorted(f"{path.parent.name}/{path.name.removesuffix('.tar.xz')}" for path in HERE.glob("*/*.tar.xz"))
+
+
+def without_nodes(response: Json) -> Json:
+    """Which nodes have a write changes with time."""
+    return {field: value for field, value in response.items() if field != "nodes"}
+
+
+class Stored(Deployment):
+    def __init__(self, fixture: str, directory: pathlib.Path) -> None:
+        directory.mkdir()
+        subprocess.run(["tar", "-xmf", HERE / f"{fixture}.tar.xz", "-C", directory], check=True)
+        self.manifest = json.loads((directory / "manifest.json").read_text())
+        super().__init__(BINARY, directory, self.manifest["layout"], self.manifest["first_port"])
+        if self.manifest["users"]:
+            self.log_in(self.manifest["users"][0]["token"])
+
+    def check_rows(self, expected: Json) -> None:
+        """Every process has these rows in its own copy, and the copies of all nodes are equal."""
+        status = self.wait_settled()
+        for server in self.servers():
+            for sql, rows in expected.items():
+                found = server.rows(sql, consistency="local", min_index=status["commit_index"])
+                assert found == rows, (server.name, sql)
+        report = self.first().call("POST", "/v1/cluster/verify", json={"timeout_ms": 60_000})
+        assert report["equal"] is True, report
+        compared = [node["id"] for node in report["nodes"] if "not_compared" not in node]
+        assert sorted(compared) == sorted(node["id"] for node in status["nodes"] if node["role"] != "witness")
+
+    def check_cluster(self) -> None:
+        status = self.wait_settled()
+        assert (status["cluster_id"], status["mode"]) == (self.manifest["cluster_id"], self.manifest["mode"])
+        assert len(status["nodes"]) == 3
+        assert status["commit_index"] >= self.manifest["index"]
+
+    def check_keys(self) -> None:
+        for key in self.manifest["keys"]:
+            original = without_nodes(key["response"])
+            retried = self.servers()[-1].call(**key["request"])
+            assert {field: retried.get(field) for field in original} == original
+
+    def check_users(self) -> None:
+        server = self.servers()[-1]
+
+        def read(table: str, authorization: str | None = None, login: tuple[str, str] | None = None) -> int:
+            return server.request("POST", "/v1/query", {"Authorization": authorization or ""}, auth=login,
+                                  json={"sql": f"SELECT count(*) FROM {table}"}).status_code
+        for user in self.manifest["users"]:
+            assert read("customer", login=(user["name"], user["password"])) == 200
+            assert read("customer", f"Bearer {user['token']}") == 200
+            assert read("audit", f"Bearer {user['token']}") == (200 if user["role"] == "admin" else 403)
+        if self.manifest["users"]:
+            assert read("customer", "Bearer nobody") == 401
+
+    def check_all(self) -> None:
+        self.check_cluster()
+        self.check_keys()
+        self.check_users()
+        # After the retries, which must have changed nothing.
+        self.check_rows(self.manifest["rows"])

@@ -1,0 +1,85 @@
+"""Today's binary opens what earlier releases stored. Only the API is asked, so no test depends on today's formats."""
+
+import subprocess
+
+import pytest
+import shop
+from deployment import BINARY, PATIENCE_S, environment
+from stored import FIXTURES
+
+
+@pytest.mark.parametrize("fixture", FIXTURES)
+def test_everything_is_there_and_the_cluster_continues(unpack, fixture):
+    cluster = unpack(fixture)
+    cluster.start()
+    cluster.check_all()
+
+    server = cluster.servers()[-1]
+    [[last_customer]] = server.rows("SELECT seq FROM sqlite_sequence WHERE name = 'customer'")
+    for statements in shop.writes(9):
+        assert server.write(*statements)["index"] > cluster.manifest["index"]
+    assert server.rows("SELECT id FROM customer WHERE name = 'Zoë 9'") == [[last_customer + 1]]
+    assert server.rows("SELECT count(*) FROM purchase WHERE note = 'is cancelled'") == [[0]], "foreign keys cascade"
+    assert server.rows("SELECT count(*) FROM review WHERE review MATCH 'chair AND 9'") == [[1]]
+    assert server.rows("PRAGMA integrity_check") == [["ok"]]
+    cluster.manifest["rows"] = {sql: server.rows(sql) for sql in shop.QUERIES}
+
+    cluster.stop()
+    cluster.start()
+    cluster.check_all()
+    cluster.stop()
+
+
+@pytest.mark.parametrize("fixture", [name for name in FIXTURES if name.endswith("/embedded_stopped")])
+def test_a_downloaded_backup_can_be_restored(unpack, fixture):
+    cluster = unpack(fixture)
+    cluster.start()
+    cluster["all"].write("DELETE FROM customer", "DROP TABLE stock")
+    cluster["all"].call("POST", "/v1/restore", data=(cluster.directory / "backup.db").read_bytes(),
+                        headers={"Content-Type": "application/octet-stream"})
+    cluster.check_rows(cluster.manifest["rows"])
+
+
+def run(cluster, *arguments):
+    done = subprocess.run([BINARY, *arguments], cwd=cluster.directory, env=environment(), capture_output=True,
+                          text=True, timeout=PATIENCE_S, check=False)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def check_restored(cluster, rows, *target):
+    run(cluster, "restore", "--from", "backups", *target, "--db", "restored.db")
+    server = cluster["all"]
+    server.command = [word for word in server.command if word not in ("--data-dir", ".")]
+    cluster.start("--db", "restored.db")
+    assert {sql: server.rows(sql) for sql in rows} == rows
+
+
+@pytest.mark.parametrize("by", ["index", "time"])
+def test_a_backup_directory_restores_a_moment(unpack, by):
+    cluster = unpack("661975b/embedded_stopped")
+    moment = cluster.manifest["moments"][0]
+    assert moment["rows"] != cluster.manifest["rows"]
+    check_restored(cluster, moment["rows"], "--to", str(moment[by]))
+
+
+def test_a_backup_directory_restores_its_end_with_the_users(unpack):
+    cluster = unpack("661975b/embedded_stopped")
+    run(cluster, "backup", "verify", "--from", "backups")
+    check_restored(cluster, cluster.manifest["rows"])
+    cluster.check_users()
+
+
+def test_a_backup_directory_is_continued(unpack):
+    cluster = unpack("661975b/embedded_stopped")
+    cluster.start("--backup-to", "backups", "--backup-every-ms", "50")
+    server = cluster["all"]
+    index = server.write("DELETE FROM stock")["index"]
+    rows = {sql: server.rows(sql) for sql in shop.QUERIES}
+
+    def is_backed_up():
+        lines = server.request("GET", "/metrics").text.splitlines()
+        return any(line.startswith("quorate_backup_index ") and float(line.split()[1]) >= index for line in lines)
+    cluster.wait_until(is_backed_up)
+    cluster.stop()
+    check_restored(cluster, rows)
