@@ -43,6 +43,7 @@ add_library(quorate_engines STATIC
   sqlite/change_capture_rows.cpp
   sqlite/change_capture_schema.cpp
   sqlite/changes_spool.cpp
+  sqlite/client_modules.cpp
   sqlite/compiled_statement.cpp
   sqlite/connection.cpp
   sqlite/database_copy.cpp

@@ -32,7 +32,7 @@ constexpr std::array<const char*, 8> kForbiddenFunctions{
     "fts3_tokenizer", "sqlite_offset", "sqlite_log", "subtype"};
 
 // Other table-valued functions that tell something about all tables.
-constexpr std::array<const char*, 3> kSchemaFunctions{"dbstat", "bytecode", "tables_used"};
+constexpr std::array<const char*, 1> kSchemaFunctions{"dbstat"};
 
 constexpr std::array<const char*, 2> kPatternFunctions{"like", "glob"};
 
@@ -149,9 +149,6 @@ bool Authorizer::is_connecting_table(const Action& action) {
 
 int Authorizer::decide_read(const Action& action) {
   if (is_connecting_table(action)) return SQLITE_OK;
-  // It shows what others have sent.
-  if (sqlite3_stricmp(action.first, "sqlite_stmt") == 0)
-    return refuse("The table sqlite_stmt is not allowed.");
   if (!is_cluster_object(action.first)) {
     reach_.reads_schema |= is_sqlite_object(action.first) ||
                            begins_with(kPragmaPrefix, action.first) ||

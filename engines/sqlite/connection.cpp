@@ -7,6 +7,7 @@
 
 #include "core/storage/file.hpp"
 #include "engines/sqlite/bounded_functions.hpp"
+#include "engines/sqlite/client_modules.hpp"
 #include "engines/sqlite/fts5.hpp"
 #include "engines/sqlite/sqlite_setup.hpp"
 
@@ -61,6 +62,7 @@ Connection::Connection(const std::filesystem::path& file, Access access)
   }
   sqlite3_limit(handle(), SQLITE_LIMIT_ATTACHED, 0);
   sqlite3_db_config(handle(), SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
+  keep_only_client_modules(handle());
   const auto is_over = [](void* context) {
     RequestGuard& guard = *static_cast<RequestGuard*>(context);
     guard.phrases = 0;

@@ -66,6 +66,12 @@ Result<void> check_virtual_tables(SQLite::Database& database) {
   return {};
 }
 
+// A table or view of that name would hide SQLite's own.
+Result<void> check_page_table(SQLite::Database& database) {
+  if (!find_table(database.getHandle(), "sqlite_dbpage")) return {};
+  return fail(ErrorCode::forbidden_sql, "The name sqlite_dbpage belongs to SQLite.");
+}
+
 Result<void> check_rows_have_names(SQLite::Database& database) {
   const std::string table = find_unaddressable_table(database);
   return table.empty() ? Result<void>() : unaddressable(table);
@@ -141,7 +147,7 @@ Result<void> try_out(const std::filesystem::path& file) {
 }  // namespace
 
 Result<void> check_foreign(SQLite::Database& database) {
-  for (const auto check : {check_encoding, check_soundness, check_cluster_names,
+  for (const auto check : {check_encoding, check_soundness, check_cluster_names, check_page_table,
                            check_virtual_tables, check_rows_have_names, check_computed_values,
                            check_reads, check_spelling, settle_content}) {
     if (auto passed = check(database); !passed) return passed;

@@ -52,7 +52,6 @@ TEST_CASE("sqlite: forbidden statements") {
            "CREATE TABLE x (a REFERENCES _cluster_meta (node_id))",
            "INSERT INTO t (b) SELECT node_id FROM _cluster_meta",
            "SELECT count(*) FROM _cluster_meta",
-           "SELECT sql FROM sqlite_stmt",
            "SELECT (SELECT role FROM _cluster_meta)",
            "INSERT INTO sqlite_schema VALUES ('table', 'x', 'x', 2, 'CREATE TABLE x (a)')",
            "UPDATE sqlite_master SET sql = ''",
