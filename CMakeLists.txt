@@ -10,6 +10,11 @@ set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+
+# Before the warnings and sanitizers, which are for our own code.
+find_package(Threads REQUIRED)
+include(tools/sqlite.cmake)
+
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Werror
                     -Wno-missing-designated-field-initializers)
 
@@ -19,8 +24,6 @@ if(QUORATE_SANITIZE)
   add_link_options(-fsanitize=${QUORATE_SANITIZE})
 endif()
 
-find_package(Threads REQUIRED)
-find_package(SQLite3 REQUIRED)
 find_package(SQLiteCpp REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(spdlog REQUIRED)

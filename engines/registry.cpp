@@ -1,5 +1,7 @@
 #include "engines/registry.hpp"
 
+#include <sqlite3.h>
+
 #include <map>
 
 #include "engines/memory/memory_engine.hpp"
@@ -54,6 +56,10 @@ std::vector<std::string> engine_names() {
   std::vector<std::string> names;
   for (const auto& [name, factory] : replicated_engines()) names.push_back(name);
   return names;
+}
+
+std::string linked_sqlite_version() {
+  return sqlite3_libversion();
 }
 
 void prepare_engines() {

@@ -28,6 +28,9 @@ struct SharedEngine {
 // Returns nullopt for engines that Quorate replicates, and for unknown names.
 std::optional<SharedEngine> find_shared_engine(const std::string& name);
 
+// The version of the SQLite that is linked in, such as "3.53.4".
+std::string linked_sqlite_version();
+
 // Configures, for the whole process, the libraries that engines use. Must be called first, because
 // SQLite accepts some performance settings only before it is first used.
 void prepare_engines();

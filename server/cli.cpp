@@ -14,6 +14,7 @@
 #include "config/loader.hpp"
 #include "config/setting.hpp"
 #include "core/version.hpp"
+#include "engines/registry.hpp"
 #include "server/account_commands.hpp"
 #include "server/backup/backup_commands.hpp"
 #include "server/certs_command.hpp"
@@ -305,7 +306,8 @@ int run_command_line(int argc, char** argv) {
       "Quorate writes one SQL transaction to several database nodes, all or nothing, and keeps "
       "serving when nodes die.",
       "quorate");
-  app.set_version_flag("--version", std::string("quorate ") + kVersion);
+  app.set_version_flag("--version", std::string("quorate ") + kVersion + " (SQLite " +
+                                        linked_sqlite_version() + ")");
   app.require_subcommand(1);
   app.formatter(std::make_shared<HelpFormatter>());
   ServeFlags serve_flags;

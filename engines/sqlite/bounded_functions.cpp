@@ -4,7 +4,6 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 #include <map>
 #include <memory>
@@ -22,9 +21,6 @@ namespace quorate {
 namespace {
 
 using Arguments = sqlite3_value**;
-
-// Makes JSON functions treat a value as JSON, not as text.
-constexpr unsigned kJsonSubtype = 'J';
 
 RequestGuard& guard_of(sqlite3_context* call) {
   return *static_cast<RequestGuard*>(sqlite3_user_data(call));
@@ -151,17 +147,9 @@ class Originals {
   Originals(const Originals&) = delete;
   Originals& operator=(const Originals&) = delete;
 
-  // Sets the result of `call` to that of SQLite's own function.
-  void call(const char* name, sqlite3_context* call, int count, Arguments arguments) {
-    const bool takes_json = std::string_view(name).starts_with("json");
-    std::string sql = std::string("SELECT ") + name + "(";
-    for (int i = 0; i < count; ++i) {
-      // A parameter loses its subtype.
-      const bool is_json =
-          takes_json && i >= 2 && sqlite3_value_subtype(arguments[i]) == kJsonSubtype;
-      sql.append(i == 0 ? "" : ",").append(is_json ? "json(?)" : "?");
-    }
-    sqlite3_stmt* const statement = find(sql += ')');
+  // Sets the result of `call` to that of this query, whose parameters are the arguments.
+  void call(const std::string& sql, sqlite3_context* call, int count, Arguments arguments) {
+    sqlite3_stmt* const statement = find(sql);
     for (int i = 0; i < count; ++i) sqlite3_bind_value(statement, i + 1, arguments[i]);
     if (sqlite3_step(statement) != SQLITE_ROW) {
       sqlite3_result_error(call, sqlite3_errmsg(database_), -1);
@@ -172,13 +160,23 @@ class Originals {
     sqlite3_clear_bindings(statement);
   }
 
+  // Returns how many members all objects in the JSON have, or 0 if it is malformed.
+  std::int64_t count_members(sqlite3_value* json) {
+    sqlite3_stmt* const statement =
+        find("SELECT count(*) FROM json_tree(?) WHERE typeof(key) = 'text'");
+    sqlite3_bind_value(statement, 1, json);
+    const std::int64_t members =
+        sqlite3_step(statement) == SQLITE_ROW ? sqlite3_column_int64(statement, 0) : 0;
+    sqlite3_reset(statement);
+    sqlite3_clear_bindings(statement);
+    return members;
+  }
+
  private:
   sqlite3_stmt* find(const std::string& sql) {
-    constexpr std::size_t kMaxStatements = 64;
     if (const auto found = statements_.find(sql); found != statements_.end())
       return found->second.get();
     const RequestGuard::Scope uncounted;
-    if (statements_.size() == kMaxStatements) statements_.clear();
     sqlite3_stmt* statement = nullptr;
     sqlite3_prepare_v2(database_, sql.c_str(), -1, &statement, nullptr);
     if (statement != nullptr) statements_[sql].reset(statement);
@@ -202,13 +200,13 @@ Originals& originals() {
   return originals;
 }
 
-void replace(sqlite3_context* call, int count, Arguments arguments) {
+void replace(sqlite3_context* call, int, Arguments arguments) {
   const std::string_view text = text_of(arguments[0]);
   if (text.data() == nullptr) return;
   const std::string_view wanted = text_of(arguments[1]);
   if (wanted.data() == nullptr) return;
   if (wanted.empty() || wanted.front() == '\0')
-    return originals().call("replace", call, count, arguments);
+    return sqlite3_result_text64(call, text.data(), text.size(), SQLITE_TRANSIENT, SQLITE_UTF8);
   const std::string_view by = text_of(arguments[2]);
   if (by.data() == nullptr) return;
 
@@ -235,44 +233,47 @@ void replace(sqlite3_context* call, int count, Arguments arguments) {
   sqlite3_result_text64(call, out, size, sqlite3_free, SQLITE_UTF8);
 }
 
-// SQLite's own json_patch() compares each member of one object with each member of the other, so
-// the size of its arguments is limited.
+// For each member of a patch, SQLite searches the members of the result so far and moves its bytes.
+bool is_patch_too_slow(sqlite3_value* target, sqlite3_value* patch) {
+  // In the time that it takes to move a byte at worst. About a second.
+  constexpr double kMaxCost = 3e9;
+  constexpr double kCostOfComparison = 20;
+  const double target_bytes = sqlite3_value_bytes(target);
+  const double patch_bytes = sqlite3_value_bytes(patch);
+  const auto exceeds = [&](double in_target, double in_patch) {
+    const double each = target_bytes + patch_bytes + kCostOfComparison * (in_target + in_patch);
+    return in_patch * each > kMaxCost;
+  };
+  // A member has at least two bytes. Counting takes longer than most patches do.
+  if (!exceeds(target_bytes / 2, patch_bytes / 2)) return false;
+  const auto in_patch = static_cast<double>(originals().count_members(patch));
+  return exceeds(target_bytes / 2, in_patch) &&
+         exceeds(static_cast<double>(originals().count_members(target)), in_patch);
+}
+
+template <bool kIsBinary>
 void json_patch(sqlite3_context* call, int count, Arguments arguments) {
-  // Takes about a third of a second.
-  constexpr std::int64_t kMaxBytesSquared = 2'000'000'000;
-  const auto size = [&](int i) { return std::int64_t{sqlite3_value_bytes(arguments[i])}; };
-  if (guard_of(call).has_request() && size(0) * size(1) > kMaxBytesSquared) {
+  if (guard_of(call).has_request() && is_patch_too_slow(arguments[0], arguments[1]))
     return sqlite3_result_error(call, "json_patch() of such long texts would take too long", -1);
-  }
-  originals().call("json_patch", call, count, arguments);
+  originals().call(kIsBinary ? "SELECT jsonb_patch(?, ?)" : "SELECT json_patch(?, ?)", call, count,
+                   arguments);
 }
 
-constexpr std::array<const char*, 4> kJsonEditors{"json_set", "json_insert", "jsonb_set",
-                                                  "jsonb_insert"};
-
-// These create what a path names, with one recursive call for each step, until the stack overflows.
-template <std::size_t kEditor>
-void edit_json(sqlite3_context* call, int count, Arguments arguments) {
-  // SQLite cannot read anything deeper.
-  constexpr std::ptrdiff_t kMaxSteps = 2'000;
-  const auto begins_step = [](char byte) { return byte == '.' || byte == '['; };
-  for (int i = 1; i < count; i += 2) {
-    if (std::ranges::count_if(text_of(arguments[i]), begins_step) > kMaxSteps)
-      return sqlite3_result_error(call, "JSON path too deep", -1);
-  }
-  originals().call(kJsonEditors[kEditor], call, count, arguments);
-}
-
-// SQLite's own printf() returns NULL if the text is too long. This one fails.
-void format(sqlite3_context* call, int count, Arguments arguments) {
-  originals().call("printf", call, count, arguments);
+// SQLite's own unhex() searches all characters to ignore for each one that it meets.
+void unhex(sqlite3_context* call, int count, Arguments arguments) {
+  // Takes about a second.
+  constexpr std::int64_t kMaxBytesSquared = 1'000'000'000;
+  const auto size = [&](int i) { return std::int64_t{sqlite3_value_bytes(arguments[i])}; };
+  if (guard_of(call).has_request() && size(0) * size(1) > kMaxBytesSquared)
+    return sqlite3_result_error(call, "unhex() of such long texts would take too long", -1);
+  originals().call("SELECT unhex(?, ?)", call, count, arguments);
 }
 
 template <PatternStyle kStyle>
 void match(sqlite3_context* call, int count, Arguments arguments) {
-  static const bool matches_blobs = sqlite3_compileoption_used("LIKE_DOESNT_MATCH_BLOBS") == 0;
   const auto is_blob = [&](int i) { return sqlite3_value_type(arguments[i]) == SQLITE_BLOB; };
-  if (!matches_blobs && (is_blob(0) || is_blob(1))) return sqlite3_result_int(call, 0);
+  // As with SQLITE_LIKE_DOESNT_MATCH_BLOBS.
+  if (is_blob(0) || is_blob(1)) return sqlite3_result_int(call, 0);
   const int longest =
       sqlite3_limit(sqlite3_context_db_handle(call), SQLITE_LIMIT_LIKE_PATTERN_LENGTH, -1);
   if (sqlite3_value_bytes(arguments[0]) > longest) {
@@ -300,11 +301,8 @@ void match(sqlite3_context* call, int count, Arguments arguments) {
 using Function = void (*)(sqlite3_context*, int, Arguments);
 
 void install(sqlite3* database, RequestGuard& guard, const char* name, int arguments,
-             Function function) {
-  int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
-  // SQLITE_RESULT_SUBTYPE. The library may need it even if the header is too old to have it.
-  constexpr int kResultSubtype = 0x1000000;
-  if (std::string_view(name).starts_with("json")) flags |= SQLITE_SUBTYPE | kResultSubtype;
+             Function function, int flags = 0) {
+  flags |= SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
   const int code = sqlite3_create_function_v2(database, name, arguments, flags, &guard, function,
                                               nullptr, nullptr, nullptr);
   if (code != SQLITE_OK) throw SQLite::Exception(database, code);
@@ -320,15 +318,9 @@ void install_bounded_functions(sqlite3* database, RequestGuard& guard) {
     install(database, guard, "ltrim", arguments, trim<kFront>);
     install(database, guard, "rtrim", arguments, trim<kBack>);
   }
-  install(database, guard, "json_patch", 2, json_patch);
-  install(database, guard, kJsonEditors[0], -1, edit_json<0>);
-  install(database, guard, kJsonEditors[1], -1, edit_json<1>);
-  if (constexpr int kFirstWithJsonb = 3'045'000; sqlite3_libversion_number() >= kFirstWithJsonb) {
-    install(database, guard, kJsonEditors[2], -1, edit_json<2>);
-    install(database, guard, kJsonEditors[3], -1, edit_json<3>);
-  }
-  install(database, guard, "printf", -1, format);
-  install(database, guard, "format", -1, format);
+  install(database, guard, "json_patch", 2, json_patch<false>, SQLITE_RESULT_SUBTYPE);
+  install(database, guard, "jsonb_patch", 2, json_patch<true>);
+  install(database, guard, "unhex", 2, unhex);
 }
 
 void install_bounded_patterns(sqlite3* database, RequestGuard& guard) {

@@ -12,6 +12,8 @@
 namespace quorate {
 namespace {
 
+constexpr std::int64_t kMaxTokens = 64;
+
 // Where a phrase of the query was found, in tokens of the column.
 struct Match {
   int begin = 0;
@@ -79,6 +81,8 @@ class Snippet {
   int choose(int wanted_column);
   int write(std::string_view open, std::string_view close, std::string_view ellipsis,
             std::string& out);
+  // Whether the column that was written is NULL.
+  bool is_null() const { return is_null_; }
 
  private:
   int find_matches(int column);
@@ -113,6 +117,7 @@ class Snippet {
 
   // Text of the current column, which the members below also describe.
   std::string_view text_;
+  bool is_null_ = false;
   std::vector<Match> matches_;
   // Byte range of each token.
   std::vector<Span> spans_;
@@ -143,6 +148,7 @@ int Snippet::find_tokens(int column) {
   const char* text = nullptr;
   int size = 0;
   if (const int code = api_.xColumnText(row_, column, &text, &size); code != SQLITE_OK) return code;
+  is_null_ = text == nullptr;
   text_ = {text == nullptr ? "" : text, static_cast<std::size_t>(size)};
   const auto on_token = [](void* self, int flags, const char*, int, int begin, int end) {
     Snippet& snippet = *static_cast<Snippet*>(self);
@@ -203,14 +209,14 @@ int Snippet::write(std::string_view open, std::string_view close, std::string_vi
                    std::string& out) {
   int code = find_tokens(best_.column);
   if (code == SQLITE_OK) code = find_matches(best_.column);
-  if (code != SQLITE_OK) return code;
+  if (code != SQLITE_OK || is_null_) return code;
   if (best_.begin > 0) out += ellipsis;
   code = write_tokens(open, close, out);
   if (best_.begin + tokens_ < static_cast<std::int64_t>(spans_.size())) out += ellipsis;
   return out.size() > most_bytes_ ? SQLITE_TOOBIG : code;
 }
 
-// Overlapping matches are marked as one.
+// Matches that overlap or touch, as trigrams can, are marked as one.
 int Snippet::write_tokens(std::string_view open, std::string_view close, std::string& out) const {
   const auto size = static_cast<std::int64_t>(spans_.size());
   const std::int64_t end = std::min(best_.begin + tokens_, size);
@@ -231,6 +237,12 @@ int Snippet::write_tokens(std::string_view open, std::string_view close, std::st
       marked.end = std::max(marked.end, matches_[i].end);
     if (marked.begin < best_.begin) continue;
     if (marked.begin >= end) break;
+    const auto joins = [&](const Match& next) {
+      return next.begin < marked.end ||
+             (next.begin < end && begin_of(next.begin) <= end_of(marked.end));
+    };
+    for (; i < matches_.size() && joins(matches_[i]); ++i)
+      marked.end = std::max(marked.end, matches_[i].end);
     write_to(begin_of(marked.begin));
     out += open;
     write_to(end_of(std::min<std::int64_t>(marked.end, end)));
@@ -254,13 +266,15 @@ void bounded_snippet(const Fts5ExtensionApi* api, Fts5Context* row, sqlite3_cont
     return sqlite3_result_error(call, "wrong number of arguments to function snippet()", -1);
   RequestGuard& guard = *static_cast<RequestGuard*>(api->xUserData(row));
   const int longest = sqlite3_limit(sqlite3_context_db_handle(call), SQLITE_LIMIT_LENGTH, -1);
-  Snippet snippet(*api, row, guard, std::max(sqlite3_value_int(arguments[4]), 1),
+  Snippet snippet(*api, row, guard,
+                  std::clamp<std::int64_t>(sqlite3_value_int64(arguments[4]), 1, kMaxTokens),
                   static_cast<std::size_t>(longest));
   std::string out;
   int code = snippet.choose(sqlite3_value_int(arguments[0]));
   if (code == SQLITE_OK)
     code = snippet.write(text_of(arguments[1]), text_of(arguments[2]), text_of(arguments[3]), out);
   if (code != SQLITE_OK) return sqlite3_result_error_code(call, code);
+  if (snippet.is_null()) return;
   sqlite3_result_text64(call, out.data(), out.size(), SQLITE_TRANSIENT, SQLITE_UTF8);
 }
 

@@ -64,9 +64,7 @@ Connection::Connection(const std::filesystem::path& file, Access access)
   sqlite3_db_config(handle(), SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
   keep_only_client_modules(handle());
   const auto is_over = [](void* context) {
-    RequestGuard& guard = *static_cast<RequestGuard*>(context);
-    guard.phrases = 0;
-    return guard.is_over_throttled() ? 1 : 0;
+    return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
   };
   sqlite3_progress_handler(handle(), kInstructionsBetweenChecks, is_over, &guard_);
   install_bounded_functions(handle(), guard_);

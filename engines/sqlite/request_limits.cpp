@@ -34,7 +34,6 @@ void RequestGuard::begin(RequestLimits limits) {
   overtime_ends_us_ = 0;
   refusal_.reset();
   used_ = 0;
-  phrases = 0;
 }
 
 void RequestGuard::end() {

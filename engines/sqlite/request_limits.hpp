@@ -75,9 +75,6 @@ class RequestGuard {
   // anything without a request.
   bool hold(MemoryShare& share, std::size_t bytes, std::size_t own);
 
-  // Phrases of full-text queries that SQLite has parsed since it last called the progress handler.
-  std::size_t phrases = 0;
-
   // While this exists, SQLite's allocations on this thread are counted, and refused beyond the
   // limits.
   class Scope {

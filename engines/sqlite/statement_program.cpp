@@ -52,7 +52,8 @@ void add_virtual_tables(sqlite3* database, std::set<std::string> marks, Statemen
     }
   }
   // These functions read no table. Any other one may tell something about all of them.
-  for (const char* function : {"json_each('1')", "json_tree('1')"}) {
+  for (const char* function :
+       {"json_each('1')", "json_tree('1')", "jsonb_each('1')", "jsonb_tree('1')"}) {
     for (const std::string& mark :
          opened_by(database, std::string("SELECT 1 FROM ") + function).virtual_tables)
       marks.erase(mark);

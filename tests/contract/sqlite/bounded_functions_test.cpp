@@ -92,13 +92,12 @@ TEST_CASE("sqlite: LIKE and GLOB match what SQLite's own match") {
 TEST_CASE("sqlite: json_patch() returns what SQLite's own returns") {
   compare("json_patch(?1, ?2)", 2,
           {"{", "}", "\"a\":", "1", "null", "{\"a\":1}", "{\"a\":{\"b\":null}}", ","}, 3);
+  compare("json_array(jsonb_patch(jsonb(?1), ?2))", 2, {"{}", "{\"a\":1}", "1"}, 1);
   compare("json_array(json_patch(?1, ?2))", 2, {"{}", "{\"a\":1}", "1"}, 1);
 }
 
-TEST_CASE("sqlite: printf() returns what SQLite's own returns") {
-  compare("printf(?1, ?2)", 2,
-          {"%s", "%d", "%.3f", "%%", "%5s", "%q", "%", "a", "%!.20g", "%c", "%,d"}, 4);
-  compare("format(?1, ?2, ?3)", 3, {"%s", "%*d", "%.*s", "x", "%w"}, 3);
+TEST_CASE("sqlite: unhex() returns what SQLite's own returns") {
+  compare("unhex(?1, ?2)", 2, {"0a", "F", "-", " ", "\xC3\xA4", "\x80", std::string(1, '\0')}, 4);
 }
 
 TEST_CASE("sqlite: snippet() returns what SQLite's own returns") {
@@ -107,31 +106,37 @@ TEST_CASE("sqlite: snippet() returns what SQLite's own returns") {
   Connection replaced(directory.path() / "a.db", Connection::Access::write);
   SQLite::Database original(":memory:", SQLite::OPEN_READWRITE);
   const std::vector<SQLite::Database*> both{&replaced.database(), &original};
-  for (SQLite::Database* database : both) database->exec("CREATE VIRTUAL TABLE f USING fts5(a, b)");
-  const std::vector<std::string> queries{"a",
-                                         "a b",
-                                         "a OR b",
-                                         "\"a b\" OR \"b c\"",
-                                         "\"a b c\" OR b",
-                                         "a:a OR b:c",
-                                         "NEAR(a b, 2) OR c"};
+  std::string tokenizer = "unicode61";
+  std::vector<std::string> queries{"a",
+                                   "a b",
+                                   "a OR b",
+                                   "\"a b\" OR \"b c\"",
+                                   "\"a b c\" OR b",
+                                   "a:a OR b:c",
+                                   "NEAR(a b, 2) OR c"};
+  SUBCASE("words") {}
+  SUBCASE("trigrams") {
+    tokenizer = "trigram";
+    queries = {R"("a b")", R"("a b" OR " c " OR "b c")", R"("f g" OR "... " OR " a ")"};
+  }
+  for (SQLite::Database* database : both)
+    database->exec("CREATE VIRTUAL TABLE f USING fts5(a, b, tokenize = " + tokenizer + ")");
   const std::vector<std::string> words{
       "a ", "b ", "c ", "d. ", "e:  ", "a. ", "f g ", "... ", "b,", " ( "};
   std::mt19937 chance(7);
   for (int i = 0; i < 3'000; ++i) {
     const std::string row[] = {random_text(chance, words, 25), random_text(chance, words, 25)};
-    // At least 2 tokens, because SQLite 3.40 treats 1 as all of them.
     const int column = static_cast<int>(chance() % 3) - 1;
-    const int tokens = static_cast<int>(chance() % 12) + 2;
+    const int tokens = i % 20 == 0 ? 100 : static_cast<int>(chance() % 13) + 1;
     const std::string& query = queries[chance() % queries.size()];
     std::vector<std::string> snippets;
     for (SQLite::Database* database : both) {
       database->exec("DELETE FROM f");
-      SQLite::Statement insert(*database, "INSERT INTO f VALUES (?, ?)");
+      SQLite::Statement insert(*database, "INSERT INTO f VALUES (nullif(?, ''), ?)");
       SQLite::bind(insert, row[0], row[1]);
       insert.exec();
-      SQLite::Statement select(*database,
-                               "SELECT snippet(f, ?, '[', ']', '~', ?) FROM f WHERE f MATCH ?");
+      SQLite::Statement select(
+          *database, "SELECT quote(snippet(f, ?, '[', ']', '~', ?)) FROM f WHERE f MATCH ?");
       SQLite::bind(select, column, tokens, query);
       snippets.push_back(select.executeStep() ? select.getColumn(0).getString() : "none");
     }
@@ -146,10 +151,9 @@ TEST_CASE("sqlite: what has been decided is applied, however long values and pat
   Connection applies(directory.path() / "a.db", Connection::Access::apply);
   Connection runs(directory.path() / "a.db", Connection::Access::write);
   const GuardedRequest request(runs.guard(), {});
-  for (const char* sql :
-       {"SELECT length(replace(zeroblob(70000000), 'a', 'b'))",
-        "SELECT 'a' LIKE hex(zeroblob(10000))",
-        "SELECT json_patch(json_quote(hex(zeroblob(30000))), json_quote(hex(zeroblob(30000))))"}) {
+  for (const char* sql : {"SELECT length(replace(zeroblob(70000000), 'a', 'b'))",
+                          "SELECT 'a' LIKE hex(zeroblob(10000))",
+                          "SELECT unhex(hex(zeroblob(30000)), hex(zeroblob(30000)))"}) {
     INFO(sql);
     CHECK_NOTHROW(applies.database().execAndGet(sql));
     CHECK_THROWS_AS(runs.database().execAndGet(sql), SQLite::Exception);

@@ -132,8 +132,9 @@ TEST_CASE("sqlite: deep JSON paths, full-text queries and tokenizers do not over
   }
   std::string porters;
   for (int i = 0; i < 100'000; ++i) porters += "porter ";
-  CHECK(engine.failure("CREATE VIRTUAL TABLE p USING fts5 (a, tokenize = '" + porters + "ascii')")
-            .code == ErrorCode::sql_error);
+  engine.apply(batch({"CREATE VIRTUAL TABLE p USING fts5 (a, tokenize = '" + porters + "ascii')",
+                      "INSERT INTO p VALUES ('running')"}));
+  CHECK(engine.value("SELECT count(*) FROM p('runs')") == integer(1));
 }
 
 TEST_CASE("sqlite: json_set() returns JSON only where SQLite's own does") {

@@ -1,0 +1,68 @@
+# SQLite, compiled from the source that sqlite_source.sh fetches. Targets:
+#
+#   SQLite::SQLite3  the static library. SQLiteCpp links this name too, so nothing uses the system's SQLite.
+#   sqlite_shared    sqlite/libsqlite3.so.0, for tests that compare Quorate with plain SQLite
+#   sqlite_shell     sqlite/sqlite3, the command-line shell
+#
+# Every preset compiles it with the same flags, and so only once with ccache. Sanitizers leave it out: its WAL index is
+# read without locks by design.
+set(SQLITE_DIRECTORY ${CMAKE_BINARY_DIR}/sqlite)
+execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/sqlite_source.sh ${SQLITE_DIRECTORY}
+                WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} COMMAND_ERROR_IS_FATAL ANY)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/sqlite_source.sh)
+
+# The C compiler that belongs to the C++ compiler.
+if(NOT CMAKE_C_COMPILER AND CMAKE_CXX_COMPILER MATCHES "^(.*)clang\\+\\+([^/]*)$")
+  set(CMAKE_C_COMPILER ${CMAKE_MATCH_1}clang${CMAKE_MATCH_2})
+endif()
+enable_language(C)
+set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
+set(CMAKE_C_FLAGS_RELEASE "")
+set(CMAKE_C_FLAGS_DEBUG "")
+
+add_library(sqlite_objects OBJECT ${SQLITE_DIRECTORY}/sqlite3.c)
+target_compile_options(sqlite_objects PRIVATE -O2 -g1 -fPIC -fno-semantic-interposition -fno-strict-aliasing)
+target_compile_definitions(sqlite_objects PRIVATE
+  # What SQL can notice of Debian's build.
+  SQLITE_ALLOW_ROWID_IN_VIEW
+  SQLITE_ENABLE_DBSTAT_VTAB
+  SQLITE_ENABLE_FTS3
+  SQLITE_ENABLE_FTS3_PARENTHESIS
+  SQLITE_ENABLE_FTS4
+  SQLITE_ENABLE_FTS5
+  SQLITE_ENABLE_MATH_FUNCTIONS
+  SQLITE_ENABLE_PERCENTILE
+  SQLITE_ENABLE_RTREE
+  SQLITE_ENABLE_UPDATE_DELETE_LIMIT
+  SQLITE_LIKE_DOESNT_MATCH_BLOBS
+  SQLITE_MAX_SCHEMA_RETRY=25
+  SQLITE_MAX_VARIABLE_NUMBER=250000
+  SQLITE_SECURE_DELETE
+  SQLITE_SOUNDEX
+  # What Quorate and SQLiteCpp use.
+  SQLITE_ENABLE_COLUMN_METADATA
+  SQLITE_ENABLE_DBPAGE_VTAB
+  SQLITE_ENABLE_PREUPDATE_HOOK
+  SQLITE_THREADSAFE=1
+  SQLITE_USE_URI
+  # What SQLite's configure script finds on Linux.
+  HAVE_FDATASYNC HAVE_GMTIME_R HAVE_ISNAN HAVE_LOCALTIME_R HAVE_NANOSLEEP HAVE_STDINT_H HAVE_USLEEP)
+
+add_library(sqlite_static STATIC $<TARGET_OBJECTS:sqlite_objects>)
+target_include_directories(sqlite_static INTERFACE ${SQLITE_DIRECTORY})
+target_link_libraries(sqlite_static INTERFACE Threads::Threads ${CMAKE_DL_LIBS} m)
+set_target_properties(sqlite_static PROPERTIES SYSTEM ON ARCHIVE_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
+add_library(SQLite::SQLite3 ALIAS sqlite_static)
+
+add_library(sqlite_shared SHARED EXCLUDE_FROM_ALL $<TARGET_OBJECTS:sqlite_objects>)
+target_link_libraries(sqlite_shared PRIVATE Threads::Threads ${CMAKE_DL_LIBS} m)
+set_target_properties(sqlite_shared PROPERTIES
+  OUTPUT_NAME sqlite3 SOVERSION 0 LIBRARY_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
+
+# The npm package has no shell.
+if(EXISTS ${SQLITE_DIRECTORY}/shell.c)
+  add_executable(sqlite_shell EXCLUDE_FROM_ALL ${SQLITE_DIRECTORY}/shell.c)
+  target_compile_definitions(sqlite_shell PRIVATE SQLITE_ENABLE_DBPAGE_VTAB)
+  target_link_libraries(sqlite_shell PRIVATE sqlite_static)
+  set_target_properties(sqlite_shell PROPERTIES OUTPUT_NAME sqlite3 RUNTIME_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
+endif()
