@@ -34,6 +34,9 @@ add_library(quorate_server STATIC
   demo_command.cpp
   health_command.cpp
   migrate_command.cpp
+  migration_markers.cpp
+  migration_names.cpp
+  migration_sections.cpp
   recover_command.cpp
   serve_command.cpp
   spare_memory.cpp

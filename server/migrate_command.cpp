@@ -14,6 +14,8 @@
 #include "core/digest.hpp"
 #include "engines/common/value_digest.hpp"
 #include "server/client_command.hpp"
+#include "server/migration_names.hpp"
+#include "server/migration_sections.hpp"
 #include "server/shell/text_table.hpp"
 
 namespace quorate {
@@ -35,7 +37,9 @@ struct Flags : ServerFlags {
 
 struct Migration {
   std::string name;
+  // The whole file, until find_pending() cuts it down to the Up section.
   std::string sql;
+  // Of the whole file.
   std::string digest;
 };
 
@@ -85,14 +89,52 @@ Result<std::map<std::string, std::string>> read_history(Flags& flags) {
   return history;
 }
 
-// Returns what has not been applied yet. Error: a file has changed since.
+Result<SqlDialect> find_dialect(Flags& flags) {
+  const auto cluster = flags.server.send("GET", "/v1/cluster");
+  if (!cluster) return fail(cluster);
+  const auto is_postgres = [](const JsonTree& node) {
+    return node.value("engine", "") == "postgres";
+  };
+  const JsonTree nodes = cluster->value("nodes", JsonTree::array());
+  return std::any_of(nodes.begin(), nodes.end(), is_postgres) ? SqlDialect::postgres
+                                                              : SqlDialect::sqlite;
+}
+
+// Removes the files and sections that undo a migration. Error: one of them is ambiguous.
+Result<std::vector<Migration>> keep_ways_up(Flags& flags, std::vector<Migration> files,
+                                            const std::vector<std::string>& names) {
+  if (files.empty()) return files;
+  const Result<SqlDialect> dialect = find_dialect(flags);
+  if (!dialect) return fail(dialect);
+  std::vector<Migration> kept;
+  for (Migration& file : files) {
+    const auto refuse = [&file](const Error& error) {
+      return fail(error.code, file.name + ": " + error.message + " Nothing was applied.");
+    };
+    const Result<bool> is_down = is_down_file(file.name, names);
+    if (!is_down) return refuse(is_down.error());
+    if (*is_down) {
+      std::cerr << "quorate: " << file.name << " undoes a migration, and is skipped\n";
+      continue;
+    }
+    Result<std::string> sql = up_section(file.sql, *dialect);
+    if (!sql) return refuse(sql.error());
+    file.sql = std::move(*sql);
+    kept.push_back(std::move(file));
+  }
+  return kept;
+}
+
+// Returns what has not been applied yet. Errors: a file has changed since, or is ambiguous.
 Result<std::vector<Migration>> find_pending(Flags& flags) {
   Result<std::vector<Migration>> migrations = read_folder(flags.folder);
   if (!migrations) return migrations;
   auto history = read_history(flags);
   if (!history) return fail(history);
   std::vector<Migration> pending;
+  std::vector<std::string> names;
   for (Migration& migration : *migrations) {
+    names.push_back(migration.name);
     const auto applied = history->find(migration.name);
     if (applied == history->end()) {
       pending.push_back(std::move(migration));
@@ -108,7 +150,7 @@ Result<std::vector<Migration>> find_pending(Flags& flags) {
   }
   for (const auto& [name, digest] : *history)
     std::cerr << "quorate: " << name << " was applied, but is not in " << flags.folder << "\n";
-  return pending;
+  return keep_ways_up(flags, std::move(pending), names);
 }
 
 // The history's row is written with the migration, and can only be written once. So of several
@@ -205,7 +247,8 @@ void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
       .add_option(
           "folder", flags->folder,
           "Its .sql files are applied in the order of their names, each as one transaction. "
-          "The table schema_migrations keeps which ones were.")
+          "The table schema_migrations keeps which ones were. Down sections and undo files "
+          "never run.")
       ->type_name("DIR")
       ->required();
   command.add_flag("--dry-run", flags->is_dry_run,
