@@ -31,6 +31,8 @@ struct ServeConfig {
   ClusterConfig cluster;
   // --db: one path per node.
   std::vector<std::string> databases;
+  // --backup: the paths of further nodes, which follow those of `databases`.
+  std::vector<std::string> further_databases;
   // Directory for the nodes of this process if --db is not given.
   std::string data_directory = "quorate-data";
   std::string log_level = "info";

@@ -24,6 +24,11 @@ Applied apply_listen(ServeConfig& config, std::string_view given) {
   return {};
 }
 
+// SQLite has other names for databases. As a path they would create a file of that name.
+bool is_file_path(std::string_view name) {
+  return !name.starts_with(":memory:") && !name.starts_with("file:");
+}
+
 Applied apply_database(ServeConfig& config, std::string_view given) {
   // Such a URI may name several hosts.
   if (given.contains("://")) {
@@ -33,12 +38,18 @@ Applied apply_database(ServeConfig& config, std::string_view given) {
   for (const auto part : std::views::split(given, ',')) {
     if (part.empty()) return std::unexpected("must not be empty");
     const std::string_view path(part);
-    // SQLite's other names for databases. As a path they would create a file of that name.
-    if (path.starts_with(":memory:") || path.starts_with("file:"))
-      return std::unexpected("must be the path of a file");
+    if (!is_file_path(path)) return std::unexpected("must be the path of a file");
     config.databases.emplace_back(path);
   }
   if (given.empty()) return std::unexpected("must not be empty");
+  return {};
+}
+
+Applied apply_further_database(ServeConfig& config, std::string_view given) {
+  if (given.empty()) return std::unexpected("must not be empty");
+  if (!is_file_path(given) || given.contains("://"))
+    return std::unexpected("must be the path of a file");
+  config.further_databases.emplace_back(given);
   return {};
 }
 
@@ -184,6 +195,14 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .default_text = {},
        .is_list = true,
        .apply = apply_database});
+  settings.push_back({.name = "backup",
+                      .group = group,
+                      .value_name = "PATH",
+                      .documentation = "A further --db, as release 0.1 named it. For backups, see "
+                                       "--backup-to.",
+                      .default_text = {},
+                      .is_list = true,
+                      .apply = apply_further_database});
   Setting data_directory = text(
       "data-dir", group, "DIR", [](ServeConfig& c) -> auto& { return c.data_directory; },
       "Without --db: where the nodes of this process are kept, each in a directory of its own with "
