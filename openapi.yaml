@@ -4356,13 +4356,18 @@ components:
           type: string
         role:
           type: string
-          enum: [leader, follower, witness, learner]
+          enum: [leader, follower, witness, learner, master, backup]
           description: |
             A witness votes and keeps the log, but has no data. A learner receives
-            everything and does not vote yet.
+            everything and does not vote yet. Only a server with the setting `legacy-roles` says `master` and `backup`,
+            instead of `leader` and `follower`.
         preferred_leader:
           type: boolean
           description: It is elected first.
+        preferred_master:
+          type: boolean
+          deprecated: true
+          description: The same as `preferred_leader`, for clients of release 0.1.
         state:
           type: string
           enum: [running, starting, catching_up, repairing, installing, failed, quarantined, removed, stopped, unreachable, unknown]

@@ -42,6 +42,8 @@ struct ServeConfig {
   std::chrono::milliseconds log_slow{0};
   // Nobody has to log in, wherever the server listens.
   bool insecure = false;
+  // GET /v1/cluster says "master" and "backup" for "leader" and "follower".
+  bool legacy_roles = false;
   // File with a token that is always an admin's. Empty if there is none.
   std::string admin_token_file;
   // Tokens of an identity provider: its public keys (a file or a URL), what their claims `iss` and

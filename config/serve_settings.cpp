@@ -233,6 +233,15 @@ void add_basic_settings(std::vector<Setting>& settings) {
   settings.push_back(threads(
       "reader-threads", group, [](ServeConfig& c) -> auto& { return c.cluster.reader_threads; },
       "Threads that run queries, each with a read connection of its own to each node."));
+  settings.push_back(
+      {.name = "legacy-roles",
+       .group = group,
+       .value_name = "",
+       .documentation = "For clients of release 0.1: GET /v1/cluster names the roles master and "
+                        "backup instead of leader and follower.",
+       .default_text = {},
+       .is_switch = true,
+       .apply = boolean_setter([](ServeConfig& c) -> auto& { return c.legacy_roles; })});
   add_log_settings(settings, group);
   settings.push_back(
       {.name = "cors-origins",
@@ -313,7 +322,8 @@ void add_http_settings(std::vector<Setting>& settings) {
 // Returns true if the setting applies to a witness, which has no database and takes no part in
 // dual_write.
 bool is_for_witness(const Setting& setting) {
-  constexpr std::array<std::string_view, 26> kNames{"listen",
+  constexpr std::array<std::string_view, 27> kNames{"listen",
+                                                    "legacy-roles",
                                                     "tls-cert",
                                                     "tls-key",
                                                     "tls-client-ca",

@@ -4,10 +4,16 @@ namespace quorate {
 
 namespace {
 
-JsonTree to_json(const NodeStatus& node) {
+std::string legacy_role(const std::string& role) {
+  if (role == "leader") return "master";
+  return role == "follower" ? "backup" : role;
+}
+
+JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
   JsonTree json{{"id", node.id},
-                {"role", node.role},
+                {"role", legacy_roles ? legacy_role(node.role) : node.role},
                 {"preferred_leader", node.preferred_leader},
+                {"preferred_master", node.preferred_leader},
                 {"state", node.state}};
   const auto add_known = [&json](const char* name, const std::string& value) {
     if (!value.empty()) json[name] = value;
@@ -42,9 +48,9 @@ JsonTree to_json(const VerifyReport::Node& node) {
 
 }  // namespace
 
-JsonTree to_json(const ClusterStatus& status) {
+JsonTree to_json(const ClusterStatus& status, bool legacy_roles) {
   JsonTree nodes = JsonTree::array();
-  for (const NodeStatus& node : status.nodes) nodes.push_back(to_json(node));
+  for (const NodeStatus& node : status.nodes) nodes.push_back(to_json(node, legacy_roles));
   return {{"cluster_id", status.cluster_id},
           {"mode", to_string(status.mode)},
           {"term", status.term},

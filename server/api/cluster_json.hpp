@@ -6,7 +6,8 @@
 
 namespace quorate {
 
-JsonTree to_json(const ClusterStatus& status);
+// With `legacy_roles`, the leader is named "master", and a follower "backup".
+JsonTree to_json(const ClusterStatus& status, bool legacy_roles);
 JsonTree to_json(const VerifyReport& report);
 
 }  // namespace quorate

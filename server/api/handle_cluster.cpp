@@ -98,7 +98,7 @@ HandlerResult get_cluster(const Services& services, const HttpRequest& request) 
   const Result<ClusterStatus> status =
       co_await await_result<ClusterStatus>(deadline, std::move(start));
   if (!status) co_return fail(status);
-  co_return HttpResponse{.body = to_text(to_json(*status))};
+  co_return HttpResponse{.body = to_text(to_json(*status, services.legacy_roles))};
 }
 
 HandlerResult put_cluster_mode(const Services& services, const HttpRequest& request) {

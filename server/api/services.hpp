@@ -34,6 +34,8 @@ struct Services {
   UserQuota& quota;
   // See TraceOptions.
   std::size_t trace_one_in = 1;
+  // See ServeConfig.
+  bool legacy_roles = false;
   // The files of this process's own certificates.
   std::set<std::string> certificates = {};
   // Null if no backups are kept.

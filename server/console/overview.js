@@ -67,10 +67,12 @@ function lagText({ lag, engine }) {
 }
 
 function NodeCard({ node, logBytes, canChange, onLead, onRemove }) {
-  const canLead = node.role === "follower" && node.state === "running";
+  // The server's setting legacy-roles gives two roles other names.
+  const role = { master: "leader", backup: "follower" }[node.role] ?? node.role;
+  const canLead = role === "follower" && node.state === "running";
   return html`
     <li class="card node" data-node=${node.id}>
-      <h2>${node.id} <span class=${`badge ${node.role === "leader" ? "is-leader" : ""}`}>${node.role}</span></h2>
+      <h2>${node.id} <span class=${`badge ${role === "leader" ? "is-leader" : ""}`}>${role}</span></h2>
       <p class=${`state ${health(node)}`}>${words(node.state)}${node.out_of_dual_write ? ", not waited for" : ""}</p>
       ${node.detail && html`<p>${node.detail}</p>`}
       <dl>

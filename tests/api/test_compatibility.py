@@ -30,3 +30,15 @@ def test_backup_names_a_further_node(make_server, tmp_path, source):
 def test_a_backup_that_cannot_be_a_node_is_refused(tmp_path, flags, why):
     result = run("config", "check", *flags, cwd=tmp_path)
     assert result.returncode == 2 and why in result.stderr
+
+
+@pytest.mark.parametrize("flags, leader, follower", [
+    ([], "leader", "follower"),
+    (["--legacy-roles"], "master", "backup"),
+])
+def test_the_former_names_of_roles(make_server, flags, leader, follower):
+    cluster = make_server(*flags).wait_caught_up()
+    assert len(cluster["nodes"]) == 3
+    for node in cluster["nodes"]:
+        assert node["role"] == (leader if node["id"] == cluster["leader"] else follower)
+        assert node["preferred_master"] == node["preferred_leader"] == (node["id"] == "n1")
