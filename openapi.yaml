@@ -47,6 +47,9 @@ info:
     same request may succeed later, and `outcome` whether the transaction was applied: `not_applied`, `applied` or
     `unknown`. A response with status 200 never contains an error.
 
+    **Later releases** may add fields to any response, so clients must ignore those that they do not know. A request
+    with an unknown field is refused.
+
     **Tracing.** The response repeats your `X-Request-Id`, or has a new one. It appears in the logs of every process
     that took part, with the trace id of a valid W3C `traceparent`. Quorate logs responses with status 500 and above,
     unknown outcomes and streams that were cut off; `log-requests` logs everything.
@@ -2629,7 +2632,6 @@ paths:
               schema:
                 type: object
                 required: [index, bytes]
-                additionalProperties: false
                 properties:
                   index:
                     $ref: '#/components/schemas/Index'
@@ -3515,7 +3517,6 @@ components:
       type: object
       description: A BLOB, or TEXT that is not UTF-8.
       required: [base64]
-      additionalProperties: false
       properties:
         base64:
           description: The bytes, in the standard alphabet and with padding.
@@ -3542,7 +3543,6 @@ components:
       type: object
       description: A REAL that JSON has no number for.
       required: [real]
-      additionalProperties: false
       properties:
         real:
           description: Its name.
@@ -3750,7 +3750,6 @@ components:
       description: The outcome of a transaction that was sent with an Idempotency-Key.
       type: object
       required: [key, state]
-      additionalProperties: false
       properties:
         key:
           type: string
