@@ -1,0 +1,133 @@
+"""Runs the API tests of earlier releases, taken from git history, against today's binary.
+
+A test may fail only if tests/released_exceptions.toml says why, and then it must fail.
+"""
+
+import argparse
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+import tomllib
+from dataclasses import dataclass, field
+from pathlib import Path
+from xml.etree import ElementTree
+
+from tools.new_files import NoHistoryError, require_commit
+
+# Each release with the settings that its clients need today.
+RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}}
+EXCEPTIONS = Path("tests/released_exceptions.toml")
+TIMEOUT_S = 3600
+# With this line, a release's tests reject every field that its openapi.yaml does not name. Its clients do not.
+CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'
+
+
+@dataclass
+class Outcomes:
+    """Tests by their names, such as test_rows.py::test_patch[json]. Failed ones have their messages."""
+
+    passed: set[str] = field(default_factory=set)
+    skipped: set[str] = field(default_factory=set)
+    failed: dict[str, str] = field(default_factory=dict)
+
+
+def unpack(release: str, tree: Path) -> None:
+    shutil.rmtree(tree, ignore_errors=True)
+    (tree / "build").mkdir(parents=True)
+    archive = subprocess.run(["git", "archive", release], stdout=subprocess.PIPE, check=True).stdout
+    subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
+    (tree / "build/tools").symlink_to(Path("build/tools").resolve())
+    contract = tree / "tests/api/contract.py"
+    contract.write_text(contract.read_text().replace(CLOSES_SCHEMAS, "pass"))
+
+
+def with_settings(binary: Path, settings: dict[str, str], tree: Path) -> Path:
+    """The tests clear the server's environment, so a script sets it."""
+    if not settings:
+        return binary
+    command = shlex.join(["env", *(f"{name}={value}" for name, value in settings.items()), str(binary)])
+    script = tree / "build/quorate"
+    script.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+    script.chmod(0o755)
+    return script
+
+
+def read_outcomes(report: Path) -> Outcomes:
+    outcomes = Outcomes()
+    for case in ElementTree.parse(report).iter("testcase"):
+        name = f"{case.get('classname', '').rpartition('.')[2]}.py::{case.get('name')}"
+        if problems := case.findall("failure") + case.findall("error"):
+            outcomes.failed[name] = problems[0].get("message", "").partition("\n")[0]
+        else:
+            (outcomes.passed if case.find("skipped") is None else outcomes.skipped).add(name)
+    outcomes.passed -= outcomes.failed.keys()
+    return outcomes
+
+
+def read_exceptions(release: str) -> set[str]:
+    entries = tomllib.loads(EXCEPTIONS.read_text())["exception"]
+    return {test for entry in entries if release in entry["releases"] and entry["why"] for test in entry["tests"]}
+
+
+def judge(outcomes: Outcomes, exceptions: set[str], files: list[str]) -> list[str]:
+    """Returns what is wrong. `files` are those that were run; empty for all."""
+    expected = {name for name in exceptions if not files or name.partition("::")[0] in files}
+    return [
+        *(f"FAILED {name}: {why[:200]}" for name, why in outcomes.failed.items() if name not in exceptions),
+        *(
+            f"{name} {'no longer fails' if name in outcomes.passed else 'does not exist'}: remove it from {EXCEPTIONS}"
+            for name in sorted(expected - outcomes.failed.keys() - outcomes.skipped)
+        ),
+    ]
+
+
+def check_release(release: str, files: list[str], binary: Path) -> bool:
+    exceptions = read_exceptions(release)
+    tree = Path("build/released", release).resolve()
+    unpack(release, tree)
+    log, report = tree.with_suffix(".log"), tree / "build/report.xml"
+    print(f"{release}: running its tests, see {os.path.relpath(log)}", flush=True)
+    tests = [f"tests/api/{file}" for file in files] or ["tests/api"]
+    command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--rootdir=.", f"--junitxml={report}"]
+    environment = {**os.environ, "QUORATE_BINARY": str(with_settings(binary, RELEASES[release], tree))}
+    with log.open("w") as output:
+        limited = ["timeout", "--foreground", "--signal=INT", "--kill-after=60", str(TIMEOUT_S), *command, *tests]
+        status = subprocess.run(limited, cwd=tree, env=environment, stdout=output, stderr=output).returncode
+    if status not in (0, 1) or not report.exists():
+        print(f"{log.read_text()[-2000:]}\n{release}: its tests did not run to the end (exit code {status})")
+        return False
+    outcomes = read_outcomes(report)
+    problems = judge(outcomes, exceptions, files)
+    excepted = len(exceptions & outcomes.failed.keys())
+    summary = (
+        f"{release}: {len(outcomes.passed)} passed, {len(outcomes.failed) - excepted} failed, "
+        f"{excepted} failed as excepted, {len(outcomes.skipped)} skipped"
+    )
+    print(*problems, summary, sep="\n")
+    return not problems
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./dev released", description=__doc__)
+    parser.add_argument("release", nargs="?", choices=RELEASES, help="default: each in turn")
+    parser.add_argument("files", nargs="*", metavar="FILE", help="files of its tests/api, such as test_rows.py")
+    arguments = parser.parse_args()
+    releases = [arguments.release] if arguments.release else list(RELEASES)
+    files = [Path(file).name for file in arguments.files]
+    binary = Path(os.environ.get("QUORATE_BINARY", "build/release/quorate")).resolve()
+    if not binary.is_file():
+        parser.error(f"{binary} does not exist.")
+    try:
+        for release in releases:
+            require_commit(release)
+    except NoHistoryError as error:
+        print(f"released: {error}", file=sys.stderr)
+        return 2
+    results = [check_release(release, files, binary) for release in releases]
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
