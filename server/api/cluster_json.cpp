@@ -13,7 +13,6 @@ JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
   JsonTree json{{"id", node.id},
                 {"role", legacy_roles ? legacy_role(node.role) : node.role},
                 {"preferred_leader", node.preferred_leader},
-                {"preferred_master", node.preferred_leader},
                 {"state", node.state}};
   const auto add_known = [&json](const char* name, const std::string& value) {
     if (!value.empty()) json[name] = value;
@@ -32,6 +31,7 @@ JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
   add_known("digest", node.digest);
   if (node.disk_free_bytes != 0) json["disk_free_bytes"] = node.disk_free_bytes;
   if (node.last_contact_ms) json["last_contact_ms"] = *node.last_contact_ms;
+  json["preferred_master"] = node.preferred_leader;
   return json;
 }
 
