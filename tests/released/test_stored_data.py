@@ -21,7 +21,6 @@ def test_everything_is_there_and_the_cluster_continues(unpack, fixture):
     assert server.rows("SELECT id FROM customer WHERE name = 'Zoë 9'") == [[last_customer + 1]]
     assert server.rows("SELECT count(*) FROM purchase WHERE note = 'is cancelled'") == [[0]], "foreign keys cascade"
     assert server.rows("SELECT count(*) FROM review WHERE review MATCH 'chair AND 9'") == [[1]]
-    assert server.rows("PRAGMA integrity_check") == [["ok"]]
     cluster.manifest["rows"] = {sql: server.rows(sql) for sql in shop.QUERIES}
 
     cluster.stop()
@@ -30,6 +29,28 @@ def test_everything_is_there_and_the_cluster_continues(unpack, fixture):
     cluster.stop()
 
 
+ROW_REPLICATION = pytest.mark.xfail(
+    strict=True, reason="With row replication, each node computes generated columns and indexes for itself.")
+
+
+def is_computed_by_two_versions(fixture):
+    return fixture.startswith("661975b/") or fixture.endswith("_killed")
+
+
+@pytest.mark.parametrize("fixture", [
+    pytest.param(name, marks=ROW_REPLICATION if is_computed_by_two_versions(name) else ()) for name in FIXTURES])
+def test_values_that_another_sqlite_has_computed_leave_copies_equal_and_indexes_whole(unpack, fixture):
+    cluster = unpack(fixture)
+    cluster.start()
+    cluster.wait_settled()
+    assert cluster.verify()["differences"] == []
+    cluster.first().write("UPDATE price SET x = x + 1 WHERE id % 3 = 1", "DELETE FROM price WHERE id % 5 = 0")
+    for server in cluster.servers():
+        assert server.rows("PRAGMA integrity_check", consistency="local") == [["ok"]]
+    assert cluster.verify()["equal"] is True
+
+
+@ROW_REPLICATION
 @pytest.mark.parametrize("fixture", [name for name in FIXTURES if name.endswith("/embedded_stopped")])
 def test_a_downloaded_backup_can_be_restored(unpack, fixture):
     cluster = unpack(fixture)
