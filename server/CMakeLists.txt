@@ -22,6 +22,16 @@ configure_file(api/docs_script.cpp.in docs_script.cpp @ONLY)
 
 add_subdirectory(console)
 
+# The part of legacy/ that uses SQLite itself.
+add_library(quorate_legacy STATIC
+  legacy/former_database.cpp
+  legacy/former_restore.cpp
+  legacy/former_tables.cpp
+  legacy/sql_entries.cpp
+  legacy/sql_runner.cpp
+)
+target_link_libraries(quorate_legacy PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH)
+
 add_library(quorate_server STATIC
   access_options.cpp
   account_commands.cpp
@@ -105,6 +115,7 @@ add_library(quorate_server STATIC
   cluster/restarted_nodes.cpp
   cluster/file_access.cpp
   cluster/local_copy.cpp
+  cluster/member_endpoint.cpp
   cluster/recovery.cpp
   cluster/shared_cluster.cpp
   cluster/shared_witness.cpp
@@ -134,6 +145,9 @@ add_library(quorate_server STATIC
   json/request_fields.cpp
   json/rows_json.cpp
   json/utf8.cpp
+  legacy/former_node.cpp
+  legacy/log_agreement.cpp
+  legacy/sql_log_upgrade.cpp
   peer/peer_connection.cpp
   peer/peer_dialer.cpp
   peer/peer_table.cpp
@@ -187,7 +201,7 @@ target_compile_definitions(quorate_server PUBLIC BOOST_ASIO_DISABLE_AWAITABLE_FR
 target_link_libraries(quorate_server
   PUBLIC quorate_core quorate_engines quorate_config Boost::url nlohmann_json::nlohmann_json spdlog::spdlog
          CLI11::CLI11 OpenSSL::SSL
-  PRIVATE quorate_console PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::RHONABWY PkgConfig::LIBEDIT CURL::libcurl
+  PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::RHONABWY PkgConfig::LIBEDIT CURL::libcurl
 )
 
 add_executable(quorate main.cpp)

@@ -27,6 +27,7 @@
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
 #include "server/http/http_server.hpp"
+#include "server/legacy/sql_log_upgrade.hpp"
 #include "server/logging.hpp"
 #include "server/spare_memory.hpp"
 
@@ -78,6 +79,12 @@ void block_awaited_signals() {
   const sigset_t signals = awaited_signals();
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   std::signal(SIGPIPE, SIG_IGN);
+}
+
+bool is_ending_signal_pending() {
+  sigset_t pending;
+  sigpending(&pending);
+  return sigismember(&pending, SIGTERM) == 1 || sigismember(&pending, SIGINT) == 1;
 }
 
 // SIGHUP asks for a reload, or says that the terminal is gone that the process was started from.
@@ -218,6 +225,12 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   }
   Result<AccessOptions> access = access_options(config);
   if (!access) return report(access.error());
+  if (auto upgraded = legacy::upgrade_sql_logs(config.cluster, is_ending_signal_pending);
+      !upgraded) {
+    if (upgraded.error().code != ErrorCode::shutting_down) return report(upgraded.error());
+    spdlog::info("{}", upgraded.error().message);
+    return EXIT_SUCCESS;
+  }
   Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(config.cluster);
   if (!cluster) return report(cluster.error());
   HttpMetrics metrics;

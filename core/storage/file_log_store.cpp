@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "core/wire/batch_codec.hpp"
 #include "core/wire/wire_fields.hpp"
 
 namespace quorate {
@@ -59,13 +58,6 @@ Result<std::unique_ptr<FileLogStore>> FileLogStore::open(const std::filesystem::
     if (!frame) return fail(frame);
     if (begins_segment && !frame->owner)
       return fail(ErrorCode::corrupt, "a segment does not say whose it is");
-    if (std::ranges::any_of(frame->entries, is_outdated)) {
-      return fail(
-          ErrorCode::corrupt,
-          "it was written by an earlier version of Quorate, which kept SQL in it. Start that "
-          "version again, save a backup (GET /v1/backup), and restore it into a new cluster (POST "
-          "/v1/restore)");
-    }
     return store->apply(place, std::move(*frame));
   };
   auto segments = LogSegments::open(directory, replay, options);

@@ -6,8 +6,8 @@
 #include <atomic>
 
 #include "config/setting_values.hpp"
-#include "core/random_number.hpp"
 #include "server/cluster/cluster_member_impl.hpp"
+#include "server/cluster/member_endpoint.hpp"
 #include "server/cluster/recovery.hpp"
 
 namespace quorate {
@@ -15,29 +15,6 @@ namespace {
 
 constexpr std::int64_t kTickUs = 100'000;
 constexpr std::chrono::seconds kTellingTime{1};
-
-// Where the other nodes reach this one; empty if that is where it listens.
-std::string advertised_address(const MemberConfig& member) {
-  if (!member.advertise.empty() || !is_any_address(member.listen_host)) return member.advertise;
-  const auto own =
-      std::ranges::find(member.initial, member.id, &std::pair<NodeId, std::string>::first);
-  return own == member.initial.end() ? "" : own->second;
-}
-
-PeerOptions peer_options(const ClusterConfig& config, const NodeFiles& files) {
-  PeerOptions options{.host = config.member.listen_host,
-                      .port = config.member.listen_port,
-                      .self = {.cluster_id = files.cluster_id(),
-                               .node = config.member.id,
-                               .instance = files.stored.instance,
-                               .boot = random_number(),
-                               .peer_address = advertised_address(config.member),
-                               .api_url = config.member.api_url,
-                               .witness = config.nodes.front().witness}};
-  if (!config.member.initial.empty()) options.self.founder = config.member.initial.front().first;
-  for (const auto& [id, address] : config.member.initial) options.addresses[id] = address;
-  return options;
-}
 
 }  // namespace
 
@@ -208,20 +185,12 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config)
   impl->id = node.id;
   impl->wanted_cluster_id = config.cluster_id;
   impl->belongs = files->belongs_to_cluster();
-  PeerOptions options = peer_options(config, *files);
-  if (const MemberConfig& member = config.member; !member.certificate.empty()) {
-    auto tls = TlsContext::open(
-        {.certificate = member.certificate, .key = member.key, .authorities = member.authority},
-        TlsContext::Peer::needs_certificate);
-    if (!tls) return fail(tls);
-    // The files can be replaced while the node runs.
-    if (auto own = (*tls)->check_node(node.id); !own) spdlog::error("{}", own.error().message);
-    options.tls = std::move(*tls);
-  }
-  auto endpoint = PeerEndpoint::start(options, *impl);
+  const auto options = member_peer_options(config, files->cluster_id(), files->stored.instance);
+  if (!options) return fail(options);
+  auto endpoint = PeerEndpoint::start(*options, *impl);
   if (!endpoint) return fail(endpoint);
   impl->endpoint = std::move(*endpoint);
-  impl->self = options.self;
+  impl->self = options->self;
   const std::uint16_t port = impl->endpoint->port();
   if (impl->self.peer_address.empty()) {
     impl->self.peer_address = address_text(config.member.listen_host, port);

@@ -34,13 +34,13 @@ TEST_CASE("entries, term and vote survive reopening") {
   CHECK(*entries->at(2).payload == std::string("t\0ree", 5));
 }
 
-TEST_CASE("a log that an earlier version has filled with SQL is refused, and says what to do") {
+TEST_CASE("a log that an earlier version has filled with SQL opens, so that its node can vote") {
   const TemporaryDirectory directory;
   constexpr const char* kVersionWithSql = "\x03";
   REQUIRE(open(directory.path / "log")->write({.append = {entry(1, 1, kVersionWithSql)}}));
-  const auto reopened = FileLogStore::open(directory.path / "log");
-  REQUIRE_FALSE(reopened.has_value());
-  CHECK(reopened.error().message.contains("save a backup"));
+  const auto entries = open(directory.path / "log")->read(1, 1, 1'000);
+  REQUIRE(entries.has_value());
+  CHECK(*entries->front().payload == kVersionWithSql);
 }
 
 TEST_CASE("truncate and append are one step, from disk and from the cache alike") {

@@ -1,0 +1,51 @@
+// The files of one node of Quorate 0.1 on their way to those of 0.2. Blocks. Every error names the
+// node and, where there is one, the way out.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "core/cluster_config.hpp"
+#include "core/storage/file_log_store.hpp"
+#include "server/legacy/former_database.hpp"
+
+namespace quorate::legacy {
+
+class FormerNode {
+ public:
+  // Locks the files and checks them without changing them: that they are sound, that they are this
+  // node's, and that the SQL in the log runs. An empty `cluster_id` matches any cluster.
+  static Result<FormerNode> check(const NodeConfig& node, const std::string& cluster_id);
+
+  const NodeConfig& config() const { return node_; }
+  const FormerMeta& meta() const { return meta_; }
+  Instance instance() const { return instance_; }
+  // The position of the database; nullopt if 0.1 did not trust it.
+  std::optional<Position> applied() const;
+
+  // Opens the log for writing, after which 0.1 cannot read it. Completes the installation of a
+  // snapshot, if 0.1 had begun one.
+  Result<void> open_log();
+  // Precondition: open_log() has succeeded.
+  FileLogStore& log() { return *log_; }
+
+  // Applies the committed entries up to `last`, drops them from the log, and converts the database.
+  // Without `last`, or if an entry fails, the node re-syncs from another one once it runs.
+  Result<void> finish(std::optional<Index> last);
+
+ private:
+  explicit FormerNode(NodeConfig node) : node_(std::move(node)) {}
+  Result<void> check_files(const std::string& cluster_id);
+  Result<void> catch_up(Index last);
+  std::unexpected<Error> refusal(const Error& error) const;
+
+  NodeConfig node_;
+  FormerMeta meta_;
+  Instance instance_ = 0;
+  bool is_trusted_ = true;
+  // Held until the log is opened.
+  std::shared_ptr<void> lock_;
+  std::unique_ptr<FileLogStore> log_;
+};
+
+}  // namespace quorate::legacy

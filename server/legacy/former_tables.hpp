@@ -1,0 +1,45 @@
+// The tables `_cluster_meta` and `_cluster_keys` as Quorate 0.1 has them. All functions throw
+// SQLite::Exception.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/position.hpp"
+#include "core/wire/outcome_codec.hpp"
+
+namespace quorate::legacy {
+
+// The row of `_cluster_meta`.
+struct MetaRow {
+  std::string cluster_id;
+  std::string node_id;
+  std::string role;
+  std::string mode;
+  Position applied;
+  std::string digest;
+  std::int64_t clock_us = 0;
+  std::string membership;
+};
+
+// Returns whether `_cluster_meta` has the columns of 0.1; nullopt if there is no such table.
+std::optional<bool> has_former_tables(SQLite::Database& database);
+
+// Replaces the tables by empty ones.
+void create_tables(SQLite::Database& database);
+
+MetaRow load_row(SQLite::Database& database);
+void store_row(SQLite::Database& database, const MetaRow& row);
+
+void keep_outcome(SQLite::Database& database, const IdempotencyKey& key, std::int64_t now_us,
+                  WriteReceipt receipt);
+// Removes as many expired keys as 0.1 does after it has added so many.
+void remove_expired_keys(SQLite::Database& database, std::int64_t now_us, std::size_t added);
+
+// Replaces `_cluster_meta` by the table of 0.2. `_cluster_keys` is the same in both.
+void convert_tables(SQLite::Database& database);
+
+}  // namespace quorate::legacy
