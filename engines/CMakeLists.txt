@@ -36,6 +36,7 @@ add_library(quorate_engines STATIC
   postgres/postgres_values.cpp
   sqlite/authorizer.cpp
   sqlite/bounded_functions.cpp
+  sqlite/bounded_percentile.cpp
   sqlite/bounded_snippet.cpp
   sqlite/change_applier.cpp
   sqlite/change_capture.cpp

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/memory_budget.hpp"
+#include "engines/sqlite/bounded_percentile.hpp"
 #include "engines/sqlite/pattern_match.hpp"
 #include "engines/sqlite/raw_statement.hpp"
 #include "engines/sqlite/request_limits.hpp"
@@ -241,7 +242,8 @@ bool is_patch_too_slow(sqlite3_value* target, sqlite3_value* patch) {
   const double target_bytes = sqlite3_value_bytes(target);
   const double patch_bytes = sqlite3_value_bytes(patch);
   const auto exceeds = [&](double in_target, double in_patch) {
-    const double each = target_bytes + patch_bytes + kCostOfComparison * (in_target + in_patch);
+    const double each =
+        target_bytes + patch_bytes / 2 + kCostOfComparison * (in_target + in_patch / 2);
     return in_patch * each > kMaxCost;
   };
   // A member has at least two bytes. Counting takes longer than most patches do.
@@ -321,6 +323,7 @@ void install_bounded_functions(sqlite3* database, RequestGuard& guard) {
   install(database, guard, "json_patch", 2, json_patch<false>, SQLITE_RESULT_SUBTYPE);
   install(database, guard, "jsonb_patch", 2, json_patch<true>);
   install(database, guard, "unhex", 2, unhex);
+  install_bounded_percentiles(database);
 }
 
 void install_bounded_patterns(sqlite3* database, RequestGuard& guard) {

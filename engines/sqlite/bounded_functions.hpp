@@ -9,9 +9,9 @@ namespace quorate {
 
 class RequestGuard;
 
-// Installs instr(), replace(), trim(), ltrim() and rtrim(). Also installs json_patch(),
-// jsonb_patch() and unhex(), which refuse arguments that would take too long. The guard must
-// outlive the connection. Throws SQLite::Exception.
+// Installs instr(), replace(), trim(), ltrim(), rtrim() and the percentiles. Also installs
+// json_patch(), jsonb_patch() and unhex(), which refuse arguments that would take too long. The
+// guard must outlive the connection. Throws SQLite::Exception.
 void install_bounded_functions(sqlite3* database, RequestGuard& guard);
 
 // Installs LIKE and GLOB. Unlike SQLite's own, they cannot use an index for patterns such as

@@ -128,3 +128,7 @@ def test_a_result_of_gigabytes_is_refused(server, sql):
 def test_a_long_patch_with_few_members_is_applied(server):
     patch = f"json_object('a', {repeated('x:', 1_000_000)})"
     assert server.rows(f"SELECT length(json_patch({patch}, {patch}) ->> 'a')") == [[2_000_000]]
+
+
+def test_the_median_of_values_that_rise_and_fall_takes_no_minutes(server):
+    assert server.rows(f"{counted(3_000_000)} SELECT median(min(i, 3000000 - i)) FROM n") == [[750_000]]

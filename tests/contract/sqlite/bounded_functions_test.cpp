@@ -100,6 +100,22 @@ TEST_CASE("sqlite: unhex() returns what SQLite's own returns") {
   compare("unhex(?1, ?2)", 2, {"0a", "F", "-", " ", "\xC3\xA4", "\x80", std::string(1, '\0')}, 4);
 }
 
+TEST_CASE("sqlite: the percentiles return what SQLite's own return") {
+  const std::vector<std::string> values{"1,", "2,", "-7.25,", "300,", "0.1,", "null,", "2,", "41,"};
+  const std::string rows = " FROM json_each('[' || ?1 || '5]')";
+  compare("(SELECT median(value)" + rows + ")", 1, values);
+  compare("(SELECT median(value)" + rows + ")", 1, {"1,", "9e999,", "\"2\","}, 2);
+  compare("(SELECT percentile(value, ?2)" + rows + ")", 2, values);
+  compare("(SELECT percentile(value, key / 20.0)" + rows + ")", 1, values);
+  compare("(SELECT percentile_cont(value, length(?2) / 20.0)" + rows + ")", 2, values);
+  compare("(SELECT percentile_disc(value, length(?2) / 20.0)" + rows + ")", 2, values);
+  compare(
+      "(SELECT group_concat(quote(m)) FROM (SELECT median(value) OVER (ROWS BETWEEN 1 PRECEDING "
+      "AND 2 FOLLOWING) AS m" +
+          rows + "))",
+      1, values);
+}
+
 TEST_CASE("sqlite: snippet() returns what SQLite's own returns") {
   const TemporaryDirectory directory;
   create_database(directory.path() / "a.db");
