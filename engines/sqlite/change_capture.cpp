@@ -168,8 +168,8 @@ void ChangeCapture::note(sqlite3* database, int operation, Table& table, std::in
   bool is_same_row = has_former && has_new && old_id == new_id;
   if (has_keys) {
     const std::size_t room = table.keys.capacity();
-    if (has_former) old_key = put_key(database, table, operation, false);
-    if (has_new) new_key = put_key(database, table, operation, true);
+    if (has_former) old_key = put_key(database, table, false);
+    if (has_new) new_key = put_key(database, table, true);
     is_same_row =
         has_former && has_new && key_at(table.keys, old_key) == key_at(table.keys, new_key);
     if (table.keys.capacity() > std::max(room, kShortList)) has_room(0);
@@ -188,7 +188,7 @@ void ChangeCapture::check_types(sqlite3* database, const TableShape& shape, int 
   if (!is_stored && shape.has_virtual_columns) return;
   for (const CheckedColumn& column : shape.checked) {
     sqlite3_value* value = nullptr;
-    sqlite3_preupdate_new(database, is_stored ? column.stored : column.declared, &value);
+    sqlite3_preupdate_new(database, column.declared, &value);
     const int type = value == nullptr ? SQLITE_NULL : sqlite3_value_type(value);
     if (!fits(column.type, type))
       wrong_type_ = "The column " + shape.name + "." + column.name +
@@ -197,9 +197,7 @@ void ChangeCapture::check_types(sqlite3* database, const TableShape& shape, int 
 }
 
 // Stores the key of a row of a WITHOUT ROWID table, as the hook reports it, and returns its offset.
-// In an UPDATE, SQLite numbers the new values by their stored position; in all other cases, values
-// are numbered by their declared position.
-std::int64_t ChangeCapture::put_key(sqlite3* database, Table& table, int operation, bool is_new) {
+std::int64_t ChangeCapture::put_key(sqlite3* database, Table& table, bool is_new) {
   std::string& keys = table.keys;
   const std::size_t place = keys.size();
   std::uint32_t size = 0;
@@ -208,8 +206,7 @@ std::int64_t ChangeCapture::put_key(sqlite3* database, Table& table, int operati
     const ColumnShape& each = table.shape->columns[column];
     sqlite3_value* told = nullptr;
     if (is_new) {
-      sqlite3_preupdate_new(database, operation == SQLITE_UPDATE ? each.stored : each.declared,
-                            &told);
+      sqlite3_preupdate_new(database, each.declared, &told);
     } else {
       sqlite3_preupdate_old(database, each.declared, &told);
     }
@@ -234,7 +231,7 @@ std::uint64_t ChangeCapture::former_row(sqlite3* database, const Table& table) {
   if (!has_row_id && shape.has_virtual_columns) return kUnknown;
   for (const ColumnShape& column : shape.columns) {
     sqlite3_value* value = nullptr;
-    sqlite3_preupdate_old(database, has_row_id ? column.stored : column.declared, &value);
+    sqlite3_preupdate_old(database, column.declared, &value);
     hash_.add(column, value == nullptr ? ValueView() : view_of(value));
   }
   return hash_.finish();

@@ -152,7 +152,7 @@ class ChangeCapture {
   static int on_commit(void* self);
   void note(sqlite3* database, int operation, Table& table, std::int64_t old_id,
             std::int64_t new_id);
-  static std::int64_t put_key(sqlite3* database, Table& table, int operation, bool is_new);
+  static std::int64_t put_key(sqlite3* database, Table& table, bool is_new);
   void check_types(sqlite3* database, const TableShape& shape, int operation);
   void touch(Table& table, std::int64_t key, std::uint64_t former, std::uint64_t changed);
   static void merge_touches(Table& table);

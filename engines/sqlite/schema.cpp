@@ -157,12 +157,10 @@ std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table,
 
 // Returns false for problems that ordinary statements can cause in a sound database: ALTER TABLE
 // can admit values of the wrong type, a full-text table may index content that has changed
-// elsewhere, and clients can write to the shadow tables of virtual tables. In SQLite 3.40,
-// quick_check also reports NULLs that do not exist, in WITHOUT ROWID tables with a key of several
-// columns.
+// elsewhere, and clients can write to the shadow tables of virtual tables.
 bool is_damage(std::string_view verdict) {
-  constexpr std::array<std::string_view, 3> kHarmless{" value in ", " inverted index for ",
-                                                      "In RTree "};
+  constexpr std::array<std::string_view, 4> kHarmless{"fts5: ", " value in ",
+                                                      " inverted index for ", "In RTree "};
   return verdict != "ok" && std::ranges::none_of(kHarmless, [verdict](std::string_view text) {
            return verdict.contains(text);
          });
@@ -210,7 +208,11 @@ Damage find_damage(SQLite::Database& database, const std::string& check) {
 }
 
 Result<void> check_soundness(SQLite::Database& database) {
-  const Damage damage = find_damage(database, "quick_check");
+  Damage damage = find_damage(database, "quick_check");
+  // Such an index can be rebuilt from its table.
+  std::erase_if(damage.problems, [](const std::string& problem) {
+    return problem.starts_with("wrong # of entries in index ");
+  });
   if (damage.problems.empty()) return {};
   return fail(ErrorCode::corrupt, "The database is damaged: " + damage.problems.front() + ".");
 }

@@ -132,3 +132,17 @@ def test_a_long_patch_with_few_members_is_applied(server):
 
 def test_the_median_of_values_that_rise_and_fall_takes_no_minutes(server):
     assert server.rows(f"{counted(3_000_000)} SELECT median(min(i, 3000000 - i)) FROM n") == [[750_000]]
+
+
+def test_a_full_text_index_that_a_client_has_spoiled_keeps_no_backup_from_being_restored(make_server, tmp_path):
+    """SQLite's quick_check looks into FTS5's index, but the file itself is sound."""
+    path = tmp_path / "spoiled.db"
+    with contextlib.closing(sqlite3.connect(path, isolation_level=None)) as database:
+        database.executescript("CREATE VIRTUAL TABLE f USING fts5 (a); INSERT INTO f VALUES ('word');"
+                               "DELETE FROM f_data WHERE id > 10")
+    server = make_server()
+    for content in (path.read_bytes, lambda: server.get("/v1/backup").content):
+        response = server.post_raw("/v1/restore", content(), "application/octet-stream")
+        assert response.status_code == 200, response.text
+    server.must_write("INSERT INTO f (f) VALUES ('rebuild')")
+    assert server.rows("SELECT a FROM f('word')") == [["word"]]

@@ -14,7 +14,7 @@ MAX_SHOWN = 3
 # What ordinary statements can lead to in a sound file: values that ALTER TABLE or a conflict clause
 # let in, and indexes of virtual tables that clients have written to. All copies must agree.
 HARMLESS = re.compile(
-    rb" value in |CHECK constraint failed in | inverted index for |In RTree "
+    rb" value in |CHECK constraint failed in | inverted index for |In RTree |^fts5: "
 )
 
 

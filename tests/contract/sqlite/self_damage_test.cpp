@@ -333,8 +333,9 @@ TEST_CASE("sqlite: changes are applied even if an index does not fit its table")
   expect_ok(other->execute(table + "ALTER TABLE t ADD \"true\" DEFAULT 5"));
   PreparedBatch prepared = expect_value(
       prepare_batch(*leader, {transaction({statement("DELETE FROM t WHERE rowid = 1")})}, {}));
+  // SQLite finds the row's entry in an index on an expression, even if its value is out of date.
   for (const std::string& part : take_changes(prepared))
-    CHECK(expect_value(other->apply(part)).rows == 1);
+    CHECK(expect_value(other->apply(part)).rows == 0);
   other->rollback();
 }
 

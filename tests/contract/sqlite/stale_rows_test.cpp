@@ -13,7 +13,6 @@ TEST_CASE("sqlite: rows that change when they are written again are refused, wit
               INSERT INTO t VALUES ('a', 1), ('b', 2); ALTER TABLE t ADD e DEFAULT 5)",
           R"(CREATE TABLE t (id INTEGER PRIMARY KEY, g AS (id + 1) STORED); INSERT INTO t VALUES (1);
               PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '+ 1', '+ 2'))",
-          "CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b TEXT DEFAULT true",
           R"(CREATE TABLE t (a BLOB, x); INSERT INTO t VALUES (1, 1), ('1', 2); CREATE INDEX i ON t (a);
               PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB', 'TEXT'))",
       }) {
@@ -27,6 +26,7 @@ TEST_CASE("sqlite: rows that change when they are written again are refused, wit
     CHECK(refusal_of(file) == "");
   }
   check({
+      {"CREATE TABLE t (a); INSERT INTO t VALUES (1); ALTER TABLE t ADD b TEXT DEFAULT true"},
       {R"(CREATE TABLE t (x, g AS ("e" || '') STORED); INSERT INTO t VALUES (1); ALTER TABLE t ADD e;
           INSERT INTO t VALUES (2, 'e'); CREATE UNIQUE INDEX i ON t (g) WHERE x = 1; PRAGMA writable_schema = ON;
           UPDATE sqlite_schema SET sql = replace(sql, 'STORED', 'STORED NOT NULL ON CONFLICT IGNORE'))",
@@ -120,7 +120,8 @@ TEST_CASE("sqlite: the rows of a table without row ids are not read from an unfi
 
 TEST_CASE("sqlite: STORED columns are checked whatever keeps a row from being written") {
   for (const std::string obstacle : {
-           "ALTER TABLE t ADD v TEXT AS (json(j)); ALTER TABLE t ADD w TEXT AS (v || \"v\")",
+           R"sql(PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql =
+               replace(sql, 'STORED', 'STORED, v TEXT AS (json(j)), w TEXT AS (v || "v")'))sql",
            "CREATE INDEX i ON t (app(a))",
            "PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'j ANY', 'j "
            "BLOB')",
