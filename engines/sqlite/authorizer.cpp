@@ -6,6 +6,8 @@
 #include <array>
 #include <string_view>
 
+#include "engines/sqlite/request_limits.hpp"
+
 namespace quorate {
 namespace {
 
@@ -93,6 +95,8 @@ Authorizer::ClientScope::ClientScope(Authorizer& authorizer) : authorizer_(autho
 
 int Authorizer::callback(void* self, int code, const char* first, const char* second,
                          const char* database, const char*) {
+  // SQLite descends into the parts of a UNION ALL without allocating, so the allocator misses it.
+  if (code == SQLITE_SELECT && is_nested_too_deeply()) return SQLITE_DENY;
   auto& authorizer = *static_cast<Authorizer*>(self);
   return authorizer.client_ ? authorizer.decide({code, first, second, database}) : SQLITE_OK;
 }

@@ -27,6 +27,13 @@ sqlite3_mem_methods platform;
 
 }  // namespace
 
+bool is_nested_too_deeply() {
+  const auto here = reinterpret_cast<std::intptr_t>(__builtin_frame_address(0));
+  if (counting == nullptr || stack_begin - here <= kMaxStackBytes) return false;
+  return counting->stop(ErrorCode::limit_exceeded,
+                        "The statement, or a view or trigger, is nested too deeply.");
+}
+
 void RequestGuard::begin(RequestLimits limits) {
   limits_ = std::move(limits);
   has_request_ = true;
@@ -72,9 +79,7 @@ bool RequestGuard::is_over_throttled() {
 }
 
 bool RequestGuard::take(std::size_t bytes) {
-  if (stack_begin - reinterpret_cast<std::intptr_t>(__builtin_frame_address(0)) > kMaxStackBytes)
-    return !stop(ErrorCode::limit_exceeded,
-                 "The statement, or a view or trigger, is nested too deeply.");
+  if (is_nested_too_deeply()) return false;
   used_ += static_cast<std::ptrdiff_t>(bytes);
   const auto own = static_cast<std::size_t>(std::max<std::ptrdiff_t>(used_, 0));
   if (!is_over_throttled() && hold(share_, own - std::min(own, kFreeBytes), own)) return true;

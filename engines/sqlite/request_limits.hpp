@@ -148,6 +148,9 @@ class GuardedWork {
   bool is_over_ = false;
 };
 
+// Returns true, and ends the request that this thread runs, if it has used too much of the stack.
+bool is_nested_too_deeply();
+
 // Makes SQLite's allocator ask the guards. Must be called before SQLite is first used. Returns
 // SQLite's result code.
 int install_counted_memory();

@@ -29,7 +29,7 @@ TEST_CASE("sqlite: queries and views that build on one another do not overflow t
     for (int i = 1; i <= 80; ++i) {
       query += ", c" + std::to_string(i) + " AS (SELECT x" + repeated("+1", has_unions ? 0 : 900) +
                " x FROM c" + std::to_string(i - 1) +
-               repeated(" UNION SELECT 1", has_unions ? 450 : 0) + ")";
+               repeated(" UNION ALL SELECT 1", has_unions ? 450 : 0) + ")";
     }
     query += " SELECT * FROM c80";
     CHECK(failure_of(engine, query) == ErrorCode::limit_exceeded);
