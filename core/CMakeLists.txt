@@ -44,7 +44,9 @@ add_library(quorate_core STATIC
   node/db_node.cpp
   node/db_node_opening.cpp
   node/outcome_lookup.cpp
+  node/held_batch.cpp
   node/log_applier.cpp
+  node/log_replay.cpp
   node/membership_manager.cpp
   node/node_context.cpp
   node/node.cpp

@@ -29,9 +29,6 @@ class MultiDbCoordinator final : public Database {
     // Called when a node of this process has answered a call from another process, on any thread.
     // Must not block.
     std::function<void(const ServedCall& call)> on_call_served = {};
-    // Called when a node of this process has found a difference (see
-    // NodeObserver::on_difference()).
-    std::function<void(const NodeId& id, Index index, const std::string& first)> on_difference = {};
     // Tests only.
     std::optional<Rule> broken = {};
   };

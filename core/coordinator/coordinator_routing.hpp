@@ -104,9 +104,6 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   void on_member_call(MemberCall change, std::int64_t deadline_us, DbNode::Answer done) override;
   void on_reply(CallReply reply) override;
   void on_unreachable(const NodeId& node) override;
-  void on_difference(const NodeId& id, Index index, const std::string& first) override {
-    if (options.on_difference) options.on_difference(id, index, first);
-  }
   void on_call_served(const ServedCall& call) override {
     if (options.on_call_served) options.on_call_served(call);
   }

@@ -13,8 +13,6 @@ constexpr std::int64_t kComparisonUs = 3'600'000'000;
 constexpr std::int64_t kCompareAgainUs = 1'000'000;
 
 constexpr std::size_t kMaxDifferencesTold = 10;
-// Minimum time between two reports of differing rows to the observer.
-constexpr std::int64_t kTellAgainUs = 1'000'000;
 
 bool is_same_content(const VerifyReport::Node& one, const VerifyReport::Node& other) {
   return !one.error && !other.error && one.content == other.content;
@@ -161,15 +159,6 @@ void ContentVerifier::finish(std::uint64_t token) {
 void ContentVerifier::fail_all(const Error& why) {
   for (auto& [token, verification] : std::exchange(verifications_, {}))
     verification.done(fail(why));
-}
-
-void ContentVerifier::note_differences(const Differences& differences, Index index) {
-  if (differences.rows == 0) return;
-  doubt_copies();
-  const std::int64_t now = node_.now_us();
-  if (differences.first.empty() || now - told_us_ < kTellAgainUs) return;
-  told_us_ = now;
-  node_.options.observer.on_difference(node_.id(), index, differences.first);
 }
 
 void ContentVerifier::doubt_copies() {

@@ -31,8 +31,6 @@ class ContentVerifier {
   // Replaces this copy, because the leader has found it to be wrong.
   void handle(const NodeId& from, RepairContent& order) const;
 
-  // Records that rows differed from the leader's, so that all copies are compared.
-  void note_differences(const Differences& differences, Index index);
   // Records that copies may differ for a new reason, so that all are compared.
   void doubt_copies();
   // [any] The same, for a copy that may be damaged.
@@ -69,7 +67,6 @@ class ContentVerifier {
   NodeContext& node_;
   std::map<std::uint64_t, Verification> verifications_;
   Index heard_leader_at_ = 0;
-  std::int64_t told_us_ = 0;
   std::uint64_t doubt_ = 0;
   std::atomic<bool> is_suspect_ = false;
   // Everything below is used only by the leader.

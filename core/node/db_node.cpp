@@ -193,6 +193,7 @@ void DbNode::sweep() {
   members_.maintain();
   verifier_.maintain(now);
   restore_.maintain();
+  writes_.maintain();
   make_room();
   check_database(now);
   writes_.expire(now);

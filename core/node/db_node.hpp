@@ -27,8 +27,9 @@ class DbNode final : public MessageReceiver,
   using Answer = CallHandler::Answer;
 
   // Installs a completely received snapshot, if there is one, then reads the engine's metadata and
-  // the log. A database that is too old for its log is repaired. Errors: io_error, corrupt (also if
-  // the log is older than the database), disk_full.
+  // the log, and replays what a crash has left missing in parts of the engine. A database that is
+  // too old for its log, or cannot take those entries, is repaired. Errors: io_error, corrupt (also
+  // if the log is older than the database), disk_full.
   static Result<std::unique_ptr<DbNode>> open(Options options);
 
   // The executors must have been stopped. Completes all pending requests, with an unknown outcome

@@ -1,7 +1,9 @@
 // What a node finds in its files when it is opened, and whether it can trust it.
+#include <algorithm>
 #include <utility>
 
 #include "core/node/db_node.hpp"
+#include "core/node/log_replay.hpp"
 
 namespace quorate {
 
@@ -28,25 +30,35 @@ Result<std::unique_ptr<DbNode>> DbNode::open(Options options) {
   if (!stored->belongs_to_cluster())
     return fail(ErrorCode::corrupt,
                 "the log of node " + options.node.id + " belongs to no cluster");
-  if (auto accounts = decode_accounts((*meta)->accounts); !accounts) return fail(accounts);
+  const EntryRange missing = options.engine->missing_entries();
   const Index applied = (*meta)->applied.index;
-  const bool is_ahead = applied > stored->last_index;
+  const Index lowest = missing.empty() ? applied : std::min(applied, missing.after);
+  const Index highest = missing.empty() ? applied : std::max(applied, missing.last);
+  const bool is_ahead = highest > stored->last_index;
   if (is_ahead && !options.repair && options.broken != Rule::notice_lost_end) {
     return fail(ErrorCode::corrupt,
                 "the log of node " + options.node.id +
                     " has lost entries that its database holds; it must not vote");
   }
   Opened opened{.meta = std::move(**meta), .log = std::move(*stored)};
-  opened.fits_log = opened.log.base.index <= applied && !is_ahead;
-  opened.repairs = options.repair || !opened.fits_log;
-  opened.applied = opened.repairs ? opened.log.base : opened.meta.applied;
+  opened.fits_log = opened.log.base.index <= lowest && !is_ahead;
   if (options.repair) {
     opened.repair_reason = "Its content is not trusted.";
   } else if (!opened.fits_log) {
-    opened.repair_reason = "Its database is at index " + std::to_string(applied) +
+    opened.repair_reason = "Its database is at index " + std::to_string(lowest) +
                            ", but its log holds " + std::to_string(opened.log.base.index + 1) +
                            " to " + std::to_string(opened.log.last_index) + ".";
+  } else if (!missing.empty()) {
+    const auto replayed = replay_entries(missing, *options.log, *options.engine);
+    if (!replayed && replayed.error().code != ErrorCode::quarantined) return fail(replayed);
+    if (!replayed) opened.repair_reason = replayed.error().message;
+    meta = options.engine->read_meta();
+    if (!meta && replayed) return fail(meta);
+    if (meta && *meta) opened.meta = std::move(**meta);
   }
+  if (auto accounts = decode_accounts(opened.meta.accounts); !accounts) return fail(accounts);
+  opened.repairs = !opened.repair_reason.empty();
+  opened.applied = opened.repairs ? opened.log.base : opened.meta.applied;
   return std::unique_ptr<DbNode>(new DbNode(std::move(options), std::move(opened)));
 }
 

@@ -1,9 +1,10 @@
 #include "core/node/log_applier.hpp"
-#include "core/storage/prepared_batch.hpp"
 
 #include <algorithm>
 #include <cassert>
 #include <utility>
+
+#include "core/node/log_replay.hpp"
 
 namespace quorate {
 
@@ -13,18 +14,6 @@ namespace {
 constexpr std::int64_t kRestFactor = 10;
 constexpr std::int64_t kLeastRestUs = 20'000;
 constexpr std::int64_t kMostRestUs = 10'000'000;
-
-// Every sound copy can apply committed entries, as the leader's did. So unless the disk failed or a
-// retry may help, this copy is to blame.
-Error failure_to_apply(Error error, Index index) {
-  const bool may_be_repeated = error.code == ErrorCode::io_error ||
-                               error.code == ErrorCode::disk_full ||
-                               error.code == ErrorCode::node_unavailable;
-  if (may_be_repeated) return error;
-  error.code = ErrorCode::quarantined;
-  error.message = "Its copy cannot take entry " + std::to_string(index) + ": " + error.message;
-  return error;
-}
 
 }  // namespace
 
@@ -96,22 +85,22 @@ Result<bool> LogApplier::apply(const Entry& entry) {
 
 // Applies an entry that does not replace the content.
 Result<void> LogApplier::apply_kept(const Entry& entry) {
+  const auto change = meta_change_of(entry);
+  if (!change) return fail(change);
   switch (entry.kind) {
     case EntryKind::batch: return apply_batch(entry);
     case EntryKind::noop:
     case EntryKind::restore: return apply_empty(entry, {});
-    case EntryKind::membership: return apply_membership(entry);
+    case EntryKind::membership: return apply_membership(entry, *change);
     case EntryKind::mode: {
-      const auto mode = decode_mode(*entry.payload);
-      if (!mode) return fail(mode);
-      auto result = apply_empty(entry, {.mode = *mode});
-      if (result) node_.mode = *mode;
+      auto result = apply_empty(entry, *change);
+      if (result) node_.mode = *change->mode;
       return result;
     }
     case EntryKind::accounts: {
       auto accounts = decode_accounts(*entry.payload);
       if (!accounts) return fail(accounts);
-      auto result = apply_empty(entry, {.accounts = *entry.payload});
+      auto result = apply_empty(entry, *change);
       if (result) node_.set_accounts(std::move(*accounts));
       return result;
     }
@@ -127,17 +116,15 @@ Result<void> LogApplier::apply_kept(const Entry& entry) {
               "entry " + std::to_string(entry.index) + " is of an unknown kind");
 }
 
-Result<void> LogApplier::apply_membership(const Entry& entry) {
-  auto membership = parse_membership(*entry.payload);
-  if (!membership) return fail(membership);
-  auto result = apply_empty(entry, {.membership = *membership});
+Result<void> LogApplier::apply_membership(const Entry& entry, const MetaChange& change) {
+  auto result = apply_empty(entry, change);
   if (!result) return result;
   // Reports from before a node lost its files say nothing about its present state.
-  for (const Member& member : membership->members) {
+  for (const Member& member : change.membership->members) {
     const Member* before = node_.membership.find(member.id);
     if (before != nullptr && before->instance != member.instance) node_.reports.erase(member.id);
   }
-  node_.membership = std::move(*membership);
+  node_.membership = *change.membership;
   return {};
 }
 
@@ -146,11 +133,7 @@ Result<void> LogApplier::apply_empty(const Entry& entry, const MetaChange& chang
   if (node_.held && node_.held->is_in_log && !node_.keeps(Rule::discard_unfinished_series))
     return commit_held(entry);
   node_.held.reset();
-  auto prepared = prepare_batch(*node_.options.engine, {}, {});
-  if (!prepared) return fail(prepared);
-  const auto done = prepared->commit(entry.position(), change);
-  if (!done) return fail(done);
-  return {};
+  return node_.options.engine->commit_at(entry.position(), change);
 }
 
 Result<void> LogApplier::apply_batch(const Entry& entry) {
@@ -161,8 +144,7 @@ Result<void> LogApplier::apply_batch(const Entry& entry) {
                        (node_.held->id == record->id || !node_.keeps(Rule::match_held_batch));
   if (!is_held) {
     const bool is_missing_parts =
-        record->part != 0 &&
-        (!node_.held || node_.held->id != record->id || node_.held->parts != record->part);
+        record->part != 0 && (!node_.held || !node_.held->continues_with(*record));
     // Most likely, the leader has given up the batch. If it is committed after all, the log has the
     // parts.
     if (is_missing_parts && !is_last) return {};
@@ -172,17 +154,14 @@ Result<void> LogApplier::apply_batch(const Entry& entry) {
           ErrorCode::node_unavailable,
           "The parts before entry " + std::to_string(entry.index) + " are not held any more.");
     }
-    const auto differences = hold_part(std::move(*record));
-    if (!differences) return fail(differences);
-    verifier_.note_differences(*differences, entry.index);
+    if (auto held = node_.hold(std::move(*record)); !held) return held;
   }
   node_.held->is_in_log = true;
   return is_last ? commit_held(entry) : Result<void>();
 }
 
 // Holds the earlier parts of a batch again, which are read back from the log. They may have been
-// released because there was no space for them. Or the engine requires that the changes it ran
-// itself be applied like those of another node (see ReplicatedEngine::commit()).
+// released because there was no space for them.
 void LogApplier::reread_parts(Index next, Index last) {
   rereads_parts_ = next < last;
   if (!rereads_parts_) return node_.actions.turn();
@@ -200,41 +179,18 @@ void LogApplier::reread_parts(Index next, Index last) {
   });
 }
 
-// Applies a part of a leader's changes on top of the parts before it, and holds it open. On
-// failure, nothing is held.
-Result<Differences> LogApplier::hold_part(BatchRecord record) {
-  if (record.part == 0) node_.held.reset();
-  if (!node_.held)
-    node_.held.emplace(
-        HeldBatch{.id = record.id, .mode = record.mode, .batch = {*node_.options.engine, {}}});
-  const auto differences = node_.held->batch.apply(record.changes, record.is_cut);
-  if (!differences) {
-    node_.held.reset();
-    return differences;
-  }
-  node_.held->since_us = node_.now_us();
-  node_.held->clock_us = record.clock_us;
-  ++node_.held->parts;
-  std::ranges::move(record.transactions, std::back_inserter(node_.held->transactions));
-  return differences;
-}
-
 Result<void> LogApplier::commit_held(const Entry& entry) {
-  HeldBatch held = std::move(*node_.held);
-  node_.held.reset();
+  HeldBatch& held = *node_.held;
   if (held.mode == ConsistencyMode::dual_write) node_.report_due = true;
-  const auto done = held.batch.commit(
-      entry.position(),
-      {.clock_us = held.clock_us,
-       .outcomes = outcomes_.outcomes_to_keep(held.transactions, held.mode, entry.position())});
-  if (!done) return fail(done);
-  // The engine cannot commit what it ran itself (see ReplicatedEngine::commit()), so it applies the
-  // changes that the other nodes get.
-  if (!*done) return apply_batch(entry);
-  outcomes_.forget_refusals(held.transactions, entry.index);
-  if (!writes_.has_in_flight(held.id))
+  if (!node_.leads && !node_.keeps(Rule::keep_outcomes_everywhere)) {
+    for (KnownTransaction& transaction : held.transactions) transaction.key.reset();
+  }
+  auto done = held.commit(entry.position());
+  if (done) outcomes_.forget_refusals(held.transactions, entry.index);
+  if (done && !writes_.has_in_flight(held.id))
     outcomes_.remember(std::move(held.transactions), held.mode, entry.position());
-  return {};
+  node_.held.reset();
+  return done;
 }
 
 void LogApplier::handle(const NodeId& from, PrepareRequest& request) {
@@ -284,17 +240,11 @@ void LogApplier::prepare_for(const NodeId& leader, PrepareRequest request) {
                    .message = "It does not hold the batch's first parts."});
   }
   const bool is_repeated = has_parts_before && node_.held->parts > record->part;
-  const auto differences = is_repeated ? Result<Differences>() : hold_part(std::move(*record));
-  if (!differences) {
-    const Error error = differences.error();
-    refuse(error);
-    if (is_database_failure(error.code) && error.code != ErrorCode::disk_full) node_.go_down(error);
-    return;
-  }
-  verifier_.note_differences(*differences, node_.applied.index + 1);
-  if (differences->rows != 0)
-    return refuse({.code = ErrorCode::replica_mismatch, .message = differences->first});
-  node_.send(leader, std::move(answer));
+  const auto held = is_repeated ? Result<void>() : node_.hold(std::move(*record));
+  if (held) return node_.send(leader, std::move(answer));
+  refuse(held.error());
+  if (held.error().code != ErrorCode::disk_full)
+    node_.go_down(failure_to_apply(held.error(), request.base + 1));
 }
 
 }  // namespace quorate

@@ -42,10 +42,9 @@ class LogApplier {
   Result<void> apply_kept(const Entry& entry);
   Result<void> apply_empty(const Entry& entry, const MetaChange& change);
   Result<void> apply_batch(const Entry& entry);
-  Result<void> apply_membership(const Entry& entry);
+  Result<void> apply_membership(const Entry& entry, const MetaChange& change);
   bool waits_for_space(const Entry& entry, const Error& why);
   void reread_parts(Index next, Index last);
-  Result<Differences> hold_part(BatchRecord record);
   Result<void> commit_held(const Entry& entry);
   void prepare_for(const NodeId& leader, PrepareRequest request);
 

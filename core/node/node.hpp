@@ -69,9 +69,6 @@ class NodeObserver {
   virtual void on_reply(CallReply reply) = 0;
   // May be called on any thread.
   virtual void on_call_served(const ServedCall&) {}
-  // The node's copy was not as the leader's when this entry changed it. `first` is a sentence that
-  // names the first difference.
-  virtual void on_difference(const NodeId&, Index, const std::string& /*first*/) {}
   // Messages from this node to `node`, and their replies, may have been lost.
   virtual void on_unreachable(const NodeId& node) = 0;
 };

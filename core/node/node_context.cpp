@@ -11,6 +11,14 @@ void NodeContext::go_down(Error why) const {
   actions.go_down(is_distrusted ? NodeState::quarantined : NodeState::failed, std::move(why));
 }
 
+Result<void> NodeContext::hold(BatchRecord record) {
+  if (record.part == 0) held.emplace(*options.engine, record);
+  Result<void> added = held->add(std::move(record));
+  held->since_us = now_us();
+  if (!added) held.reset();
+  return added;
+}
+
 std::vector<NodeId> NodeContext::other_members() const {
   std::vector<NodeId> nodes;
   for (const Member& member : membership.members) {

@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "core/accounts.hpp"
+#include "core/node/held_batch.hpp"
 #include "core/node/node.hpp"
 #include "core/node/stall_watch.hpp"
-#include "core/storage/prepared_batch.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"
 #include "core/storage/space_reserve.hpp"
@@ -58,22 +58,6 @@ struct NodeOptions {
   std::size_t part_bytes = 4UL * 1024 * 1024;
   // Tests only.
   std::optional<Rule> broken = {};
-};
-
-// A batch that is held open on the engine: prepared here, or applied from the leader's changes.
-struct HeldBatch {
-  BatchId id;
-  ConsistencyMode mode;
-  PreparedBatch batch;
-  // When the last part was added.
-  std::int64_t since_us;
-  // Number of parts in it.
-  std::uint32_t parts = 0;
-  // At least one part is in the log, so the log also tells when to discard the batch.
-  bool is_in_log = false;
-  std::int64_t clock_us = 0;
-  // Transactions whose outcomes every node must know.
-  std::vector<KnownTransaction> transactions = {};
 };
 
 // The node's state as other threads see it.
@@ -153,6 +137,10 @@ class NodeContext {
   bool is_up() const { return is_running() || state == NodeState::repairing; }
   // Goes down as quarantined or failed, depending on the error.
   void go_down(Error why) const;
+
+  // Writes a part of a batch to the copy, on top of the parts before it, which must be held. On
+  // failure, nothing is held.
+  Result<void> hold(BatchRecord record);
 
   std::vector<NodeId> other_members() const;
   // The other nodes that must take part in dual_write.

@@ -144,25 +144,6 @@ void OutcomeLookup::forget_refusals(const std::vector<KnownTransaction>& transac
   }
 }
 
-std::vector<KeyedOutcome> OutcomeLookup::outcomes_to_keep(
-    const std::vector<KnownTransaction>& transactions, ConsistencyMode mode, Position at) const {
-  if (!node_.leads && !node_.keeps(Rule::keep_outcomes_everywhere)) return {};
-  std::vector<KeyedOutcome> outcomes;
-  for (const KnownTransaction& transaction : transactions) {
-    if (!transaction.key) continue;
-    const KeptOutcome outcome{.request = transaction.key->request,
-                              .receipt = {.transaction_id = transaction.id,
-                                          .index = at.index,
-                                          .term = at.term,
-                                          .mode = mode,
-                                          .result = transaction.result}};
-    outcomes.push_back({.key = transaction.key->key,
-                        .keep_us = transaction.key->keep_us,
-                        .bytes = encode(outcome)});
-  }
-  return outcomes;
-}
-
 void OutcomeLookup::name_nodes(WriteReceipt& receipt) const {
   WriteNodes nodes;
   for (const Member& each : node_.membership.members) {

@@ -60,10 +60,6 @@ class OutcomeLookup {
   // Forgets earlier refusals of these transactions, because they have succeeded.
   void forget_refusals(const std::vector<KnownTransaction>& transactions, Index index);
 
-  // Returns the outcomes to store in the database together with the transactions' changes.
-  std::vector<KeyedOutcome> outcomes_to_keep(const std::vector<KnownTransaction>& transactions,
-                                             ConsistencyMode mode, Position at) const;
-
   // Fills in which nodes are known to have the transaction by now, and which are not.
   void name_nodes(WriteReceipt& receipt) const;
 

@@ -305,7 +305,7 @@ void SnapshotTransfer::make_snapshot() {
   if (making_from_) return;
   making_from_ = node_.durable;
   // The receiver gets any damage that this copy has, so all copies are compared.
-  verifier_.note_differences({.rows = 1}, node_.applied.index);
+  verifier_.doubt_copies();
   lent_.reset();
   node_.options.readers.post([this] {
     auto made = node_.options.snapshots->make(*node_.options.engine);

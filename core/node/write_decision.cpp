@@ -3,6 +3,7 @@
 #include <cassert>
 #include <utility>
 
+#include "core/node/log_replay.hpp"
 #include "core/node/write_pipeline.hpp"
 #include "core/thread_executor.hpp"
 #include "core/wire/result_codec.hpp"
@@ -26,34 +27,35 @@ void WritePipeline::close_batch() {
 // and little of them in memory.
 void WritePipeline::send_part() {
   InFlight& batch = *in_flight_;
-  // Otherwise, the rest of the batch would be lost.
-  assert(node_.held && node_.held->id == batch.id);
-  if (const auto why = node_.held->parts == 0 ? std::nullopt : reason_to_give_up())
-    return abandon(*why);
-  const auto changes = node_.held->batch.next_chunk(node_.options.part_bytes);
+  if (const auto why = batch.parts == 0 ? std::nullopt : reason_to_give_up()) return abandon(*why);
+  const auto changes = batch.is_sealed ? ChangesPart{.bytes = {}, .is_last = true}
+                                       : node_.options.engine->changes(node_.options.part_bytes);
   if (!changes) return fail_changes(changes.error());
+  batch.is_sealed = changes->is_last;
   std::vector<KnownTransaction> transactions = take_outcomes_for_part(changes->bytes.size());
   const bool is_last = changes->is_last && batch.told == batch.batch.size();
-  batch.part = node_.held->parts++;
-  batch.payload =
-      std::make_shared<const std::string>(encode(BatchRecord{.id = batch.id,
-                                                             .mode = batch.mode,
-                                                             .part = batch.part,
-                                                             .is_last = is_last,
-                                                             .is_cut = changes->is_cut,
-                                                             .clock_us = batch.clock_us,
-                                                             .transactions = transactions,
-                                                             .changes = changes->bytes}));
+  batch.part = batch.parts++;
+  BatchRecord record{.id = batch.id,
+                     .mode = batch.mode,
+                     .part = batch.part,
+                     .is_last = is_last,
+                     .clock_us = batch.clock_us,
+                     .transactions = std::move(transactions),
+                     .changes = changes->bytes};
+  batch.payload = std::make_shared<const std::string>(encode(record));
   if (!space_.has_room_for(batch.mode, batch.payload->size(), batch.logged_bytes))
     return refuse_for_space();
   batch.logged_bytes += batch.payload->size();
   batch.is_last_part = is_last;
-  node_.held->clock_us = batch.clock_us;
-  node_.held->since_us = node_.now_us();
-  std::ranges::move(transactions, std::back_inserter(node_.held->transactions));
-  if (batch.mode == ConsistencyMode::dual_write && node_.keeps(Rule::prepare_on_every_node))
-    return prepare_on_others();
-  propose();
+  if (batch.mode != ConsistencyMode::dual_write || !node_.keeps(Rule::prepare_on_every_node))
+    return propose();
+  prepare_on_others();
+  if (record.part != 0 && !(node_.held && node_.held->continues_with(record)))
+    return refuse_for_space();
+  const auto held = node_.hold(std::move(record));
+  if (held) return check_prepares();
+  if (held.error().code == ErrorCode::disk_full) return refuse_for_space();
+  node_.go_down(failure_to_apply(held.error(), node_.applied.index + 1));
 }
 
 // Returns outcomes that every node must know, as many as fit into a part that already has `bytes`
@@ -105,7 +107,6 @@ void WritePipeline::prepare_on_others() {
     in_flight_->prepares[member] = std::nullopt;
     send_prepare(member);
   }
-  check_prepares();
 }
 
 void WritePipeline::send_prepare(const NodeId& member) {
@@ -147,7 +148,8 @@ void WritePipeline::check_prepares() {
     }
     if (reply->refusal) {
       const ErrorCode why = reply->refusal->code;
-      const bool is_sick = why == ErrorCode::io_error || why == ErrorCode::quarantined;
+      const bool is_sick =
+          why == ErrorCode::io_error || why == ErrorCode::quarantined || why == ErrorCode::corrupt;
       return abandon({.code = why == ErrorCode::disk_full ? why
                               : is_sick                   ? ErrorCode::node_unavailable
                                                           : ErrorCode::replica_mismatch,
@@ -259,6 +261,7 @@ void WritePipeline::end_series() {
 }
 
 void WritePipeline::fail_in_flight(const Error& error) {
+  node_.options.engine->drop_draft();
   InFlight failed = std::move(*in_flight_);
   in_flight_.reset();
   for (std::size_t i = 0; i < failed.submissions.size(); ++i) {
@@ -287,6 +290,7 @@ void WritePipeline::fail_deciding(const std::string& why) {
 // What the new leader may still commit stays in flight until the log shows the outcome.
 void WritePipeline::give_back(bool in_flight_too) {
   order_.clear();
+  node_.options.engine->drop_draft();
   std::vector<Submission> back = queue_.take_all();
   take_back_answers(back);
   if (in_flight_ && (in_flight_too || !node_.keeps(Rule::not_applied_only_if_certain))) {

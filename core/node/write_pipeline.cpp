@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/node/write_pipeline.hpp"
-#include "core/storage/prepared_batch.hpp"
 
 namespace quorate {
 namespace {
@@ -49,6 +48,15 @@ void WritePipeline::submit(Submission&& submission) {
   // If the queue is still waiting for more, process_queue() has already set a timer.
   if (queue_.gathers_until(now)) return;
   may_run_here ? schedule_briefly() : schedule();
+}
+
+void WritePipeline::maintain() {
+  const Term term = node_.leadership.term;
+  if (term == maintained_term_ || !may_prepare() || !node_.options.engine->needs_batch()) return;
+  maintained_term_ = term;
+  submit({.transaction = {.id = "maintenance-" + std::to_string(term)},
+          .deadline_us = std::numeric_limits<std::int64_t>::max() / 2,
+          .done = [](const Result<WriteReceipt>&) {}});
 }
 
 bool WritePipeline::is_short(const Transaction& transaction) const {
@@ -132,19 +140,17 @@ void WritePipeline::prepare(std::vector<Submission> submissions) {
       stronger(node_.mode, submissions.front().transaction.mode.value_or(node_.mode));
   const std::int64_t now = node_.now_us();
   Batch batch = take_transactions(submissions);
-  Result<bool> extended = false;
+  ReplicatedEngine& engine = *node_.options.engine;
+  Result<std::optional<BatchOutcome>> extended;
   const bool is_begun = is_gathering();
   if (is_begun) {
-    extended = node_.held->batch.extend(batch, prepare_limits(submissions, mode));
+    extended = engine.extend(batch, prepare_limits(submissions, mode));
     if (extended && *extended)
-      return add_prepared(std::move(submissions), std::move(batch), node_.held->batch.outcome(),
-                          now);
+      return add_prepared(std::move(submissions), std::move(batch), **extended, now);
     take_back_gathered(submissions, batch);
   }
-  node_.held.reset();
-  auto prepared =
-      extended ? prepare_batch(*node_.options.engine, batch, prepare_limits(submissions, mode))
-               : Result<PreparedBatch>(fail(extended));
+  auto prepared = extended ? engine.prepare(batch, prepare_limits(submissions, mode))
+                           : Result<BatchOutcome>(fail(extended));
   if (!prepared && prepared.error().code == ErrorCode::disk_full)
     prepared = fail(space_.no_room(mode));
   if (!prepared) return fail_preparing(std::move(submissions), std::move(batch), prepared.error());
@@ -152,12 +158,12 @@ void WritePipeline::prepare(std::vector<Submission> submissions) {
   in_flight_ =
       InFlight{.stage = InFlight::Stage::gathering, .term = node_.leadership.term, .mode = mode};
   in_flight_->id = {node_.options.writer.random(), node_.options.writer.random()};
-  const bool is_cut = prepared->outcome().transactions.size() < batch.size();
-  add_prepared(std::move(submissions), std::move(batch), prepared->outcome(), now);
-  if (in_flight_->submissions.empty())
+  const bool is_cut = prepared->transactions.size() < batch.size();
+  add_prepared(std::move(submissions), std::move(batch), *prepared, now);
+  if (in_flight_->submissions.empty()) {
+    engine.discard_batch();
     return confirm(std::move(std::exchange(in_flight_, std::nullopt)->refused));
-  node_.held.emplace(HeldBatch{
-      .id = in_flight_->id, .mode = mode, .batch = std::move(*prepared), .since_us = now});
+  }
   // Each transaction that is added could cause another run of all these.
   if (is_begun || is_cut) close_batch();
 }

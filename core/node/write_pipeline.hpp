@@ -46,6 +46,8 @@ class WritePipeline {
 
   // Runs queued transactions, if the node can commit them now.
   void process_queue();
+  // As leader: submits an empty transaction, once per term, if the engine needs a batch.
+  void maintain();
 
   // --- for the component that applies committed entries ---
   // In dual_write, the other data nodes commit before the leader. Returns true while it should
@@ -122,6 +124,10 @@ class WritePipeline {
     std::shared_ptr<const std::string> payload = {};
     // Which part of the batch `payload` is.
     std::uint32_t part = 0;
+    // Number of parts so far.
+    std::uint32_t parts = 0;
+    // The engine has returned all changes.
+    bool is_sealed = false;
     // The last part commits the batch.
     bool is_last_part = true;
     // Number of transactions whose outcomes are in the parts so far, where other nodes need them.
@@ -229,6 +235,8 @@ class WritePipeline {
   // By confirmation round.
   std::map<std::uint64_t, std::vector<PendingAnswer>> unconfirmed_;
   bool has_timer_ = false;
+  // The last term in which the engine got a batch that it had asked for.
+  Term maintained_term_ = 0;
 };
 
 }  // namespace quorate

@@ -153,7 +153,8 @@ class SnapshotFiles final : public SnapshotStore {
   Result<void> complete_replacement(ReplicatedEngine& engine, const ClusterMeta& meta,
                                     const std::vector<KeyedOutcome>& outcomes) override {
     is_prepared_ = false;
-    if (auto made = engine.make_snapshot_of(prepared_, meta, outcomes); !made) return made;
+    if (auto made = engine.make_snapshot_of(prepared_, meta, outcomes, ContentFormat::pages); !made)
+      return made;
     if (auto renamed = disk_.rename(prepared_, complete_); !renamed) return renamed;
     return disk_.sync_directory(directory_of(complete_));
   }

@@ -61,6 +61,10 @@ void write_row(const MemoryTable::SharedRow* former, const MemoryTable::SharedRo
 ChangesPart write_changes(const MemoryContent& before, const MemoryContent& after,
                           TouchedRows& touched, std::size_t max_bytes) {
   ChangesWriter out;
+  const auto part = [&](bool is_last) -> ChangesPart {
+    return {.bytes = out.bytes().empty() ? "" : to_string(before.meta->digest) + out.take(),
+            .is_last = is_last};
+  };
   // Marks the definitions as written. No table has this name.
   constexpr const char* kDefinitionsAreWritten = "";
   if (!touched.contains(kDefinitionsAreWritten)) write_definitions(before, after, touched, out);
@@ -72,7 +76,7 @@ ChangesPart write_changes(const MemoryContent& before, const MemoryContent& afte
     const bool is_new = former == nullptr || former->definition != now->definition;
     bool is_named = false;
     while (!rows.empty()) {
-      if (out.bytes().size() >= max_bytes) return {.bytes = out.take(), .is_last = false};
+      if (out.bytes().size() >= max_bytes) return part(false);
       if (!std::exchange(is_named, true))
         out.table(now->definition->name, 1, now->definition->columns.size());
       const std::int64_t id = *rows.begin();
@@ -83,7 +87,7 @@ ChangesPart write_changes(const MemoryContent& before, const MemoryContent& afte
       if (!is_same) write_row(former_row, row, id, out);
     }
   }
-  return {.bytes = out.take(), .is_last = true};
+  return part(true);
 }
 
 namespace {
@@ -110,18 +114,15 @@ bool is_as_expected(const MemoryTable::SharedRow* there, const Change& change) {
   return there != nullptr && hash_of(**there) == change.former;
 }
 
-// Keeps the local values of columns that the change does not touch.
-void keep_own(const MemoryTable::SharedRow& own, const Change& change, Row& row) {
-  for (std::size_t i = 0; i < row.size(); ++i) {
-    if ((change.changed >> std::min<std::size_t>(i, 63) & 1U) == 0) row[i] = (*own)[i];
-  }
-}
-
 }  // namespace
 
-Result<void> apply_changes(MemoryContent& content, std::string_view changes, bool& corrupt,
-                           Differences& differences) {
-  ChangesReader reader(changes);
+Result<void> apply_changes(const MemoryContent& before, MemoryContent& content,
+                           std::string_view changes, bool& corrupt) {
+  if (changes.empty()) return {};
+  const std::string digest = to_string(content.meta->digest);
+  if (!changes.starts_with(digest))
+    return fail(ErrorCode::corrupt, "The changes were made for other content.");
+  ChangesReader reader(changes.substr(digest.size()));
   TouchedRows touched;
   while (reader.next()) {
     const Change& change = reader.change();
@@ -131,25 +132,23 @@ Result<void> apply_changes(MemoryContent& content, std::string_view changes, boo
     }
     const std::string name = to_lower(change.text);
     const MemoryTable* found = content.tables.find(name);
-    if (found == nullptr && differences.rows++ == 0)
-      differences.first = "There is no table " + name + " here.";
-    if (found == nullptr || change.kind == ChangeKind::table) continue;
+    if (found == nullptr) return fail(ErrorCode::corrupt, "There is no table " + name + " here.");
+    if (change.kind == ChangeKind::table) continue;
     MemoryTable table = *found;
     TableWriter writer(table, touched);
     const std::int64_t id = std::get<std::int64_t>(change.key.at(0));
-    const MemoryTable::SharedRow* there = table.rows.find(id);
-    const bool differs = !is_as_expected(there, change);
-    if (differs && differences.rows++ == 0) {
-      differences.first = "The row " + std::to_string(id) + " of the table " +
-                          table.definition->name + " is not as on the leader.";
+    // An earlier record may have displaced the row by taking one of its unique values.
+    const MemoryTable* former = before.tables.find(name);
+    const bool is_new = former == nullptr || former->definition != table.definition;
+    if (!is_as_expected(is_new ? nullptr : former->rows.find(id), change)) {
+      return fail(ErrorCode::corrupt, "The row " + std::to_string(id) + " of the table " +
+                                          table.definition->name + " is not as on the leader.");
     }
     if (change.kind == ChangeKind::remove) {
       if (table.rows.find(id) != nullptr) writer.remove(id);
     } else {
       Row row;
       std::ranges::transform(change.row, std::back_inserter(row), to_value);
-      if (differs && there != nullptr && change.kind == ChangeKind::replace)
-        keep_own(*there, change, row);
       if (change.kind == ChangeKind::insert && !row.empty() && std::exchange(corrupt, false))
         row.back() = std::string("corrupted");
       writer.overwrite(id, std::move(row));

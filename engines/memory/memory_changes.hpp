@@ -1,6 +1,6 @@
 // Captures what transactions have changed in a memory database, and applies such changes to another
 // one (core/changes.hpp). New and recreated tables are sent in full, with their definition and all
-// rows.
+// rows. Each part that is not empty begins with the digest of the content that it was made for.
 #pragma once
 
 #include "core/changes.hpp"
@@ -15,10 +15,10 @@ namespace quorate {
 ChangesPart write_changes(const MemoryContent& before, const MemoryContent& after,
                           TouchedRows& touched, std::size_t max_bytes);
 
-// Applies changes to the content, and adds rows that were not as the leader had them to
-// `differences`. `corrupt` is a test switch: if set, the next inserted row gets a wrong value, and
-// the switch is cleared. Errors: corrupt.
-Result<void> apply_changes(MemoryContent& content, std::string_view changes, bool& corrupt,
-                           Differences& differences);
+// Applies a part of a batch to `content`, which is `before` plus the earlier parts. `corrupt` is a
+// test switch: if set, the next inserted row gets a wrong value, and the switch is cleared. Errors:
+// corrupt (the changes were made for other content, or a row is not what the leader had).
+Result<void> apply_changes(const MemoryContent& before, MemoryContent& content,
+                           std::string_view changes, bool& corrupt);
 
 }  // namespace quorate

@@ -84,7 +84,9 @@ Result<void> MemoryEngine::check_fault(std::string_view operation) const {
 }
 
 Result<void> MemoryEngine::execute(const std::string& sql) {
-  if (held_) return fail(ErrorCode::internal, "A batch is prepared; nothing else can be executed.");
+  if (open_ || held_)
+    return fail(ErrorCode::internal, "A batch is prepared; nothing else can be executed.");
+  drop_draft();
   MemoryContent content = *disk_->current();
   Transaction transaction;
   transaction.statements.push_back({.sql = sql, .parameters = {}, .allow_no_rows = true});
@@ -102,6 +104,7 @@ Result<void> MemoryEngine::write_meta(const ClusterMeta& meta) {
   if (auto fault = check_fault("write_meta"); !fault) return fault;
   MemoryContent content = *disk_->current();
   content.meta = meta;
+  drop_draft();
   disk_->commit(std::make_shared<const MemoryContent>(std::move(content)));
   disk_->flush();
   return {};
@@ -163,34 +166,27 @@ Result<TransactionResult> MemoryEngine::run(MemoryContent& content, const Transa
   return result;
 }
 
-Result<void> MemoryEngine::begin() {
-  if (auto fault = check_fault("prepare"); !fault) return fault;
-  if (!disk_->current()->meta) return fail(ErrorCode::internal, "The engine has no meta.");
-  held_ = *disk_->current();
-  touched_.clear();
-  differences_ = {};
-  changes_digest_.reset();
-  has_changes_ = false;
-  return {};
-}
-
 Result<BatchOutcome> MemoryEngine::prepare(const Batch& batch, const PrepareLimits& limits) {
-  if (held_) return fail(ErrorCode::internal, "prepare() needs that nothing is held.");
-  if (auto begun = begin(); !begun) return fail(begun);
-  return hold(batch, limits);
+  if (open_) return fail(ErrorCode::internal, "prepare() needs that no batch is open.");
+  if (auto fault = check_fault("prepare"); !fault) return fail(fault);
+  before_open_ = sealed_.empty() ? *disk_->current() : sealed_.back();
+  if (!before_open_.meta) return fail(ErrorCode::internal, "The engine has no meta.");
+  open_.emplace(before_open_);
+  touched_.clear();
+  return run_in_open_batch(batch, limits);
 }
 
 Result<std::optional<BatchOutcome>> MemoryEngine::extend(const Batch& more,
                                                          const PrepareLimits& limits) {
-  if (!held_) return fail(ErrorCode::internal, "extend() needs a prepared batch.");
+  if (!open_) return fail(ErrorCode::internal, "extend() needs an open batch.");
   if (auto fault = check_fault("prepare"); !fault) {
-    held_.reset();
+    discard_batch();
     return fail(fault);
   }
-  return hold(more, limits);
+  return run_in_open_batch(more, limits);
 }
 
-BatchOutcome MemoryEngine::hold(const Batch& batch, const PrepareLimits& limits) {
+BatchOutcome MemoryEngine::run_in_open_batch(const Batch& batch, const PrepareLimits& limits) {
   BatchOutcome outcome;
   for (const Transaction& transaction : batch) {
     const std::size_t place = outcome.transactions.size();
@@ -199,53 +195,79 @@ BatchOutcome MemoryEngine::hold(const Batch& batch, const PrepareLimits& limits)
       outcome.transactions.push_back(fail(std::move(*error)));
       continue;
     }
-    MemoryContent attempt = *held_;
+    MemoryContent attempt = open_->content;
     outcome.transactions.push_back(run(attempt, transaction, limits));
-    if (outcome.transactions.back() && !is_only_tried(transaction)) held_ = std::move(attempt);
+    if (outcome.transactions.back() && !is_only_tried(transaction))
+      open_->content = std::move(attempt);
   }
   return outcome;
 }
 
-void MemoryEngine::digest_changes(std::string_view changes) {
-  if (changes.empty()) return;
-  changes_digest_.add_blob(changes);
-  has_changes_ = true;
+void MemoryEngine::ChangedContent::note(std::string_view part) {
+  if (part.empty()) return;
+  changes.add_blob(part);
+  has_changes = true;
+}
+
+MemoryContent MemoryEngine::ChangedContent::finish() {
+  if (has_changes) content.meta->digest = chain(content.meta->digest, changes.finish());
+  return std::move(content);
 }
 
 Result<ChangesPart> MemoryEngine::changes(std::size_t max_bytes) {
-  if (!held_) return fail(ErrorCode::internal, "changes() needs a prepared batch.");
-  ChangesPart part = write_changes(*disk_->current(), *held_, touched_, max_bytes);
-  digest_changes(part.bytes);
+  if (!open_) return fail(ErrorCode::internal, "changes() needs an open batch.");
+  if (auto fault = check_fault("changes"); !fault) {
+    discard_batch();
+    return fail(fault);
+  }
+  ChangesPart part = write_changes(before_open_, open_->content, touched_, max_bytes);
+  open_->note(part.bytes);
+  if (!part.is_last) return part;
+  if (open_->has_changes) sealed_.push_back(open_->finish());
+  open_.reset();
   return part;
 }
 
-Result<Differences> MemoryEngine::apply(std::string_view changes) {
-  if (!held_) {
-    if (auto begun = begin(); !begun) return fail(begun);
-  }
-  if (auto applied = apply_changes(*held_, changes, disk_->corrupt_next_batch, differences_);
-      !applied) {
-    held_.reset();
-    return fail(applied);
-  }
-  digest_changes(changes);
-  return differences_;
+void MemoryEngine::discard_batch() noexcept {
+  if (open_ && open_->has_changes) sealed_.clear();
+  open_.reset();
 }
 
-Result<bool> MemoryEngine::commit_at(Position position, const MetaChange& change) {
-  if (!held_) return fail(ErrorCode::internal, "commit() needs a prepared batch.");
-  MemoryContent content = std::move(*held_);
-  held_.reset();
-  if (auto fault = check_fault("commit"); !fault) return fail(fault);
+void MemoryEngine::drop_draft() noexcept {
+  open_.reset();
+  sealed_.clear();
+}
+
+Result<void> MemoryEngine::apply(std::string_view changes) {
+  if (!held_) {
+    if (auto fault = check_fault("prepare"); !fault) return fault;
+    if (!disk_->current()->meta) return fail(ErrorCode::internal, "The engine has no meta.");
+    held_.emplace(*disk_->current());
+  }
+  auto applied =
+      apply_changes(*disk_->current(), held_->content, changes, disk_->corrupt_next_batch);
+  applied ? held_->note(changes) : release();
+  return applied;
+}
+
+Result<void> MemoryEngine::commit_at(Position position, const MetaChange& change) {
+  const bool has_changes = held_ && held_->has_changes;
+  MemoryContent content = held_ ? held_->finish() : *disk_->current();
+  release();
+  if (!content.meta) return fail(ErrorCode::internal, "The engine has no meta.");
+  if (auto fault = check_fault("commit"); !fault) return fault;
+  if (has_changes) {
+    const bool is_own = !sealed_.empty() && sealed_.front().meta->digest == content.meta->digest;
+    is_own ? sealed_.pop_front() : drop_draft();
+  }
   content.meta->applied = position;
   if (change.clock_us != 0) pass_time(*content.meta, change.clock_us, disk_->most_clock_step_us);
-  if (has_changes_) content.meta->digest = chain(content.meta->digest, changes_digest_.finish());
   if (change.mode) content.meta->mode = *change.mode;
   if (change.membership) content.meta->membership = *change.membership;
   if (change.accounts) content.meta->accounts = *change.accounts;
   if (!change.outcomes.empty()) keep(content, change.outcomes);
   disk_->commit(std::make_shared<const MemoryContent>(std::move(content)));
-  return true;
+  return {};
 }
 
 Result<std::optional<std::string>> MemoryEngine::find_outcome(const std::string& key) {
@@ -303,7 +325,8 @@ Result<void> MemoryEngine::accept(const std::filesystem::path& file) {
 
 Result<void> MemoryEngine::make_snapshot_of(const std::filesystem::path& file,
                                             const ClusterMeta& meta,
-                                            const std::vector<KeyedOutcome>& outcomes) {
+                                            const std::vector<KeyedOutcome>& outcomes,
+                                            ContentFormat) {
   if (auto fault = check_fault("snapshot"); !fault) return fault;
   Result<MemoryContent> content = load(file);
   if (!content) return fail(content);
@@ -314,7 +337,7 @@ Result<void> MemoryEngine::make_snapshot_of(const std::filesystem::path& file,
 }
 
 Result<void> MemoryEngine::restore(const std::filesystem::path& source) {
-  if (held_)
+  if (open_ || held_)
     return fail(ErrorCode::internal, "A batch is prepared; the content cannot be replaced.");
   if (auto fault = check_fault("restore"); !fault) return fault;
   Result<MemoryContent> content = load(source);
@@ -324,6 +347,7 @@ Result<void> MemoryEngine::restore(const std::filesystem::path& source) {
     content->meta->node_id = own->meta->node_id;
     content->meta->role = own->meta->role;
   }
+  drop_draft();
   disk_->replace(std::make_shared<const MemoryContent>(std::move(*content)));
   return {};
 }

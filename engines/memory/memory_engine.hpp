@@ -3,6 +3,7 @@
 // subset of SQL in syntax.hpp.
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <optional>
 #include <random>
@@ -29,10 +30,12 @@ class MemoryEngine : public ReplicatedEngine {
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override;
   Result<ChangesPart> changes(std::size_t max_bytes) override;
-  Result<Differences> apply(std::string_view changes) override;
-  Result<bool> commit_at(Position position, const MetaChange& change) override;
+  void discard_batch() noexcept override;
+  void drop_draft() noexcept override;
+  Result<void> apply(std::string_view changes) override;
+  Result<void> commit_at(Position position, const MetaChange& change) override;
+  void release() noexcept override { held_.reset(); }
   Result<std::optional<std::string>> find_outcome(const std::string& key) override;
-  void rollback() noexcept override { held_.reset(); }
   Position get_version() const override;
   Digest get_digest() const override;
   Result<void> check_health() override { return {}; }
@@ -42,40 +45,50 @@ class MemoryEngine : public ReplicatedEngine {
   Result<Position> backup(const std::filesystem::path& target) override;
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
-                                const std::vector<KeyedOutcome>& outcomes) override;
+                                const std::vector<KeyedOutcome>& outcomes,
+                                ContentFormat format) override;
   Result<std::unique_ptr<Reader>> open_reader() override;
   Result<std::unique_ptr<ContentReader>> open_content_reader() override;
   Result<std::unique_ptr<Cursor>> open_cursor(Query query) override;
 
  protected:
   bool is_holding() const { return held_.has_value(); }
+  // Number of sealed batches with changes that are not committed yet.
+  std::size_t sealed_batches() const { return sealed_.size(); }
   // Write and read snapshots, as files. The simulator overrides these.
   virtual Result<void> save(const MemoryContent& content, const std::filesystem::path& target);
   virtual Result<MemoryContent> load(const std::filesystem::path& source);
 
  private:
+  // Content whose meta is still that from before some changes.
+  struct ChangedContent {
+    explicit ChangedContent(MemoryContent before) : content(std::move(before)) {}
+    void note(std::string_view part);
+    // Chains the changes to the digest in the meta.
+    MemoryContent finish();
+
+    MemoryContent content;
+    ValueDigest changes;
+    bool has_changes = false;
+  };
+
   Result<void> check_fault(std::string_view operation) const;
-  // Runs the batch on top of what is held, and adds it to that.
-  BatchOutcome hold(const Batch& batch, const PrepareLimits& limits);
+  BatchOutcome run_in_open_batch(const Batch& batch, const PrepareLimits& limits);
   Result<TransactionResult> run(MemoryContent& content, const Transaction& transaction,
                                 const PrepareLimits& limits);
-  // Precondition: nothing is held.
-  Result<void> begin();
-  void digest_changes(std::string_view changes);
 
   std::shared_ptr<MemoryDisk> disk_;
   ParsedStatementCache statements_;
   std::mt19937_64 random_;
-  // Content with the prepared batch; nullopt if no batch is held.
-  std::optional<MemoryContent> held_;
-  // Rows that may have changed in held_.
+  // The content before the open batch, and with it. Nullopt if no batch is open.
+  MemoryContent before_open_;
+  std::optional<ChangedContent> open_;
+  // Rows that may have changed in open_.
   TouchedRows touched_;
-  // Found while applying changes to held_.
-  Differences differences_;
-  // Digest of the changes in held_.
-  ValueDigest changes_digest_;
-  // Whether changes_digest_ covers any changes.
-  bool has_changes_ = false;
+  // The content after each sealed batch, oldest first.
+  std::deque<MemoryContent> sealed_;
+  // The copy with the changes that are held; nullopt if there are none.
+  std::optional<ChangedContent> held_;
 };
 
 // Factory for the registry. Engines that are opened with the same URI in one process share a disk,

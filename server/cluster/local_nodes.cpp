@@ -41,13 +41,7 @@ LocalNodes::Impl::Impl(ClusterConfig given, LocalTransport& given_transport)
           [this](const NodeId& id, NodeState state, const Error& why) {
             executor.post([this, id, state, why] { replace(id, state, why); });
           },
-      .on_call_served = [this](const ServedCall& call) { log_served_call(call, failures); },
-      .on_difference =
-          [](const NodeId& id, Index index, const std::string& first) {
-            spdlog::warn(
-                "the copy of node {} was not as the leader's at entry {}, and will be compared: {}",
-                id, index, first);
-          }});
+      .on_call_served = [this](const ServedCall& call) { log_served_call(call, failures); }});
   for (const NodeConfig& node : config.nodes)
     coordinator->detach(node.id, "stopped", "It has not been started yet.");
   log_changes();

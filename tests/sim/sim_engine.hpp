@@ -17,7 +17,7 @@ class SimEngine final : public MemoryEngine {
  public:
   // `before_prepare` gets every batch before it is prepared, and `may_extend` decides whether
   // transactions may be added to one. `on_changes` gets all changes of a prepared batch.
-  // `before_apply` gets the changes received from another node, accumulated part by part.
+  // `before_apply` gets the changes for the copy, accumulated part by part.
   SimEngine(std::shared_ptr<MemoryDisk> content, SimDisk& disk,
             std::function<void(const Batch&)> before_prepare,
             std::function<bool(const Batch&)> may_extend,
@@ -33,7 +33,6 @@ class SimEngine final : public MemoryEngine {
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override {
     before_prepare_(batch);
     changes_.clear();
-    has_run_ = !batch.empty();
     return MemoryEngine::prepare(batch, with_slow_ones(limits));
   }
 
@@ -45,26 +44,17 @@ class SimEngine final : public MemoryEngine {
     return part;
   }
 
-  Result<Differences> apply(std::string_view changes) override {
-    if (!is_holding()) changes_.clear();
-    has_run_ = false;
-    changes_ += changes;
-    before_apply_(changes_);
+  Result<void> apply(std::string_view changes) override {
+    if (!is_holding()) held_changes_.clear();
+    held_changes_ += changes;
+    before_apply_(held_changes_);
     return MemoryEngine::apply(changes);
-  }
-
-  // Now and then, requires that the changes it made itself are applied like another engine's.
-  Result<bool> commit_at(Position position, const MetaChange& change) override {
-    if (!std::exchange(has_run_, false) || ++committed_ % 20 != 0)
-      return MemoryEngine::commit_at(position, change);
-    rollback();
-    return false;
   }
 
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override {
     if (may_extend_(more)) return MemoryEngine::extend(more, with_slow_ones(limits));
-    rollback();
+    discard_batch();
     return std::nullopt;
   }
 
@@ -89,15 +79,13 @@ class SimEngine final : public MemoryEngine {
   SimDisk& disk_;
   // Number of transactions started.
   std::uint64_t begun_ = 0;
-  // The batch held was run here, not applied from another engine's changes.
-  bool has_run_ = false;
-  std::uint64_t committed_ = 0;
   std::function<void(const Batch&)> before_prepare_;
   std::function<bool(const Batch&)> may_extend_;
   std::function<void(std::string_view)> on_changes_;
   std::function<void(std::string_view)> before_apply_;
-  // All parts of the changes held.
+  // All parts so far of the open batch, and of the one that is held.
   std::string changes_;
+  std::string held_changes_;
 };
 
 }  // namespace quorate::sim

@@ -6,10 +6,15 @@ namespace {
 constexpr const char* kTable = "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT)";
 
 std::string large_insert() {
-  return "INSERT INTO t (id, v) VALUES (1, '" + std::string(20'000'000, 'a') + "')";
+  std::string sql = "INSERT INTO t (id, v) VALUES ";
+  for (int id = 10; id < 30; ++id) {
+    sql += id == 10 ? "(" : ", (";
+    sql += std::to_string(id) + ", '" + std::string(1'000'000, 'a') + "')";
+  }
+  return sql;
 }
 
-TEST_CASE("a row that is larger than a log entry should be goes into several") {
+TEST_CASE("changes that are larger than a log entry should be go into several") {
   LoneNode surroundings;
   const auto node = surroundings.start();
   REQUIRE(surroundings.write(*node, kTable));

@@ -15,7 +15,7 @@ TEST_CASE("a stream whose node ends says why, also to a reading that was never b
   Statement create;
   create.sql = "CREATE TABLE t (id INTEGER PRIMARY KEY)";
   REQUIRE(engine.prepare({{.statements = {create}}}, {}));
-  REQUIRE(engine.commit_at({.index = 1, .term = 1}, {}));
+  REQUIRE(engine.commit({}));
   ManualExecutor readers;
   QueryStreams streams("n1", engine, readers, {});
   Query query;

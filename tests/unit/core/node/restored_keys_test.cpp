@@ -1,7 +1,6 @@
 #include <doctest/doctest.h>
 
 #include "core/node/outcome_lookup.hpp"
-#include "core/storage/prepared_batch.hpp"
 #include "tests/unit/core/node/lone_node.hpp"
 
 namespace quorate {
@@ -11,12 +10,10 @@ namespace {
 std::shared_ptr<MemoryDisk> restored_at(Index index) {
   auto content = content_at(0);
   MemoryEngine engine(content);
-  auto prepared = prepare_batch(engine, {}, {});
-  REQUIRE(prepared);
   const std::string outcome = encode(KeptOutcome{.request = {}, .receipt = {.index = index}});
   const KeyedOutcome note{
       .key = std::string(kRestoredKey), .keep_us = 3'600'000'000, .bytes = outcome};
-  REQUIRE(prepared->commit({.index = 0, .term = 1}, {.outcomes = {note}}));
+  REQUIRE(engine.commit_at({.index = 0, .term = 1}, {.outcomes = {note}}));
   return content;
 }
 

@@ -25,7 +25,6 @@ bool votes_again(std::optional<Rule> broken) {
 
   MemoryEngine source(std::make_shared<MemoryDisk>());
   REQUIRE(source.write_meta(meta_of("a", membership)));
-  REQUIRE(source.prepare({}, {}));
   REQUIRE(source.commit_at({.index = 40, .term = 6}, {}));
   REQUIRE(source.snapshot(around.directory.path / "b.snapshot"));
   auto engine = std::make_unique<MemoryEngine>(std::make_shared<MemoryDisk>());

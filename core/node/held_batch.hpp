@@ -1,0 +1,53 @@
+// Writes log entries to a node's copy: holds the parts of a batch, and commits them with the last.
+//
+// Threads: the writer thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/storage/replicated_engine.hpp"
+#include "core/wire/batch_codec.hpp"
+
+namespace quorate {
+
+// The parts of one batch that the copy holds. Releases them when it goes out of scope.
+class HeldBatch {
+ public:
+  HeldBatch(ReplicatedEngine& engine, const BatchRecord& first)
+      : id(first.id), mode(first.mode), engine_(engine) {}
+  HeldBatch(const HeldBatch&) = delete;
+  HeldBatch& operator=(const HeldBatch&) = delete;
+  ~HeldBatch() { engine_.release(); }
+
+  // Whether the record is the part that add() takes next.
+  bool continues_with(const BatchRecord& record) const {
+    return record.id == id && record.part == parts;
+  }
+  // Errors: those of ReplicatedEngine::apply(). After one, this object can only be destroyed.
+  Result<void> add(BatchRecord record);
+  // Commits the parts, and the outcomes of transactions that have a key.
+  Result<void> commit(Position position);
+
+  const BatchId id;
+  const ConsistencyMode mode;
+  // Number of parts in it.
+  std::uint32_t parts = 0;
+  // When the last part was added.
+  std::int64_t since_us = 0;
+  // At least one part is in the log, so the log also tells when to discard the batch.
+  bool is_in_log = false;
+  // Transactions whose outcomes every node must know.
+  std::vector<KnownTransaction> transactions;
+
+ private:
+  ReplicatedEngine& engine_;
+  std::int64_t clock_us_ = 0;
+  // The beginning of a part that release 0.2 has cut over several entries.
+  std::string cut_;
+};
+
+// Returns what an entry that is no batch changes besides the position. Errors: corrupt.
+Result<MetaChange> meta_change_of(const Entry& entry);
+
+}  // namespace quorate
