@@ -6,8 +6,8 @@
 
 #include "engines/memory/memory_engine.hpp"
 #include "engines/postgres/postgres_engine.hpp"
+#include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/sqlite_engine.hpp"
-#include "engines/sqlite/sqlite_setup.hpp"
 
 namespace quorate {
 namespace {

@@ -6,175 +6,226 @@
 
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
-#include "engines/sqlite/database_copy.hpp"
-#include "engines/sqlite/foreign_database.hpp"
-#include "engines/sqlite/schema.hpp"
-#include "engines/sqlite/sqlite_cursor.hpp"
-#include "engines/sqlite/sqlite_error.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/import/database_copy.hpp"
+#include "engines/sqlite/import/foreign_database.hpp"
+#include "engines/sqlite/import/node_database.hpp"
+#include "engines/sqlite/import/snapshot_file.hpp"
+#include "engines/sqlite/legacy/row_copy.hpp"
+#include "engines/sqlite/read/checked_reader.hpp"
+#include "engines/sqlite/read/sqlite_cursor.hpp"
+#include "engines/sqlite/schema/schema.hpp"
+#include "engines/sqlite/write/writer.hpp"
 
 namespace quorate {
 
 SqliteEngine::SqliteEngine(const std::filesystem::path& path)
     : file_(std::make_shared<DatabaseFile>()) {
   file_->path = std::filesystem::absolute(path);
-  create_database(file_->path);
-  writer_ = std::make_unique<Writer>(file_->path, Writer::Role::applies);
-  writer_->check_file_is_current(file_->path);
+  if (!std::filesystem::exists(file_->path)) create_database(file_->path);
+  open();
+}
+
+SqliteEngine::~SqliteEngine() = default;
+
+void SqliteEngine::open() {
+  replica_ = open_replica(file_->path);
+  copy_ = dynamic_cast<PageCopy*>(replica_.get());
   file_->note_inode();
+  is_open_ = true;
 }
 
-// Opens the new connection before it closes the old one, because SQLite copies the whole
-// write-ahead log when the last connection closes.
-Result<void> SqliteEngine::take_role(Writer::Role role) {
-  if (!writer_) return not_open();
-  if (writer_->role() == role) return {};
-  if (writer_->is_holding())
-    return fail(ErrorCode::internal, "A batch is held; the role cannot change.");
-  if (auto unchanged = writer_->check_unchanged(); !unchanged) return unchanged;
-  return guarded([&]() -> Result<void> {
-    file_->check_inode();
-    writer_ = std::make_unique<Writer>(file_->path, role);
-    return {};
-  });
+void SqliteEngine::close() {
+  is_open_ = false;
+  writer_.reset();
+  copy_ = nullptr;
+  replica_.reset();
 }
 
-std::unexpected<Error> SqliteEngine::not_open() const {
-  return fail(ErrorCode::io_error,
-              "The database " + file_->path.string() + " could not be opened.");
+Replica& SqliteEngine::replica() const {
+  if (replica_) return *replica_;
+  throw ThrownError({.code = is_open_ ? ErrorCode::internal : ErrorCode::io_error,
+                     .message = "The database " + file_->path.string() +
+                                (is_open_ ? " has no meta." : " could not be opened.")});
+}
+
+Writer& SqliteEngine::writer() {
+  if (&replica() != copy_)
+    throw ThrownError({.code = ErrorCode::internal, .message = "The format `rows` has no draft."});
+  throw_if_failed(copy_->check_level());
+  if (!writer_) writer_ = std::make_unique<Writer>(*copy_);
+  return *writer_;
 }
 
 std::string SqliteEngine::version() const {
   return sqlite3_libversion();
 }
 
+ContentFormat SqliteEngine::format() const {
+  return replica_ && copy_ == nullptr ? ContentFormat::rows : ContentFormat::pages;
+}
+
 Result<void> SqliteEngine::execute(const std::string& sql) {
-  if (auto taken = take_role(Writer::Role::runs); !taken) return taken;
-  return writer_->execute(sql);
+  return guarded([&]() -> Result<void> {
+    if (!replica_) {
+      Connection(file_->path, Connection::Access::write)
+          .database()
+          .exec("BEGIN;" + sql + "\n;COMMIT");
+      return {};
+    }
+    if (auto ran = writer().execute(sql); !ran) return ran;
+    const Result<ChangesPart> all = changes(std::numeric_limits<std::size_t>::max());
+    Result<void> done = all ? apply(all->bytes) : fail(all);
+    if (done) done = change_copy([this] { return copy_->commit_in_place(); });
+    if (!done) drop_draft();
+    return done;
+  });
 }
 
 Result<std::optional<ClusterMeta>> SqliteEngine::read_meta() {
-  if (!writer_) return not_open();
-  return writer_->meta();
+  if (is_open_ && !replica_) return std::nullopt;
+  return guarded([this]() -> Result<std::optional<ClusterMeta>> { return replica().read_meta(); });
 }
 
 Result<void> SqliteEngine::write_meta(const ClusterMeta& meta) {
-  // Others may have been able to read the file before it became the content of a cluster.
-  for (const char* const suffix : {"", "-wal", "-shm"}) {
-    std::error_code ignored;
-    std::filesystem::permissions(
-        file_->path.string() + suffix,
-        std::filesystem::perms::owner_read | std::filesystem::perms::owner_write, ignored);
-  }
-  if (!writer_) return not_open();
-  return writer_->write_meta(meta);
+  drop_draft();
+  if (replica_ || !is_open_) return change_copy([&] { return replica().write_meta(meta); });
+  return guarded([&] {
+    Result<void> added = add_meta(file_->path, meta);
+    ++file_->generation;
+    if (added) open();
+    return added;
+  });
 }
 
 Result<bool> SqliteEngine::is_empty() {
-  if (!writer_) return not_open();
-  return guarded(
-      [&]() -> Result<bool> { return has_no_user_objects(writer_->connection().database()); });
+  return guarded([this]() -> Result<bool> { return is_blank_database(file_->path); });
 }
 
 Result<void> SqliteEngine::check_foreign() {
-  if (!writer_) return not_open();
-  return guarded([&] {
-    // The checks change the settings of their connection, so they get their own.
-    Connection connection(file_->path, Connection::Access::write);
-    Result<void> checked = quorate::check_foreign(connection.database());
-    // The old writer would take a repair for the work of another program.
-    writer_ = std::make_unique<Writer>(file_->path, writer_->role());
-    return checked;
+  return guarded([this] { return quorate::check_foreign(file_->path); });
+}
+
+Result<void> SqliteEngine::trust_content() {
+  if (copy_ == nullptr) return {};
+  drop_draft();
+  return guarded([this]() -> Result<void> {
+    Connection reading(file_->path, Connection::Access::read);
+    if (auto sound = check_for_damage(reading.database()); !sound) return sound;
+    // Another program may have changed anything, also while the database was open.
+    close();
+    open();
+    if (copy_ == nullptr) return fail(ErrorCode::corrupt, "The database has lost _cluster_meta.");
+    Result<void> trusted = change_copy([this] { return copy_->trust_content(); });
+    close();
+    open();
+    return trusted;
   });
 }
 
 Result<BatchOutcome> SqliteEngine::prepare(const Batch& batch, const PrepareLimits& limits) {
-  if (!writer_) return not_open();
-  if (!writer_->is_holding()) rewrite_.reset();
-  if (!batch.empty()) {
-    if (auto taken = take_role(Writer::Role::runs); !taken) return fail(taken);
-  }
-  return writer_->prepare(batch, limits);
+  return guarded([&] { return writer().prepare(batch, limits); });
 }
 
 Result<std::optional<BatchOutcome>> SqliteEngine::extend(const Batch& more,
                                                          const PrepareLimits& limits) {
-  if (!writer_) return not_open();
+  if (!writer_) return std::nullopt;
   return writer_->extend(more, limits);
 }
 
 Result<ChangesPart> SqliteEngine::changes(std::size_t max_bytes) {
-  if (!writer_) return not_open();
-  if (!rewrite_ && !writer_->needs_rewrite()) return writer_->changes(max_bytes);
-  Result<ChangesPart> part = guarded([&]() -> Result<ChangesPart> {
-    if (!rewrite_) {
-      rewrite_.emplace(file_->path);
-      if (auto taken = rewrite_->take_changes(*writer_, max_bytes); !taken) return fail(taken);
-      writer_->rollback();
-      if (auto taken = take_role(Writer::Role::applies); !taken) return fail(taken);
-    }
-    return rewrite_->apply_next(*writer_);
-  });
-  if (!part) rollback();
+  if (!writer_) return fail(ErrorCode::internal, "changes() needs an open batch.");
+  Result<ChangesPart> part = writer_->changes(max_bytes);
+  if (!part) discard_batch();
   return part;
 }
 
-Result<Differences> SqliteEngine::apply(std::string_view changes) {
-  if (auto taken = take_role(Writer::Role::applies); !taken) return fail(taken);
-  return writer_->apply(changes);
+void SqliteEngine::discard_batch() noexcept {
+  if (writer_) writer_->draft().is_sealing() ? drop_draft() : writer_->discard_batch();
 }
 
-Result<bool> SqliteEngine::commit_at(Position position, const MetaChange& change) {
-  if (!writer_) return not_open();
-  rewrite_.reset();
-  return writer_->commit(position, change);
+void SqliteEngine::drop_draft() noexcept {
+  writer_.reset();
+  if (copy_ != nullptr) copy_->end_reading();
+}
+
+bool SqliteEngine::needs_batch() const {
+  return copy_ != nullptr && copy_->row().sqlite_version != SQLITE_VERSION_NUMBER;
+}
+
+template <typename Change>
+Result<void> SqliteEngine::change_copy(Change change) {
+  Result<void> done = guarded(change);
+  if (!done) release();
+  if (writer_ && !writer_->draft().follow_copy()) drop_draft();
+  return done;
+}
+
+Result<void> SqliteEngine::apply(std::string_view changes) {
+  return change_copy([&] { return replica().apply(changes); });
+}
+
+Result<void> SqliteEngine::commit_at(Position position, const MetaChange& change) {
+  return change_copy([&] { return replica().commit_at(position, change); });
+}
+
+void SqliteEngine::release() noexcept {
+  if (replica_) replica_->release();
+}
+
+EntryRange SqliteEngine::missing_entries() const {
+  return copy_ == nullptr ? EntryRange() : copy_->missing_entries();
 }
 
 Result<std::optional<std::string>> SqliteEngine::find_outcome(const std::string& key) {
-  if (!writer_) return not_open();
-  return writer_->find_outcome(key);
-}
-
-void SqliteEngine::rollback() noexcept {
-  rewrite_.reset();
-  if (writer_) writer_->rollback();
+  if (is_open_ && !replica_) return std::nullopt;
+  return guarded(
+      [&]() -> Result<std::optional<std::string>> { return replica().find_outcome(key); });
 }
 
 Position SqliteEngine::get_version() const {
-  return writer_ && writer_->meta() ? writer_->meta()->applied : Position{};
+  return replica_ ? replica_->progress().applied : Position{};
 }
 
 Digest SqliteEngine::get_digest() const {
-  return writer_ && writer_->meta() ? writer_->meta()->digest : Digest{};
+  return replica_ ? replica_->progress().digest : Digest{};
 }
 
 Result<void> SqliteEngine::check_health() {
-  if (!writer_) return not_open();
-  return writer_->check_health();
+  if (is_open_ && !replica_) return {};
+  return guarded([this] { return replica().check_health(); });
 }
 
 Result<std::uint64_t> SqliteEngine::flush() {
-  if (!writer_) return not_open();
-  if (auto synced = writer_->log().sync(); !synced) return fail(synced);
-  return get_version().index;
+  if (is_open_ && !replica_) return 0;
+  return guarded([this] { return replica().flush(); });
 }
 
 Result<void> SqliteEngine::free_space() {
-  return writer_ ? writer_->free_space() : Result<void>{};
+  return replica_ ? guarded([this] { return replica_->free_space(); }) : Result<void>{};
+}
+
+Result<Position> SqliteEngine::copy_to(const std::filesystem::path& target, bool with_state) const {
+  return copy_database(file_->path, target, [&](const std::filesystem::path& partial) {
+    if (copy_ == nullptr) {
+      const Position position = copy_rows(file_->path, partial);
+      file_->check_inode();
+      return position;
+    }
+    PinnedCopy pinned(*copy_->committed());
+    file_->check_inode();
+    with_state ? write_snapshot(pinned, partial) : write_pages(pinned, partial);
+    return pinned.row().progress.applied;
+  });
 }
 
 Result<Position> SqliteEngine::snapshot(const std::filesystem::path& target) {
-  return guarded([&] { return copy_to(target); });
-}
-
-Result<Position> SqliteEngine::copy_to(const std::filesystem::path& target) const {
-  auto position = copy_database(file_->path, target);
-  file_->check_inode();
-  return position;
+  return guarded([&] { return copy_to(target, true); });
 }
 
 Result<Position> SqliteEngine::backup(const std::filesystem::path& target) {
   return guarded([&]() -> Result<Position> {
-    auto position = copy_to(target);
+    auto position = copy_to(target, false);
     if (!position) return position;
     if (auto plain = make_plain(target); !plain) return fail(plain);
     return position;
@@ -187,22 +238,36 @@ Result<void> SqliteEngine::accept(const std::filesystem::path& file) {
 
 Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
                                             const ClusterMeta& meta,
-                                            const std::vector<KeyedOutcome>& outcomes) {
-  return guarded([&] { return mark_as_snapshot(file, meta, outcomes); });
+                                            const std::vector<KeyedOutcome>& outcomes,
+                                            ContentFormat format) {
+  const auto all_outcomes = [&](const OutcomeSink& take) {
+    if (auto* former = dynamic_cast<RowCopy*>(replica_.get())) former->for_each_outcome(take);
+    for (const KeyedOutcome& outcome : outcomes) {
+      take({.key = outcome.key,
+            .expires_us = meta.elapsed_us + outcome.keep_us,
+            .bytes = outcome.bytes});
+    }
+  };
+  return guarded([&]() -> Result<void> {
+    if (format == ContentFormat::pages) {
+      add_state_to_base(file, meta, all_outcomes);
+    } else if (auto marked = mark_as_row_snapshot(file, meta, outcomes); !marked) {
+      return marked;
+    }
+    return sync_file(file);
+  });
 }
 
 Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
-  if (writer_ && writer_->is_holding()) {
-    return fail(ErrorCode::internal, "A batch is prepared; the content cannot be replaced.");
-  }
+  rollback();
   std::error_code absent;
   // An earlier restore of the same file got this far before the process ended.
-  if (writer_ && writer_->meta() && std::filesystem::equivalent(source, file_->path, absent))
-    return {};
-  std::filesystem::path adopted = file_->path;
-  adopted += ".restore";
-  const std::optional<ClusterMeta> own = writer_ ? writer_->meta() : std::nullopt;
-  Result<void> done = guarded([&] { return adopt_snapshot(source, adopted, own); });
+  if (replica_ && std::filesystem::equivalent(source, file_->path, absent)) return {};
+  const std::filesystem::path adopted = with_suffix(file_->path, ".restore");
+  Result<void> done = guarded([&] {
+    const auto own = copy_ != nullptr ? meta_of(copy_->row()) : read_meta().value_or(std::nullopt);
+    return check_snapshot_as(source, adopted, own);
+  });
   if (done) done = guarded([&] { return replace_file(adopted); });
   // Keep the file after a failure for lack of space or because of the disk. A retry continues with
   // it.
@@ -214,20 +279,36 @@ Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
 // emptied first, so that the old content survives a failure in between. That fails for a damaged
 // database, which must not prevent its own replacement.
 Result<void> SqliteEngine::replace_file(const std::filesystem::path& adopted) {
-  if (writer_) {
-    [[maybe_unused]] const Result<void> emptied = writer_->log().empty();
-    writer_.reset();
-  }
+  drop_draft();
+  if (replica_) replica_->empty_log();
+  close();
   for (const char* suffix : {"-wal", "-shm"}) {
     if (auto removed = system_disk().remove(with_suffix(file_->path, suffix)); !removed)
       return removed;
   }
   if (auto synced = sync_directory(file_->path.parent_path()); !synced) return synced;
+  keep_private(adopted);
   Result<void> renamed = rename_durably(adopted, file_->path);
   ++file_->generation;
-  writer_ = std::make_unique<Writer>(file_->path, Writer::Role::applies);
-  file_->note_inode();
+  open();
+  if (format() == ContentFormat::rows) remove_database(state_file_of(file_->path));
   return renamed;
+}
+
+std::string SqliteEngine::guess_snapshot(std::uint64_t offset, std::size_t size) const {
+  std::string bytes;
+  [[maybe_unused]] const Result<void> read = guarded([&]() -> Result<void> {
+    PageFile file(file_->path, PageFile::Access::read);
+    std::string page;
+    file.read(1, page);
+    for (const std::size_t page_bytes = page.size(); bytes.size() < size;) {
+      const std::uint64_t at = offset + bytes.size();
+      file.read(static_cast<PageNumber>(at / page_bytes + 1), page);
+      bytes.append(page, at % page_bytes, size - bytes.size());
+    }
+    return {};
+  });
+  return bytes;
 }
 
 Result<std::unique_ptr<Reader>> SqliteEngine::open_reader() {
@@ -237,7 +318,8 @@ Result<std::unique_ptr<Reader>> SqliteEngine::open_reader() {
 
 Result<std::unique_ptr<ContentReader>> SqliteEngine::open_content_reader() {
   return guarded([&]() -> Result<std::unique_ptr<ContentReader>> {
-    return std::make_unique<SqliteReader>(file_);
+    if (copy_ == nullptr) return std::make_unique<SqliteReader>(file_);
+    return std::make_unique<CheckedReader>(file_, copy_->committed());
   });
 }
 
@@ -249,9 +331,16 @@ Result<std::unique_ptr<Cursor>> SqliteEngine::open_cursor(Query query) {
   });
 }
 
+void SqliteEngine::interrupt_readers() noexcept {
+  file_->closing = true;
+}
+
 Result<std::unique_ptr<ReplicatedEngine>> open_sqlite_engine(const EngineOptions& options) {
   return guarded([&]() -> Result<std::unique_ptr<ReplicatedEngine>> {
-    if (auto written = WriteAheadLog::rewrite_and_sync(options.uri); !written) return fail(written);
+    for (const std::filesystem::path& file :
+         {std::filesystem::path(options.uri), state_file_of(options.uri)}) {
+      if (auto written = WriteAheadLog::rewrite_and_sync(file); !written) return fail(written);
+    }
     return std::make_unique<SqliteEngine>(options.uri);
   });
 }

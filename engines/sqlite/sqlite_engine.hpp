@@ -1,19 +1,24 @@
-// The SQLite engine: one database file in WAL mode, with one writer and any number of readers.
+// The SQLite engine: a copy that takes the pages in the log, a draft in which a leader's SQL runs,
+// and any number of readers.
 #pragma once
 
+#include <filesystem>
 #include <memory>
 
 #include "core/storage/replicated_engine.hpp"
-#include "engines/sqlite/rewrite.hpp"
-#include "engines/sqlite/sqlite_reader.hpp"
-#include "engines/sqlite/writer.hpp"
 
 namespace quorate {
 
+struct DatabaseFile;
+class PageCopy;
+class Replica;
+class Writer;
+
 class SqliteEngine : public ReplicatedEngine {
  public:
-  // Opens the database, creating it if it does not exist. Throws SQLite::Exception.
+  // Opens the database, creating it if it does not exist. Throws SQLite::Exception and ThrownError.
   explicit SqliteEngine(const std::filesystem::path& path);
+  ~SqliteEngine() override;
 
   std::string version() const override;
   Result<void> execute(const std::string& sql) override;
@@ -21,41 +26,61 @@ class SqliteEngine : public ReplicatedEngine {
   Result<void> write_meta(const ClusterMeta& meta) override;
   Result<bool> is_empty() override;
   Result<void> check_foreign() override;
+  Result<void> trust_content() override;
+  ContentFormat format() const override;
+
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override;
   Result<ChangesPart> changes(std::size_t max_bytes) override;
-  Result<Differences> apply(std::string_view changes) override;
-  Result<bool> commit_at(Position position, const MetaChange& change) override;
+  void discard_batch() noexcept override;
+  void drop_draft() noexcept override;
+  bool needs_batch() const override;
+
+  Result<void> apply(std::string_view changes) override;
+  Result<void> commit_at(Position position, const MetaChange& change) override;
+  void release() noexcept override;
+  EntryRange missing_entries() const override;
   Result<std::optional<std::string>> find_outcome(const std::string& key) override;
-  void rollback() noexcept override;
   Position get_version() const override;
   Digest get_digest() const override;
   Result<void> check_health() override;
   Result<std::uint64_t> flush() override;
   Result<void> free_space() override;
+
   Result<Position> snapshot(const std::filesystem::path& target) override;
-  Result<void> restore(const std::filesystem::path& source) override;
   Result<Position> backup(const std::filesystem::path& target) override;
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
-                                const std::vector<KeyedOutcome>& outcomes) override;
+                                const std::vector<KeyedOutcome>& outcomes,
+                                ContentFormat format) override;
+  Result<void> restore(const std::filesystem::path& source) override;
+  std::string guess_snapshot(std::uint64_t offset, std::size_t size) const override;
+
   Result<std::unique_ptr<Reader>> open_reader() override;
   Result<std::unique_ptr<ContentReader>> open_content_reader() override;
   Result<std::unique_ptr<Cursor>> open_cursor(Query query) override;
-  void interrupt_readers() noexcept override { file_->closing = true; }
+  void interrupt_readers() noexcept override;
 
  private:
-  Result<Position> copy_to(const std::filesystem::path& target) const;
-  Result<void> take_role(Writer::Role role);
+  void open();
+  void close();
+  // These two throw ThrownError if there is none.
+  Replica& replica() const;
+  Writer& writer();
+  template <typename Change>
+  Result<void> change_copy(Change change);
+  Result<Position> copy_to(const std::filesystem::path& target, bool with_state) const;
   Result<void> replace_file(const std::filesystem::path& adopted);
-  std::unexpected<Error> not_open() const;
 
   std::shared_ptr<DatabaseFile> file_;
-  // Null if the file could not be opened after a restore.
+  // Null while the database has no meta, and if it could not be opened after a restore.
+  std::unique_ptr<Replica> replica_;
+  // The replica, if it has the format `pages`.
+  PageCopy* copy_ = nullptr;
+  // Null while there is no draft.
   std::unique_ptr<Writer> writer_;
-  // Of the prepared batch, if it needs one.
-  std::optional<Rewrite> rewrite_;
+  bool is_open_ = false;
 };
 
 // Factory for the registry. options.uri is the path of the database file.

@@ -4,7 +4,7 @@
 #include <ostream>
 #include <set>
 
-#include "engines/sqlite/database_inspection.hpp"
+#include "engines/sqlite/read/database_inspection.hpp"
 
 namespace quorate {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "engines/sqlite/database_inspection.hpp"
+#include "engines/sqlite/read/database_inspection.hpp"
 #include "server/cluster/recovery.hpp"
 
 namespace quorate {

@@ -9,8 +9,8 @@
 #include <optional>
 #include <vector>
 
-#include "engines/sqlite/sqlite_error.hpp"
-#include "engines/sqlite/sqlite_setup.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "server/legacy/former_restore.hpp"
 #include "server/legacy/sql_runner.hpp"
 

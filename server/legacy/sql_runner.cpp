@@ -9,9 +9,9 @@
 #include <type_traits>
 
 #include "engines/common/parameter_binding.hpp"
-#include "engines/sqlite/sqlite_error.hpp"
-#include "engines/sqlite/sqlite_setup.hpp"
-#include "engines/sqlite/statement_text.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/base/statement_text.hpp"
+#include "engines/sqlite/connection/sqlite_setup.hpp"
 
 namespace quorate::legacy {
 namespace {

@@ -5,7 +5,7 @@
 #include <random>
 #include <string>
 
-#include "engines/sqlite/connection.hpp"
+#include "engines/sqlite/connection/connection.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -1,7 +1,7 @@
 // Tests SQL that would make SQLite recurse until the stack overflows.
 #include <SQLiteCpp/Database.h>
 
-#include "engines/sqlite/table_list.hpp"
+#include "engines/sqlite/schema/table_list.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

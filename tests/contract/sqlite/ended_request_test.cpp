@@ -5,7 +5,7 @@
 #include <atomic>
 
 #include "core/storage/prepared_batch.hpp"
-#include "engines/sqlite/request_limits.hpp"
+#include "engines/sqlite/base/request_limits.hpp"
 #include "tests/contract/support.hpp"
 #include "tests/contract/ticking_clock.hpp"
 

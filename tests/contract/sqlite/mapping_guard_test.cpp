@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "core/storage/file.hpp"
-#include "engines/sqlite/mapping_guard.hpp"
+#include "engines/sqlite/base/mapping_guard.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

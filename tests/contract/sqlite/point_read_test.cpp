@@ -1,7 +1,7 @@
-#include "engines/sqlite/point_read.hpp"
+#include "engines/sqlite/statement/point_read.hpp"
 
 #include "core/memory_budget.hpp"
-#include "engines/sqlite/connection.hpp"
+#include "engines/sqlite/connection/connection.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

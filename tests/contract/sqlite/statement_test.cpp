@@ -1,8 +1,8 @@
 // Tests the statement cache and the parsing of statement texts.
 #include <ranges>
 
-#include "engines/sqlite/statement_cache.hpp"
-#include "engines/sqlite/statement_text.hpp"
+#include "engines/sqlite/base/statement_text.hpp"
+#include "engines/sqlite/statement/statement_cache.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

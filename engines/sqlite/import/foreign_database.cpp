@@ -1,0 +1,111 @@
+#include "engines/sqlite/import/foreign_database.hpp"
+
+#include <SQLiteCpp/Transaction.h>
+#include <sqlite3.h>
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "core/storage/file.hpp"
+#include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/pages/own_row.hpp"
+#include "engines/sqlite/pages/write_ahead_log.hpp"
+#include "engines/sqlite/schema/schema.hpp"
+#include "engines/sqlite/schema/table_descriptions.hpp"
+
+namespace quorate {
+namespace {
+
+// SQLite itself would accept a file of a few bytes as an empty database, and one with a newer
+// format as read-only.
+Result<void> check_header(const std::filesystem::path& path) {
+  constexpr std::string_view kMagic("SQLite format 3\0", 16);
+  constexpr std::size_t kWriteVersion = 18;
+  constexpr std::size_t kReadVersion = 19;
+  constexpr char kWithLog = 2;
+  std::array<char, 100> header{};
+  const File file(path, O_RDONLY);
+  const bool is_read =
+      file.is_open() && ::read(file.descriptor(), header.data(), header.size()) == header.size();
+  if (!is_read || std::string_view(header.data(), kMagic.size()) != kMagic)
+    return fail(ErrorCode::corrupt, "It is not a SQLite database.");
+  if (header[kWriteVersion] > kWithLog || header[kReadVersion] > kWithLog)
+    return fail(ErrorCode::corrupt, "It has a format that this version of SQLite does not know.");
+  return {};
+}
+
+Result<void> check_encoding(SQLite::Database& database) {
+  const std::string encoding = database.execAndGet("PRAGMA encoding").getString();
+  if (encoding == "UTF-8") return {};
+  return fail(
+      ErrorCode::sql_error,
+      "Its text is stored in " + encoding +
+          ". Copy it into a database in UTF-8 first: sqlite3 old.db .dump | sqlite3 new.db");
+}
+
+// Checks that the modules of all virtual tables are available, and that a client could have created
+// these tables.
+Result<void> check_virtual_tables(SQLite::Database& database) {
+  SQLite::Database empty(":memory:", SQLITE_OPEN_READWRITE);
+  Authorizer authorizer(empty.getHandle(), Authorizer::Role::writer);
+  SQLite::Statement tables(
+      database, "SELECT name, sql FROM main.sqlite_master WHERE type = 'table' AND rootpage = 0");
+  while (tables.executeStep()) {
+    const Authorizer::ClientScope scope(authorizer);
+    sqlite3_stmt* statement = nullptr;
+    sqlite3_prepare_v2(empty.getHandle(), tables.getColumn(1).getText(), -1, &statement, nullptr);
+    sqlite3_finalize(statement);
+    if (!authorizer.refusal().empty()) return fail(ErrorCode::forbidden_sql, authorizer.refusal());
+    pragma(database, "table_xinfo", tables.getColumn(0).getString()).executeStep();
+  }
+  return {};
+}
+
+// A table or view of that name would hide SQLite's own.
+Result<void> check_page_table(SQLite::Database& database) {
+  if (!find_table(database.getHandle(), "sqlite_dbpage")) return {};
+  return fail(ErrorCode::forbidden_sql, "The name sqlite_dbpage belongs to SQLite.");
+}
+
+Result<void> check_reads(SQLite::Database& database) {
+  // A view harms only the statements that use it, and may take long to compile.
+  for (const ListedTable& table : list_tables(database.getHandle())) {
+    if (table.type != "view") describe_tables(database, table.name, Deadline::max());
+  }
+  check_readable(database);
+  return {};
+}
+
+Result<void> settle_indexes(SQLite::Database& database) {
+  SQLite::Transaction transaction(database);
+  const std::string problem = repair_indexes(database);
+  if (problem.empty()) {
+    transaction.commit();
+    return {};
+  }
+  return fail(ErrorCode::corrupt,
+              "Its indexes do not fit its tables, and cannot be rebuilt: " + problem + ".");
+}
+
+}  // namespace
+
+Result<void> check_foreign(const std::filesystem::path& file) {
+  Connection connection(file, Connection::Access::inspect);
+  for (const auto check : {check_encoding, check_page_table, check_soundness, check_cluster_names,
+                           check_virtual_tables, check_reads, settle_indexes}) {
+    if (auto passed = check(connection.database()); !passed) return passed;
+  }
+  return {};
+}
+
+Result<void> accept_database(const std::filesystem::path& file) {
+  if (auto known = check_header(file); !known) return known;
+  if (auto passed = check_foreign(file); !passed) return passed;
+  Connection connection(file, Connection::Access::apply);
+  create_own_table(connection.database());
+  return WriteAheadLog(connection.database()).empty();
+}
+
+}  // namespace quorate

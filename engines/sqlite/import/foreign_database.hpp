@@ -1,0 +1,19 @@
+// Checks database files that Quorate has not written, so that a file is known to work as a node's
+// content before it replaces anything.
+#pragma once
+
+#include <filesystem>
+
+#include "core/error.hpp"
+
+namespace quorate {
+
+// Implements ReplicatedEngine::check_foreign(). A file that fails is left as it was. Throws
+// SQLite::Exception.
+Result<void> check_foreign(const std::filesystem::path& file);
+
+// Implements ReplicatedEngine::accept(). Nothing else may be using the file. Throws
+// SQLite::Exception and std::filesystem::filesystem_error.
+Result<void> accept_database(const std::filesystem::path& file);
+
+}  // namespace quorate

@@ -1,0 +1,84 @@
+#include "engines/sqlite/import/node_database.hpp"
+
+#include <sqlite3.h>
+
+#include "core/storage/file.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/import/snapshot_file.hpp"
+#include "engines/sqlite/legacy/row_copy.hpp"
+#include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/schema/schema.hpp"
+
+namespace quorate {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Whether the state's id is where the row of _cluster_meta has been. Then the file is this node's,
+// however it looks to SQL.
+bool belongs_to_state(const fs::path& file) {
+  if (!fs::exists(state_file_of(file))) return false;
+  try {
+    StateDatabase state(state_file_of(file), StateDatabase::Access::read);
+    std::string id(sizeof(std::uint64_t), '\0');
+    set_field(id, 0, id.size(), state.id());
+    std::string page;
+    PageFile(file, PageFile::Access::read).read(state.checkpoint().own_page, page);
+    return page.contains(id);
+  } catch (const SQLite::Exception&) {
+    return false;
+  }
+}
+
+// Fails with anything but SQLITE_CORRUPT for a file that may be another program's.
+std::unique_ptr<Replica> open_by_format(const fs::path& file) {
+  // A reader could not roll back the journal that another program has left.
+  SQLite::Database database = open_own_database(file, true);
+  database.exec("PRAGMA writable_schema = ON");
+  const std::optional<std::int64_t> format = find_file_format(database);
+  if (format != kFileFormat && belongs_to_state(file))
+    throw_damage("_cluster_meta is not as it was written");
+  if (!format) return nullptr;
+  if (*format > kFileFormat) throw_later_format(database, *format);
+  if (*format != kFileFormat) return std::make_unique<RowCopy>(file);
+  return std::make_unique<PageCopy>(file, load_own_row(database), find_own_page(database));
+}
+
+}  // namespace
+
+std::unique_ptr<Replica> open_replica(const fs::path& file) {
+  if (has_state(file)) unpack_snapshot(file);
+  try {
+    return open_by_format(file);
+  } catch (const SQLite::Exception& failure) {
+    // SQLite has no such name, or takes a header that it does not know for a later version's.
+    const int code = failure.getErrorCode() & 0xff;
+    const bool may_be_damage = code == SQLITE_READONLY || !is_disk_failure(code);
+    if (code == SQLITE_CORRUPT || !may_be_damage || !belongs_to_state(file)) throw;
+    throw_damage(failure.what());
+  }
+}
+
+bool is_blank_database(const fs::path& file) {
+  SQLite::Database database = open_own_database(file, false);
+  return has_no_user_objects(database) &&
+         database.execAndGet("PRAGMA user_version").getInt() == 0 &&
+         database.execAndGet("PRAGMA application_id").getInt() == 0;
+}
+
+Result<void> add_meta(const fs::path& file, const ClusterMeta& meta) {
+  if (meta.applied.index == 0 && is_blank_database(file)) {
+    for (const char* suffix : {"-wal", "-shm"})
+      throw_if_failed(system_disk().remove(with_suffix(file, suffix)));
+    throw_if_failed(system_disk().open(file, Disk::Access::start_over));
+  }
+  // Others may have been able to read the file before it became the content of a cluster.
+  keep_private(file);
+  SQLite::Database database = open_own_database(file, true);
+  use_write_ahead_log(database);
+  create_own_table(database);
+  remove_database(state_file_of(file));
+  return PageCopy::create(file, find_own_page(database), meta);
+}
+
+}  // namespace quorate

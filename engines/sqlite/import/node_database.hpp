@@ -1,0 +1,24 @@
+// Finds out what the file at a node's --db is, and makes it a node's database.
+//
+// Everything here throws SQLite::Exception and ThrownError.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+
+#include "engines/sqlite/pages/replica.hpp"
+
+namespace quorate {
+
+// Returns null if the database has never belonged to a cluster. That one, a damaged one and one of
+// a later release are left as they are.
+std::unique_ptr<Replica> open_replica(const std::filesystem::path& file);
+
+// Whether nothing in the database belongs to the user.
+bool is_blank_database(const std::filesystem::path& file);
+
+// Gives a database that has never belonged to a cluster its meta, durably. At index 0, an empty one
+// gets the same pages on every node.
+Result<void> add_meta(const std::filesystem::path& file, const ClusterMeta& meta);
+
+}  // namespace quorate

@@ -1,0 +1,299 @@
+#include "engines/sqlite/import/snapshot_file.hpp"
+
+#include <sqlite3.h>
+
+#include "core/random_number.hpp"
+#include "core/running_digest.hpp"
+#include "core/storage/paced_writeback.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/legacy/cluster_meta.hpp"
+#include "engines/sqlite/pages/copy_state.hpp"
+
+namespace quorate {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t kBufferBytes = 1024UL * 1024;
+// "QSnap3", then the size of the pages and the checksum of the state.
+constexpr std::uint64_t kMark = 0x3370'616e'5351;
+constexpr std::size_t kTrailerBytes = 3 * sizeof(std::uint64_t);
+
+// The first record of the state. The others are outcomes.
+struct Head {
+  // Without node_id and role.
+  ClusterMeta meta;
+  PageNumber own_page = 0;
+  std::uint64_t pages_digest = 0;
+  std::uint32_t sqlite_version = 0;
+};
+
+std::unique_ptr<DiskFile> open_file(const fs::path& path, Disk::Access access) {
+  auto file = system_disk().open(path, access);
+  throw_if_failed(file);
+  return std::move(*file);
+}
+
+class Output {
+ public:
+  Output(const fs::path& path, std::uint64_t at)
+      : file_(open_file(path, at == 0 ? Disk::Access::start_over : Disk::Access::write)), at_(at) {}
+
+  void append(std::string_view bytes) {
+    buffer_ += bytes;
+    if (buffer_.size() >= kBufferBytes) flush();
+  }
+  void flush() {
+    throw_if_failed(file_->write(at_, buffer_));
+    at_ += buffer_.size();
+    buffer_.clear();
+    if (!writeback_.wrote(file_->descriptor(), at_))
+      throw SQLite::Exception("The disk does not take the copy", SQLITE_IOERR_WRITE);
+  }
+
+  void append_state(const Head& head, const std::function<void(const OutcomeSink&)>& outcomes) {
+    const std::uint64_t pages_bytes = at_ + buffer_.size();
+    Encoder out;
+    for (const std::string& text :
+         {head.meta.cluster_id, to_text(head.meta.membership), head.meta.accounts})
+      out.put(std::string_view(text));
+    put(out, progress_of(head.meta));
+    out.put(head.own_page);
+    out.put(head.pages_digest);
+    out.put(head.sqlite_version);
+    append_record(out.take());
+    outcomes([this](const StoredOutcome& outcome) {
+      Encoder record;
+      record.put(outcome.key);
+      record.put(outcome.expires_us);
+      record.put(outcome.bytes);
+      append_record(record.take());
+    });
+    append_record({});
+    // No database has an odd size.
+    if (digest_.size() % 2 == 0) append(" ");
+    Encoder trailer;
+    for (const std::uint64_t field : {kMark, pages_bytes, digest_.digest().low}) trailer.put(field);
+    append(trailer.take());
+    flush();
+  }
+
+ private:
+  void append_record(std::string_view record) {
+    Encoder out;
+    out.put(record);
+    const std::string bytes = out.take();
+    digest_.add(bytes.data(), bytes.size());
+    append(bytes);
+  }
+
+  const std::unique_ptr<DiskFile> file_;
+  std::uint64_t at_;
+  std::string buffer_;
+  RunningDigest digest_;
+  PacedWriteback writeback_;
+};
+
+class Input {
+ public:
+  explicit Input(const fs::path& path)
+      : file_(open_file(path, Disk::Access::read)), size_(file_->size().value_or(0)) {}
+
+  PageLayout layout(PageNumber own_page) {
+    const PageLayout layout = layout_of(bytes_at(0, 100), own_page);
+    if (layout.page_bytes < 512 || own_page < 2 || own_page > layout.pages)
+      throw_damage("it has no _cluster_meta");
+    return layout;
+  }
+
+  // Of the SQLite that wrote the file last.
+  std::uint32_t sqlite_version() { return field_at(bytes_at(kSqliteVersionField, 4), 0); }
+
+  Checksums checksums(const PageLayout& layout) {
+    Checksums checksums;
+    std::string bytes;
+    for (PageNumber page = 1; page <= layout.pages; ++page) {
+      bytes = bytes_at(std::uint64_t{page - 1} * layout.page_bytes, layout.page_bytes);
+      make_common(layout, page, bytes);
+      checksums.set(page, checksum_of(page, bytes));
+    }
+    return checksums;
+  }
+
+  Head read_head() {
+    Decoder trailer(bytes_at(size_ - kTrailerBytes, kTrailerBytes));
+    if (trailer.get<std::uint64_t>() != kMark) throw_damage("it is not a snapshot of this release");
+    at_ = trailer.get<std::uint64_t>();
+    checksum_ = trailer.get<std::uint64_t>();
+    Decoder in(next_record());
+    const std::string cluster_id = in.get_string();
+    auto membership = parse_membership(in.get_view());
+    std::string accounts = in.get_string();
+    Head head{.meta = meta_of(get_progress(in)),
+              .own_page = in.get<PageNumber>(),
+              .pages_digest = in.get<std::uint64_t>(),
+              .sqlite_version = in.get<std::uint32_t>()};
+    if (in.failed() || !membership) throw_damage("the state in the snapshot cannot be read");
+    head.meta.cluster_id = cluster_id;
+    head.meta.membership = std::move(*membership);
+    head.meta.accounts = std::move(accounts);
+    return head;
+  }
+
+  // Must follow read_head().
+  void read_outcomes(const OutcomeSink& take) {
+    for (std::string_view record = next_record(); !record.empty(); record = next_record()) {
+      Decoder in(record);
+      take({.key = in.get_view(), .expires_us = in.get<std::int64_t>(), .bytes = in.get_view()});
+    }
+    if (digest_.digest().low != checksum_)
+      throw_damage("the state in the snapshot does not match its checksum");
+  }
+
+ private:
+  // Valid until the next call.
+  std::string_view bytes_at(std::uint64_t at, std::size_t size) {
+    if (at > size_ || size > size_ - at) throw_damage("the snapshot is cut off");
+    if (at < buffer_at_ || at + size > buffer_at_ + buffer_.size()) {
+      throw_if_failed(file_->read(at, std::max(size, kBufferBytes), buffer_));
+      buffer_at_ = at;
+    }
+    return std::string_view(buffer_).substr(at - buffer_at_, size);
+  }
+  std::string_view next_record() {
+    constexpr std::size_t kLengthBytes = sizeof(std::uint32_t);
+    const auto size = Decoder(bytes_at(at_, kLengthBytes)).get<std::uint32_t>();
+    const std::string_view bytes = bytes_at(at_, kLengthBytes + size);
+    digest_.add(bytes.data(), bytes.size());
+    at_ += bytes.size();
+    return bytes.substr(kLengthBytes);
+  }
+
+  const std::unique_ptr<DiskFile> file_;
+  const std::uint64_t size_;
+  std::string buffer_;
+  std::uint64_t buffer_at_ = 0;
+  // Of the next record.
+  std::uint64_t at_ = 0;
+  RunningDigest digest_;
+  std::uint64_t checksum_ = 0;
+};
+
+// A definition that this SQLite cannot parse does not matter for Quorate's own table.
+SQLite::Database open_leniently(const fs::path& file) {
+  SQLite::Database database = open_without_log(file);
+  database.exec("PRAGMA writable_schema = ON");
+  return database;
+}
+
+void cut_off(const fs::path& file, std::uint64_t size) {
+  std::error_code error;
+  fs::resize_file(file, size, error);
+  if (error) throw SQLite::Exception(error.message(), SQLITE_IOERR_TRUNCATE);
+}
+
+}  // namespace
+
+bool has_state(const fs::path& file) {
+  const std::uint64_t size = system_disk().size_of(file).value_or(0);
+  if (size % 2 == 0 || size < kTrailerBytes) return false;
+  std::string trailer;
+  throw_if_failed(open_file(file, Disk::Access::read)->read(size - kTrailerBytes, 8, trailer));
+  return Decoder(trailer).get<std::uint64_t>() == kMark;
+}
+
+void write_pages(PinnedCopy& copy, const fs::path& target) {
+  Output output(target, 0);
+  copy.for_each_page([&output](std::string_view page) { output.append(page); });
+  output.flush();
+}
+
+void write_snapshot(PinnedCopy& copy, const fs::path& target) {
+  write_pages(copy, target);
+  Head head{.meta = meta_of(copy.row()),
+            .own_page = copy.layout().own_page,
+            .pages_digest = copy.row().pages_digest,
+            .sqlite_version = copy.row().sqlite_version};
+  copy.state().load(head.meta);
+  Output(target, copy.layout().file_bytes()).append_state(head, [&](const OutcomeSink& take) {
+    copy.state().for_each_outcome(head.meta.elapsed_us, take);
+  });
+}
+
+void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
+                       const std::function<void(const OutcomeSink&)>& outcomes) {
+  Head head{.meta = meta};
+  {
+    SQLite::Database base = open_leniently(file);
+    head.own_page = find_own_page(base);
+  }
+  Input input(file);
+  const PageLayout layout = input.layout(head.own_page);
+  head.pages_digest = input.checksums(layout).digest();
+  head.sqlite_version = input.sqlite_version();
+  cut_off(file, layout.file_bytes());
+  Output(file, layout.file_bytes()).append_state(head, outcomes);
+}
+
+void adopt_snapshot(const fs::path& file, const std::optional<ClusterMeta>& own) {
+  Input input(file);
+  const Head head = input.read_head();
+  input.read_outcomes([](const StoredOutcome&) {});
+  const PageLayout layout = input.layout(head.own_page);
+  if (input.checksums(layout).digest() != head.pages_digest)
+    throw_damage("the pages in the snapshot do not match their digest");
+  const OwnRow row{.cluster_id = head.meta.cluster_id,
+                   .node_id = own ? own->node_id : "",
+                   .role = own ? own->role : "",
+                   .progress = progress_of(head.meta),
+                   .has_accounts = !head.meta.accounts.empty(),
+                   .state_id = random_number(),
+                   .pages_digest = head.pages_digest,
+                   .sqlite_version = head.sqlite_version};
+  throw_if_failed(open_file(file, Disk::Access::write)
+                      ->write(std::uint64_t{layout.own_page - 1} * layout.page_bytes,
+                              own_page_with(row, layout)));
+}
+
+void unpack_snapshot(const fs::path& file) {
+  OwnRow row;
+  {
+    SQLite::Database adopted = open_leniently(file);
+    if (find_file_format(adopted) != kFileFormat) {
+      throw ThrownError({.code = ErrorCode::identity_mismatch,
+                         .message = "It is a snapshot, and not a node's database."});
+    }
+    row = load_own_row(adopted);
+  }
+  Input input(file);
+  const Head head = input.read_head();
+  const PageLayout layout = input.layout(head.own_page);
+  throw_if_failed(StateDatabase::create(state_file_of(file), row.state_id));
+  {
+    CopyState state(state_file_of(file));
+    StateDatabase& database = state.database();
+    database.write([&] {
+      input.read_outcomes([&database](const StoredOutcome& outcome) { database.store(outcome); });
+    });
+    Checksums checksums = input.checksums(layout);
+    throw_if_failed(state.reset(
+        {.progress = row.progress,
+         .pages = layout.pages,
+         .own_page = layout.own_page,
+         .pages_digest = checksums.digest()},
+        checksums, {.membership = head.meta.membership, .accounts = head.meta.accounts}));
+  }
+  cut_off(file, layout.file_bytes());
+  throw_if_failed(open_file(file, Disk::Access::write)->sync());
+}
+
+Result<ClusterMeta> read_snapshot_meta(const fs::path& file) {
+  return guarded([&]() -> Result<ClusterMeta> {
+    if (has_state(file)) return Input(file).read_head().meta;
+    SQLite::Database former = open_leniently(file);
+    if (find_file_format(former) != 2) throw_damage("it is not a snapshot");
+    return load_meta(former).value();
+  });
+}
+
+}  // namespace quorate

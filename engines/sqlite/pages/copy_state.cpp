@@ -1,0 +1,49 @@
+#include "engines/sqlite/pages/copy_state.hpp"
+
+namespace quorate {
+namespace {
+
+// The file is small, unless clients send many keys.
+constexpr int kGrowthBytes = 32 * 1024;
+
+}  // namespace
+
+CopyState::CopyState(const std::filesystem::path& file)
+    : database_(file, StateDatabase::Access::write),
+      log_(database_.database(), kGrowthBytes),
+      watch_(database_.database(), log_),
+      applied_index_(database_.applied_index()) {}
+
+Result<void> CopyState::apply(const Progress& after, const MetaChange& change) {
+  const bool is_affected = change.membership || change.accounts || !change.outcomes.empty();
+  if (!is_affected || after.applied.index <= applied_index_) return {};
+  database_.write([&] { database_.store(after.applied.index, after.elapsed_us, change); });
+  applied_index_ = after.applied.index;
+  return log_.maintain();
+}
+
+Result<void> CopyState::save(const Checkpoint& checkpoint, Checksums& checksums) {
+  database_.write([&] { database_.store(checkpoint, checksums); });
+  checksums.note_stored();
+  if (auto synced = log_.sync(); !synced) return synced;
+  return log_.maintain();
+}
+
+Result<void> CopyState::reset(const Checkpoint& checkpoint, Checksums& checksums,
+                              const MetaChange& change) {
+  const Progress& progress = checkpoint.progress;
+  database_.write([&] {
+    database_.store(progress.applied.index, progress.elapsed_us, change);
+    database_.store(checkpoint, checksums);
+  });
+  applied_index_ = progress.applied.index;
+  checksums.note_stored();
+  return log_.sync();
+}
+
+Result<void> CopyState::check_health() {
+  if (auto in_place = watch_.check_in_place(); !in_place) return in_place;
+  return watch_.check_unchanged();
+}
+
+}  // namespace quorate

@@ -1,0 +1,39 @@
+// The state database as its node writes it: which entries it has, and when it is durable.
+//
+// Threads: the engine's. Everything here may throw SQLite::Exception.
+#pragma once
+
+#include <filesystem>
+
+#include "engines/sqlite/pages/file_watch.hpp"
+#include "engines/sqlite/pages/state_database.hpp"
+#include "engines/sqlite/pages/write_ahead_log.hpp"
+
+namespace quorate {
+
+class CopyState {
+ public:
+  explicit CopyState(const std::filesystem::path& file);
+
+  StateDatabase& database() { return database_; }
+  // The state has this entry and all before it, and perhaps later ones that do not change it.
+  std::uint64_t applied_index() const { return applied_index_; }
+
+  // Stores what an entry changes, unless the state has it already. Not durable.
+  Result<void> apply(const Progress& after, const MetaChange& change);
+  // Stores the checkpoint, and makes everything durable.
+  Result<void> save(const Checkpoint& checkpoint, Checksums& checksums);
+  // The same, but the state is also declared to be as of the checkpoint, with this change.
+  Result<void> reset(const Checkpoint& checkpoint, Checksums& checksums, const MetaChange& change);
+
+  Result<void> free_space() { return log_.shrink(); }
+  Result<void> check_health();
+
+ private:
+  StateDatabase database_;
+  WriteAheadLog log_;
+  FileWatch watch_;
+  std::uint64_t applied_index_;
+};
+
+}  // namespace quorate

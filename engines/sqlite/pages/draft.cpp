@@ -1,0 +1,168 @@
+#include "engines/sqlite/pages/draft.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace quorate {
+namespace {
+
+constexpr std::size_t kMemoryBytes = 32UL * 1024 * 1024;
+
+}  // namespace
+
+Draft::Draft(PageCopy& copy)
+    : copy_(copy),
+      store_(copy.committed()->file, kMemoryBytes),
+      layout_(copy.layout()),
+      digest_(copy.row().pages_digest),
+      sqlite_version_(copy.row().sqlite_version),
+      copy_digest_(digest_),
+      pages_(layout_.pages) {}
+
+bool Draft::is_in_file(Slot slot) const {
+  return std::uint64_t{slot} * layout_.page_bytes >= kMemoryBytes;
+}
+
+void Draft::load(PageNumber page, Slot slot, std::uint64_t checksum, std::string& bytes) {
+  store_.read(std::uint64_t{slot} * layout_.page_bytes, layout_.page_bytes, bytes);
+  if (is_in_file(slot) && checksum_of(page, bytes) != checksum) throw_damaged_page(page);
+}
+
+void Draft::read_sealed(PageNumber page, std::string& bytes) {
+  const auto found = sealed_.find(page);
+  if (found == sealed_.end()) return copy_.read(page, bytes);
+  load(page, found->second.slot, found->second.checksum, bytes);
+}
+
+std::uint64_t Draft::sealed_checksum(PageNumber page) const {
+  if (page > layout_.pages) return 0;
+  const auto found = sealed_.find(page);
+  return found == sealed_.end() ? copy_.checksums().of(page) : found->second.checksum;
+}
+
+void Draft::read(PageNumber page, std::string& bytes) {
+  if (const auto found = open_.find(page); found != open_.end())
+    return load(page, found->second.slot, found->second.checksum, bytes);
+  if (page <= layout_.pages) return read_sealed(page, bytes);
+  bytes.assign(layout_.page_bytes, '\0');
+}
+
+void Draft::write(PageNumber page, std::string_view bytes) {
+  if (page == 1) {
+    after_ = bytes;
+    clear_local_fields(after_);
+    bytes = after_;
+  }
+  const auto [found, is_first] = open_.try_emplace(page);
+  OpenPage& open = found->second;
+  if (is_first && free_slots_.empty()) {
+    open.slot = slots_++;
+  } else if (is_first) {
+    open.slot = free_slots_.back();
+    free_slots_.pop_back();
+  }
+  if (is_in_file(open.slot)) open.checksum = checksum_of(page, bytes);
+  store_.write(std::uint64_t{open.slot} * layout_.page_bytes, bytes);
+  pages_ = std::max(pages_, page);
+}
+
+void Draft::truncate(PageNumber pages) {
+  pages_ = pages;
+  for (auto page = open_.upper_bound(pages); page != open_.end(); page = open_.erase(page))
+    free(page->second.slot);
+}
+
+void Draft::free(Slot slot) {
+  free_slots_.push_back(slot);
+  if (free_slots_.size() < slots_) return;
+  free_slots_.clear();
+  slots_ = 0;
+  store_.clear();
+}
+
+void Draft::discard_open() {
+  truncate(0);
+  pages_ = layout_.pages;
+}
+
+bool Draft::has_new_schema() {
+  if (!open_.contains(1)) return false;
+  read_sealed(1, before_);
+  read(1, after_);
+  return field_at(before_, kSchemaCookieField) != field_at(after_, kSchemaCookieField);
+}
+
+void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary) {
+  if (open_.contains(1)) read(1, before_);
+  truncate(open_.contains(1) ? field_at(before_, kPageCountField) : layout_.pages);
+  if (own_page == 0) own_page = layout_.own_page;
+  // SQLite may leave any bytes in the unused part of an empty page.
+  if (own_page != layout_.own_page || open_.contains(own_page))
+    write(own_page, empty_leaf(layout_));
+  // SQLite may grow the file without writing every new page.
+  for (PageNumber page = layout_.pages + 1; page <= pages_; ++page) {
+    if (!open_.contains(page)) write(page, std::string(layout_.page_bytes, '\0'));
+  }
+  sealing_ = {.head = {.digest_before = digest_,
+                       .pages = pages_,
+                       .own_page = own_page,
+                       .sqlite_version = sqlite_version},
+              .summary = std::move(summary),
+              .batch = {.number = ++last_batch_},
+              .has_changes = sqlite_version != sqlite_version_};
+}
+
+void Draft::seal_next_page() {
+  const auto [page, open] = *open_.begin();
+  open_.erase(open_.begin());
+  load(page, open.slot, open.checksum, after_);
+  before_.clear();
+  if (page <= layout_.pages) read_sealed(page, before_);
+  std::uint64_t checksum = 0;
+  if (!changes_.add(page, before_, after_, checksum)) return free(open.slot);
+  sealing_->has_changes = true;
+  sealing_->batch.pages.push_back(page);
+  digest_ += checksum - sealed_checksum(page);
+  const SealedPage sealed{.slot = open.slot, .checksum = checksum, .batch = last_batch_};
+  const auto [found, is_first] = sealed_.try_emplace(page, sealed);
+  if (!is_first) free(std::exchange(found->second, sealed).slot);
+}
+
+void Draft::finish_sealing() {
+  for (PageNumber page = layout_.pages; page > pages_; --page) {
+    digest_ -= sealed_checksum(page);
+    if (const auto gone = sealed_.extract(page)) free(gone.mapped().slot);
+  }
+  ChangesHead& head = sealing_->head;
+  head.is_last = true;
+  head.digest_after = sealing_->batch.digest_after = digest_;
+  layout_.pages = head.pages;
+  layout_.own_page = head.own_page;
+  sqlite_version_ = head.sqlite_version;
+  if (!sealing_->batch.pages.empty()) batches_.push_back(std::move(sealing_->batch));
+}
+
+ChangesPart Draft::take(std::size_t max_bytes) {
+  while (!open_.empty() && (changes_.size() < max_bytes || changes_.size() == 0)) seal_next_page();
+  ChangesPart part{.is_last = open_.empty()};
+  if (part.is_last) finish_sealing();
+  if (sealing_->has_changes) part.bytes = changes_.take(sealing_->head, sealing_->summary);
+  if (part.is_last) sealing_.reset();
+  return part;
+}
+
+bool Draft::follow_copy() {
+  if (std::exchange(copy_digest_, copy_.row().pages_digest) == copy_.row().pages_digest)
+    return true;
+  if (batches_.empty() || batches_.front().digest_after != copy_digest_) return false;
+  for (const PageNumber page : batches_.front().pages) {
+    const auto found = sealed_.find(page);
+    if (found == sealed_.end() || found->second.batch != batches_.front().number) continue;
+    free(found->second.slot);
+    sealed_.erase(found);
+  }
+  batches_.pop_front();
+  return true;
+}
+
+}  // namespace quorate

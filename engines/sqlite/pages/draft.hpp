@@ -1,0 +1,108 @@
+// The pages that a leader's SQL runs on: those of its copy, under those of the sealed batches that
+// the copy does not have yet, under those of the open batch. Turns the open batch into changes.
+//
+// Threads: the engine's. Everything here throws SQLite::Exception, with SQLITE_CORRUPT if a page
+// does not match its checksum.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/pages/spill_file.hpp"
+
+namespace quorate {
+
+class Draft {
+ public:
+  // The copy must outlive the draft.
+  explicit Draft(PageCopy& copy);
+
+  // As of the last sealed batch.
+  const PageLayout& layout() const { return layout_; }
+  std::uint32_t sqlite_version() const { return sqlite_version_; }
+
+  // The database file as SQLite sees it.
+  PageNumber pages() const { return pages_; }
+  void read(PageNumber page, std::string& bytes);
+  void write(PageNumber page, std::string_view bytes);
+  void truncate(PageNumber pages);
+
+  // Pages that the open batch has written.
+  std::size_t open_pages() const { return open_.size(); }
+  void discard_open();
+  // Whether the open batch has changed the schema.
+  bool has_new_schema();
+
+  // Ends the open batch, all of whose transactions must be committed. `own_page` is where
+  // _cluster_meta is now, or 0 if the schema has not changed.
+  void begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary);
+  bool is_sealing() const { return sealing_.has_value(); }
+  // Returns the next part of its changes. After a failure, the draft can only be destroyed.
+  ChangesPart take(std::size_t max_bytes);
+
+  // Must be called after each commit of the copy. Returns false if the draft does not build on the
+  // copy any more, and must be destroyed.
+  bool follow_copy();
+
+ private:
+  // Where a page is in store_, counted in pages.
+  using Slot = std::uint32_t;
+  struct OpenPage {
+    Slot slot = 0;
+    // Only for a slot in the file.
+    std::uint64_t checksum = 0;
+  };
+  struct SealedPage {
+    Slot slot = 0;
+    std::uint64_t checksum = 0;
+    // The last one that has changed it.
+    std::uint64_t batch = 0;
+  };
+  struct SealedBatch {
+    std::uint64_t number = 0;
+    std::uint64_t digest_after = 0;
+    std::vector<PageNumber> pages = {};
+  };
+  struct Sealing {
+    ChangesHead head;
+    BatchSummary summary;
+    SealedBatch batch;
+    bool has_changes = false;
+  };
+
+  bool is_in_file(Slot slot) const;
+  void load(PageNumber page, Slot slot, std::uint64_t checksum, std::string& bytes);
+  void read_sealed(PageNumber page, std::string& bytes);
+  std::uint64_t sealed_checksum(PageNumber page) const;
+  void seal_next_page();
+  void finish_sealing();
+  void free(Slot slot);
+
+  PageCopy& copy_;
+  SpillFile store_;
+  Slot slots_ = 0;
+  std::vector<Slot> free_slots_;
+  // These three are as of the last sealed batch.
+  PageLayout layout_;
+  std::uint64_t digest_;
+  std::uint32_t sqlite_version_;
+  // Of the copy, as last seen.
+  std::uint64_t copy_digest_;
+  PageNumber pages_;
+  std::map<PageNumber, OpenPage> open_;
+  std::unordered_map<PageNumber, SealedPage> sealed_;
+  std::deque<SealedBatch> batches_;
+  std::uint64_t last_batch_ = 0;
+  std::optional<Sealing> sealing_;
+  PageChangesWriter changes_;
+  std::string before_;
+  std::string after_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,81 @@
+// The row of _cluster_meta, which says whose copy a database file is and how far it has come. It is
+// alone in its page, which each node writes for itself.
+//
+// Everything here throws SQLite::Exception.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/bytes.hpp"
+#include "core/storage/replicated_engine.hpp"
+#include "engines/sqlite/pages/page_layout.hpp"
+
+namespace quorate {
+
+// The version of a node's database and state database.
+inline constexpr int kFileFormat = 3;
+
+// What every entry may change.
+struct Progress {
+  // As in ClusterMeta.
+  Position applied;
+  Digest digest;
+  ConsistencyMode mode = ConsistencyMode::quorum;
+  std::int64_t clock_us = 0;
+  std::int64_t elapsed_us = 0;
+  bool operator==(const Progress&) const = default;
+};
+
+void put(Encoder& out, const Progress& progress);
+Progress get_progress(Decoder& in);
+
+Progress progress_of(const ClusterMeta& meta);
+// Returns a meta that has nothing else.
+ClusterMeta meta_of(const Progress& progress);
+
+struct OwnRow {
+  std::string cluster_id;
+  std::string node_id;
+  std::string role;
+  Progress progress;
+  // The last entry that is in the file without its write-ahead log; 0 if unknown.
+  std::uint64_t log_base = 0;
+  // The cluster has had users, so that a lost state must not be replaced with an empty one.
+  bool has_accounts = false;
+  // A random number that the state database has, too.
+  std::uint64_t state_id = 0;
+  std::uint64_t pages_digest = 0;
+  // SQLITE_VERSION_NUMBER of the SQLite that has computed the indexes.
+  std::uint32_t sqlite_version = 0;
+};
+
+// Returns the row's part of the meta.
+ClusterMeta meta_of(const OwnRow& row);
+
+// Replaces Quorate's tables, of any release, with an empty _cluster_meta.
+void create_own_table(SQLite::Database& database);
+
+// Returns the page of _cluster_meta, or 0 if there is no such table.
+PageNumber find_own_page(SQLite::Database& database);
+
+// Returns the page with this row. Fails with SQLITE_TOOBIG if the row does not fit.
+std::string own_page_with(const OwnRow& row, const PageLayout& layout);
+
+// Returns the format of the database, which is 2 for release 0.2 and earlier, or nullopt if it has
+// never belonged to a cluster.
+std::optional<std::int64_t> find_file_format(SQLite::Database& database);
+
+// Throws ThrownError with identity_mismatch.
+[[noreturn]] void throw_later_format(const SQLite::Database& database, std::int64_t format);
+
+// Precondition: the format is kFileFormat. Fails with SQLITE_CORRUPT if the row is not as written.
+OwnRow load_own_row(SQLite::Database& database);
+
+// Returns the position in a database of any format, in the open read transaction if there is one.
+Position load_position(SQLite::Database& database);
+
+}  // namespace quorate

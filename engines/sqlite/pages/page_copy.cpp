@@ -1,0 +1,374 @@
+#include "engines/sqlite/pages/page_copy.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+
+#include "core/random_number.hpp"
+#include "core/storage/file.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+
+namespace quorate {
+namespace {
+
+PageLayout read_layout(PageFile& file, PageNumber own_page) {
+  std::string first_page;
+  file.read(1, first_page);
+  file.commit();
+  return layout_of(first_page, own_page);
+}
+
+Progress progress_after(const Progress& before, Position position, const MetaChange& change) {
+  ClusterMeta next = meta_of(before);
+  next.applied = position;
+  if (change.clock_us != 0) pass_time(next, change.clock_us);
+  next.mode = change.mode.value_or(next.mode);
+  return progress_of(next);
+}
+
+}  // namespace
+
+PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own_page)
+    : committed_(std::make_shared<CommittedCopy>(file)),
+      file_(file, PageFile::Access::write),
+      log_(file_.database()),
+      watch_(file_.database(), log_),
+      progress_(row.progress),
+      log_base_(row.log_base) {
+  committed_->row = std::move(row);
+  committed_->layout = read_layout(file_, own_page);
+  log_.take_restart();
+  watch_.check_file_is_current(log_base_);
+  try {
+    open_state();
+  } catch (const SQLite::Exception& failure) {
+    if (is_disk_failure(failure.getErrorCode())) throw;
+    state_.reset();
+    distrust_ = std::string("is damaged: ") + failure.what();
+  }
+  if (!distrust_.empty()) progress_ = this->row().progress;
+  committed_->is_level = distrust_.empty() && missing_entries().empty();
+}
+
+void PageCopy::open_state() {
+  const std::filesystem::path file = state_file_of(committed_->file);
+  if (std::filesystem::exists(file)) state_.emplace(file);
+  if (!state_ || state_->database().id() != row().state_id) {
+    distrust_ = state_ ? "belongs to another database" : "is missing";
+    return state_.reset();
+  }
+  const Checkpoint checkpoint = state_->database().checkpoint();
+  if (row().has_accounts && state_->applied_index() >= row().progress.applied.index &&
+      read_meta().accounts.empty())
+    throw_damage("it has lost the users");
+  std::optional<Checksums> stored = state_->database().checksums();
+  committed_->checksums = stored ? std::move(*stored) : file_.compute_checksums(layout());
+  file_.commit();
+  progress_ = checkpoint.progress;
+  checkpoint_index_ = progress_.applied.index;
+  const bool is_at_file = progress_ == row().progress && has_checksums_of_file();
+  if (!file_is_ahead() && !is_at_file) distrust_ = "does not fit the database";
+}
+
+Result<void> PageCopy::create(const std::filesystem::path& file, PageNumber own_page,
+                              const ClusterMeta& meta) {
+  PageCopy copy(file, {.sqlite_version = SQLITE_VERSION_NUMBER}, own_page);
+  copy.committed_->checksums = copy.file_.compute_checksums(copy.layout());
+  copy.committed_->row.pages_digest = copy.checksums().digest();
+  return copy.write_meta(meta);
+}
+
+PageCopy::~PageCopy() {
+  release();
+  if (!committed_->is_level) return;
+  // Without it, the log is replayed.
+  [[maybe_unused]] const auto flushed = guarded([this]() -> Result<std::uint64_t> {
+    if (auto healthy = check_health(); !healthy) return fail(healthy);
+    return flush();
+  });
+}
+
+ClusterMeta PageCopy::read_meta() {
+  ClusterMeta meta = meta_of(row());
+  if (state_) state_->database().load(meta);
+  return meta;
+}
+
+Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
+  OwnRow next = row();
+  next.cluster_id = meta.cluster_id;
+  next.node_id = meta.node_id;
+  next.role = meta.role;
+  next.progress = progress_of(meta);
+  next.has_accounts |= !meta.accounts.empty();
+  if (!has_checksums_of_file()) committed_->checksums = file_.compute_checksums(layout());
+  return level(std::move(next), {.membership = meta.membership, .accounts = meta.accounts});
+}
+
+Result<void> PageCopy::trust_content() {
+  Checksums found = file_.compute_checksums(layout());
+  file_.commit();
+  const bool is_same = found.digest() == row().pages_digest;
+  if (is_same && distrust_.empty() && watch_.check_unchanged()) return {};
+  if (row().has_accounts && read_meta().accounts.empty()) {
+    return fail(ErrorCode::corrupt,
+                "The users and tokens were in " + state_file_of(committed_->file).string() +
+                    ", which is lost. Bring it back, or start a new cluster and restore the "
+                    "database file into it.");
+  }
+  OwnRow next = row();
+  next.pages_digest = found.digest();
+  if (!is_same) next.progress.digest = chain(next.progress.digest, {.low = found.digest()});
+  committed_->checksums = std::move(found);
+  return level(std::move(next), {});
+}
+
+// Declares the state and the checksums to be as of this row, and writes it. The state comes first,
+// because a file without one is distrusted.
+Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
+  release();
+  const std::lock_guard lock(committed_->mutex);
+  row.log_base = log_base_ = 0;
+  if (!state_) row.state_id = random_number();
+  const std::string page = own_page_with(row, layout());
+  if (!state_) {
+    const std::filesystem::path file = state_file_of(committed_->file);
+    if (auto created = StateDatabase::create(file, row.state_id); !created) return created;
+    state_.emplace(file);
+    committed_->checksums.note_none_stored();
+  }
+  if (auto reset = state_->reset(checkpoint_at(row.progress), committed_->checksums, change);
+      !reset)
+    return reset;
+  file_.begin_writing();
+  file_.write(layout().own_page, page);
+  file_.commit();
+  committed_->row = std::move(row);
+  progress_ = this->row().progress;
+  checkpoint_index_ = progress_.applied.index;
+  distrust_ = has_checksums_of_file() ? "" : "does not fit the database";
+  committed_->is_level = distrust_.empty();
+  return log_.sync();
+}
+
+EntryRange PageCopy::missing_entries() const {
+  if (!distrust_.empty()) return {};
+  return {.after = progress_.applied.index,
+          .last = std::max(row().progress.applied.index, state_->applied_index())};
+}
+
+Result<void> PageCopy::check_trusted() {
+  if (distrust_.empty()) return watch_.check_unchanged();
+  return fail(ErrorCode::quarantined, "The file " + state_file_of(committed_->file).string() + " " +
+                                          distrust_ +
+                                          ", so this node's content is not trusted any more.");
+}
+
+Result<void> PageCopy::check_level() {
+  if (auto trusted = check_trusted(); !trusted) return trusted;
+  if (committed_->is_level) return {};
+  return fail(ErrorCode::internal,
+              "The database lacks entries that its state has, or the reverse.");
+}
+
+void PageCopy::read(PageNumber page, std::string& bytes) {
+  if (is_writing_ && !beside_) beside_.emplace(committed_->file, PageFile::Access::read);
+  (is_writing_ ? *beside_ : file_).read(page, bytes);
+  make_common(layout(), page, bytes);
+  if (checksum_of(page, bytes) != checksums().of(page)) throw_damaged_page(page);
+}
+
+void PageCopy::end_reading() noexcept {
+  if (beside_) beside_->end_reading();
+  if (!is_writing_) file_.end_reading();
+}
+
+Result<void> PageCopy::begin_writing() {
+  if (is_writing_) return {};
+  if (!file_is_ahead()) file_.begin_writing();
+  is_writing_ = true;
+  return check_trusted();
+}
+
+Result<void> PageCopy::apply(std::string_view changes) {
+  if (changes.empty()) return {};
+  if (auto begun = begin_writing(); !begun) return begun;
+  PageChangesReader change(changes);
+  const bool is_known = file_is_ahead() && has_checksums_of_file();
+  if (!is_known && change.head().digest_before != checksums().digest())
+    throw_damage("its pages are not those that the leader has changed");
+  if (!held_) {
+    held_ = Held{.head = change.head()};
+    held_digest_.reset();
+  }
+  held_->head = change.head();
+  held_digest_.add_blob(changes);
+  while (!is_known && change.next()) {
+    held_->checksums.emplace_back(change.page(), change.checksum());
+    if (!file_is_ahead()) write_page(change);
+  }
+  if (!is_known && held_->head.is_last) check_whole(*held_);
+  return {};
+}
+
+void PageCopy::write_page(const PageChangesReader& change) {
+  const PageNumber page = change.page();
+  if (change.is_new()) {
+    page_.assign(layout().page_bytes, '\0');
+  } else {
+    file_.read(page, page_);
+    make_common(layout(), page, page_);
+  }
+  change.patch(page_);
+  if (checksum_of(page, page_) != change.checksum()) throw_damaged_page(page);
+  held_->has_former_own_page |= page == layout().own_page;
+  if (page == 1) {
+    held_->first_page = page_;
+  } else if (page != layout().lock_page()) {
+    file_.write(page, page_);
+  }
+}
+
+void PageCopy::check_whole(const Held& held) const {
+  std::uint64_t digest = checksums().digest();
+  for (const auto& [page, checksum] : held.checksums) digest += checksum - checksums().of(page);
+  for (PageNumber page = checksums().pages(); page > held.head.pages; --page)
+    digest -= checksums().of(page);
+  if (digest != held.head.digest_after) throw_damage("a log entry lacks some of its pages");
+}
+
+Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
+  if (held_ && !held_->head.is_last) throw_damage("a batch lacks its last part");
+  if (auto begun = begin_writing(); !begun) return begun;
+  Progress next = progress_after(progress_, position, change);
+  if (held_) next.digest = chain(next.digest, held_digest_.finish());
+  const bool was_ahead = file_is_ahead();
+  {
+    const std::lock_guard lock(committed_->mutex);
+    if (!was_ahead) {
+      if (auto done = commit_file(next, change.accounts.has_value()); !done) return done;
+    }
+    committed_->is_level = false;
+    if (!was_ahead || !has_checksums_of_file()) commit_checksums();
+    release();
+    const bool is_at_file = position.index >= row().progress.applied.index;
+    if (is_at_file && (next != row().progress || !has_checksums_of_file()))
+      throw_damage("the log does not lead to its content");
+    if (auto stored = state_->apply(next, change); !stored) return stored;
+    progress_ = next;
+    committed_->is_level = missing_entries().empty();
+  }
+  return was_ahead ? Result<void>() : log_.maintain();
+}
+
+Result<void> PageCopy::commit_in_place() {
+  {
+    const std::lock_guard lock(committed_->mutex);
+    if (auto begun = begin_writing(); !begun) return begun;
+    if (auto done = commit_file(progress_, false); !done) return done;
+    commit_checksums();
+    release();
+  }
+  if (auto synced = log_.sync(); !synced) return synced;
+  return state_->save(checkpoint_at(progress_), committed_->checksums);
+}
+
+// Commits the held pages, with a row that says so.
+Result<void> PageCopy::commit_file(const Progress& next, bool adds_accounts) {
+  OwnRow row = this->row();
+  PageLayout after = layout();
+  row.progress = next;
+  row.log_base = log_base_;
+  row.has_accounts |= adds_accounts;
+  if (held_) {
+    row.pages_digest = held_->head.digest_after;
+    row.sqlite_version = held_->head.sqlite_version;
+    after.pages = held_->head.pages;
+    after.own_page = held_->head.own_page;
+  }
+  const PageNumber former = layout().own_page;
+  if (former != after.own_page && former <= after.pages && !held_->has_former_own_page)
+    file_.write(former, empty_leaf(after));
+  file_.write(after.own_page, own_page_with(row, after));
+  bool has_new_schema = false;
+  if (held_ && !held_->first_page.empty()) {
+    file_.read(1, page_);
+    has_new_schema =
+        field_at(page_, kSchemaCookieField) != field_at(held_->first_page, kSchemaCookieField);
+    file_.write_first_page(held_->first_page, after.pages < layout().pages
+                                                  ? std::optional(after.pages)
+                                                  : std::nullopt);
+  }
+  if (!log_.make_room(after.pages) && log_.is_large()) {
+    // After this commit, the log could not be emptied any more, and would keep its space.
+    release();
+    if (auto shrunk = log_.shrink(); !shrunk) return shrunk;
+    return fail(ErrorCode::disk_full, "The database has no room to grow.");
+  }
+  end_reading();
+  file_.commit();
+  if (log_.take_restart()) log_base_ = progress_.applied.index;
+  committed_->row = std::move(row);
+  committed_->layout = after;
+  if (has_new_schema) {
+    beside_.reset();
+    file_.skip_new_schema();
+  }
+  return {};
+}
+
+void PageCopy::commit_checksums() {
+  if (!held_) return;
+  for (const auto& [page, checksum] : held_->checksums) committed_->checksums.set(page, checksum);
+  committed_->checksums.truncate(held_->head.pages);
+}
+
+void PageCopy::release() noexcept {
+  held_.reset();
+  is_writing_ = false;
+  file_.rollback();
+}
+
+std::optional<std::string> PageCopy::find_outcome(const std::string& key) {
+  if (!state_) return std::nullopt;
+  return state_->database().find_outcome(key, progress_.elapsed_us);
+}
+
+Checkpoint PageCopy::checkpoint_at(const Progress& progress) const {
+  return {.progress = progress,
+          .pages = checksums().pages(),
+          .own_page = layout().own_page,
+          .pages_digest = checksums().digest()};
+}
+
+Result<std::uint64_t> PageCopy::flush() {
+  if (auto synced = log_.sync(); !synced) return fail(synced);
+  if (!distrust_.empty()) return progress_.applied.index;
+  if (checkpoint_index_ == progress_.applied.index) return checkpoint_index_;
+  const Result<void> saved = guarded([this] {
+    const std::lock_guard lock(committed_->mutex);
+    return state_->save(checkpoint_at(progress_), committed_->checksums);
+  });
+  if (saved) checkpoint_index_ = progress_.applied.index;
+  // On a full disk, the log stays as long as it is.
+  if (!saved && saved.error().code != ErrorCode::disk_full) return fail(saved);
+  return checkpoint_index_;
+}
+
+Result<void> PageCopy::free_space() {
+  if (is_writing_) return {};
+  if (auto shrunk = log_.shrink(); !shrunk) return shrunk;
+  return state_ ? state_->free_space() : Result<void>();
+}
+
+void PageCopy::empty_log() {
+  [[maybe_unused]] const Result<void> emptied = log_.empty();
+}
+
+Result<void> PageCopy::check_health() {
+  if (auto in_place = watch_.check_in_place(); !in_place) return in_place;
+  if (auto trusted = check_trusted(); !trusted) return trusted;
+  return state_->check_health();
+}
+
+}  // namespace quorate

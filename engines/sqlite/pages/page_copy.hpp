@@ -1,0 +1,111 @@
+// A node's database: an ordinary SQLite file in WAL mode that changes only by the pages in the log,
+// with the checksums of its pages and the state beside it.
+//
+// Durability. The file and the state take each entry, in that order, and neither waits for the
+// disk. flush() makes the file durable and then stores the checksums: that is a checkpoint. After a
+// crash, the entries since the checkpoint are applied again, and each of the three skips what it
+// has. If they cannot belong together, the copy is distrusted until it is replaced.
+//
+// Threads: the engine's. Everything here may throw SQLite::Exception.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engines/common/value_digest.hpp"
+#include "engines/sqlite/pages/copy_state.hpp"
+#include "engines/sqlite/pages/page_changes.hpp"
+#include "engines/sqlite/pages/pinned_copy.hpp"
+#include "engines/sqlite/pages/replica.hpp"
+
+namespace quorate {
+
+class PageCopy final : public Replica {
+ public:
+  // Opens a file that has this row in this page.
+  PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own_page);
+  // Gives a file with an empty _cluster_meta in this page its row and a new state, durably.
+  static Result<void> create(const std::filesystem::path& file, PageNumber own_page,
+                             const ClusterMeta& meta);
+  // Takes a checkpoint if it can, so that the next start has nothing to apply again.
+  ~PageCopy() override;
+
+  ClusterMeta read_meta() override;
+  Result<void> write_meta(const ClusterMeta& meta) override;
+  Progress progress() const override { return progress_; }
+  Result<void> apply(std::string_view changes) override;
+  Result<void> commit_at(Position position, const MetaChange& change) override;
+  void release() noexcept override;
+  std::optional<std::string> find_outcome(const std::string& key) override;
+  Result<std::uint64_t> flush() override;
+  Result<void> free_space() override;
+  Result<void> check_health() override;
+  void empty_log() override;
+
+  // These work as in ReplicatedEngine, but trust_content() does not check that the file is sound.
+  EntryRange missing_entries() const;
+  Result<void> trust_content();
+  // Commits what is held, durably, without a log entry.
+  Result<void> commit_in_place();
+
+  // As of the last commit.
+  const std::shared_ptr<CommittedCopy>& committed() const { return committed_; }
+  const OwnRow& row() const { return committed_->row; }
+  const PageLayout& layout() const { return committed_->layout; }
+  const Checksums& checksums() const { return committed_->checksums; }
+  // Errors: quarantined, if nothing may be built on this copy; internal, while entries are missing.
+  Result<void> check_level();
+  // Reads a page as all nodes have it, whatever is held. Fails with SQLITE_CORRUPT if it does not
+  // match its checksum. Keeps a read transaction open until end_reading() or the next write.
+  void read(PageNumber page, std::string& bytes);
+  void end_reading() noexcept;
+
+ private:
+  // The parts of a batch so far.
+  struct Held {
+    ChangesHead head;
+    std::vector<std::pair<PageNumber, std::uint64_t>> checksums = {};
+    // Written last, see PageFile::write_first_page(). Empty if it has not changed.
+    std::string first_page = {};
+    // The page that had the row has been given other content.
+    bool has_former_own_page = false;
+  };
+
+  void open_state();
+  bool file_is_ahead() const { return progress_.applied.index < row().progress.applied.index; }
+  bool has_checksums_of_file() const { return checksums().digest() == row().pages_digest; }
+  Result<void> check_trusted();
+  Result<void> begin_writing();
+  void write_page(const PageChangesReader& change);
+  void check_whole(const Held& held) const;
+  Result<void> commit_file(const Progress& next, bool adds_accounts);
+  void commit_checksums();
+  Result<void> level(OwnRow row, const MetaChange& change);
+  Checkpoint checkpoint_at(const Progress& progress) const;
+
+  const std::shared_ptr<CommittedCopy> committed_;
+  PageFile file_;
+  WriteAheadLog log_;
+  FileWatch watch_;
+  // Reads while file_ holds changes. Opened when first needed.
+  std::optional<PageFile> beside_;
+  // Nullopt if there is none that belongs to the file.
+  std::optional<CopyState> state_;
+  // Why the copy cannot be used; empty if it can.
+  std::string distrust_;
+  // As of the last entry that the file, the state and the checksums all have.
+  Progress progress_;
+  std::uint64_t checkpoint_index_ = 0;
+  // See OwnRow::log_base.
+  std::uint64_t log_base_;
+  bool is_writing_ = false;
+  std::optional<Held> held_;
+  ValueDigest held_digest_;
+  std::string page_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,97 @@
+#include "engines/sqlite/pages/page_file.hpp"
+
+#include <sqlite3.h>
+
+#include "engines/sqlite/connection/connection.hpp"
+
+namespace quorate {
+
+PageFile::PageFile(const std::filesystem::path& file, Access access)
+    : database_(open_own_database(file, access == Access::write)) {
+  skip_new_schema();
+  if (access == Access::read) {
+    database_.exec("PRAGMA cache_size = 16");
+    return;
+  }
+  // When an entry switches auto_vacuum on, the copy must not move pages by itself.
+  const auto no_pages = [](void*, const char*, unsigned, unsigned, unsigned) { return 0U; };
+  sqlite3_autovacuum_pages(database_.getHandle(), no_pages, nullptr, nullptr);
+  use_write_ahead_log(database_);
+  database_.exec("PRAGMA cache_size = -65536");
+}
+
+// With writable_schema, SQLite goes on with as much of the schema as it could load. Interrupting
+// the load leaves it none.
+void PageFile::skip_new_schema() {
+  sqlite3* const handle = database_.getHandle();
+  statements_.reset();
+  database_.exec("PRAGMA writable_schema = RESET; PRAGMA writable_schema = ON");
+  sqlite3_progress_handler(handle, 1, [](void*) { return 1; }, nullptr);
+  database_.tryExec("PRAGMA main.table_info(none)");
+  sqlite3_progress_handler(handle, 0, nullptr, nullptr);
+  statements_.emplace(
+      RawStatement(handle, "BEGIN"), RawStatement(handle, "BEGIN IMMEDIATE"),
+      RawStatement(handle, "COMMIT"),
+      RawStatement(handle, "SELECT data FROM sqlite_dbpage WHERE pgno = ?"),
+      RawStatement(handle, "INSERT INTO sqlite_dbpage(pgno, data) VALUES (?, ?)"),
+      RawStatement(handle, "INSERT INTO sqlite_dbpage(pgno, data) VALUES (1, ?), (?, NULL)"));
+}
+
+bool PageFile::is_in_transaction() const {
+  return sqlite3_get_autocommit(database_.getHandle()) == 0;
+}
+
+void PageFile::read(PageNumber page, std::string& bytes) {
+  if (!is_in_transaction()) statements_->begin_read.run();
+  RawStatement& read = statements_->read;
+  read.bind(1, std::int64_t{page});
+  const bool exists = read.step();
+  if (exists) bytes = std::get<BlobView>(read.column(0)).bytes;
+  read.reset();
+  if (!exists) throw_damage("page " + std::to_string(page) + " is missing");
+}
+
+Checksums PageFile::compute_checksums(const PageLayout& layout) {
+  Checksums checksums;
+  std::string bytes;
+  for (PageNumber page = 1; page <= layout.pages; ++page) {
+    read(page, bytes);
+    make_common(layout, page, bytes);
+    checksums.set(page, checksum_of(page, bytes));
+  }
+  return checksums;
+}
+
+void PageFile::begin_writing() {
+  commit();
+  statements_->begin_write.run();
+}
+
+void PageFile::write(PageNumber page, std::string_view bytes) {
+  statements_->write.bind(1, std::int64_t{page});
+  statements_->write.bind(2, BlobView{bytes});
+  statements_->write.run();
+}
+
+void PageFile::write_first_page(std::string_view bytes, std::optional<PageNumber> truncate_to) {
+  if (!truncate_to) return write(1, bytes);
+  statements_->write_and_truncate.bind(1, BlobView{bytes});
+  statements_->write_and_truncate.bind(2, std::int64_t{*truncate_to} + 1);
+  statements_->write_and_truncate.run();
+}
+
+void PageFile::commit() {
+  if (is_in_transaction()) statements_->commit.run();
+}
+
+void PageFile::end_reading() noexcept {
+  if (!is_in_transaction()) return;
+  sqlite3_step(statements_->commit.handle());
+  statements_->commit.reset();
+}
+
+void PageFile::rollback() noexcept {
+  if (is_in_transaction()) database_.tryExec("ROLLBACK");
+}
+
+}  // namespace quorate

@@ -1,0 +1,55 @@
+// The pages of a database as all nodes have them. They differ from those in a node's file in two
+// places: the fields of page 1 that each connection writes for itself are cleared, and the page of
+// _cluster_meta is empty. See https://sqlite.org/fileformat.html.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace quorate {
+
+// The first page is 1.
+using PageNumber = std::uint32_t;
+
+struct PageLayout {
+  std::uint32_t page_bytes = 0;
+  // Without the bytes that an extension has reserved at the end of each page.
+  std::uint32_t usable_bytes = 0;
+  PageNumber pages = 0;
+  // The only page of _cluster_meta. VACUUM may move it.
+  PageNumber own_page = 0;
+
+  // The page at 1 GiB is for locks. It reads as zeros and cannot be written.
+  PageNumber lock_page() const { return (1U << 30) / page_bytes + 1; }
+  std::uint64_t file_bytes() const { return std::uint64_t{pages} * page_bytes; }
+};
+
+// Offsets of fields in page 1.
+inline constexpr std::size_t kPageCountField = 28;
+inline constexpr std::size_t kSchemaCookieField = 40;
+inline constexpr std::size_t kSqliteVersionField = 96;
+
+// Read and write a big-endian integer.
+std::uint32_t field_at(std::string_view page, std::size_t offset, std::size_t bytes = 4);
+void set_field(std::string& page, std::size_t offset, std::size_t bytes, std::uint64_t value);
+
+// Returns the layout that page 1 describes.
+PageLayout layout_of(std::string_view first_page, PageNumber own_page);
+
+// Clears the journal mode, the change counters and the version of SQLite in page 1.
+void clear_local_fields(std::string& first_page);
+
+// Returns a page of a table without rows.
+std::string empty_leaf(const PageLayout& layout);
+
+// Turns a page of a file into the one that all nodes have.
+void make_common(const PageLayout& layout, PageNumber page, std::string& bytes);
+
+std::uint64_t checksum_of(PageNumber page, std::string_view bytes);
+
+// Throws SQLite::Exception with SQLITE_CORRUPT.
+[[noreturn]] void throw_damage(const std::string& what);
+[[noreturn]] void throw_damaged_page(PageNumber page);
+
+}  // namespace quorate

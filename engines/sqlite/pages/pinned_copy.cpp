@@ -1,0 +1,33 @@
+#include "engines/sqlite/pages/pinned_copy.hpp"
+
+#include <sqlite3.h>
+
+namespace quorate {
+
+PinnedCopy::PinnedCopy(CommittedCopy& copy)
+    : pages_(copy.file, PageFile::Access::read),
+      state_(state_file_of(copy.file), StateDatabase::Access::read) {
+  const std::lock_guard lock(copy.mutex);
+  if (!copy.is_level) throw SQLite::Exception("it is in the middle of an entry", SQLITE_BUSY);
+  // The first read of a transaction determines what it sees.
+  std::string first_page;
+  pages_.read(1, first_page);
+  state_.database().exec("BEGIN");
+  state_.applied_index();
+  row_ = copy.row;
+  layout_ = copy.layout;
+  checksums_ = copy.checksums;
+}
+
+void PinnedCopy::for_each_page(const std::function<void(std::string_view)>& take) {
+  std::string bytes;
+  for (PageNumber page = 1; page <= layout_.pages; ++page) {
+    pages_.read(page, bytes);
+    if (page == layout_.own_page && bytes != own_page_with(row_, layout_)) throw_damaged_page(page);
+    make_common(layout_, page, bytes);
+    if (checksum_of(page, bytes) != checksums_.of(page)) throw_damaged_page(page);
+    take(bytes);
+  }
+}
+
+}  // namespace quorate

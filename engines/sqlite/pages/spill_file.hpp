@@ -1,0 +1,37 @@
+// Bytes that need not survive the process. The first ones are in memory, and the rest in a file
+// without a name beside the database.
+//
+// Threads: one at a time. Throws ThrownError with disk_full or io_error.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/storage/disk.hpp"
+
+namespace quorate {
+
+class SpillFile {
+ public:
+  SpillFile(std::filesystem::path database, std::size_t memory_bytes)
+      : database_(std::move(database)), memory_bytes_(memory_bytes) {}
+
+  std::uint64_t size() const { return size_; }
+  void write(std::uint64_t at, std::string_view bytes);
+  // Precondition: the range has been written.
+  void read(std::uint64_t at, std::size_t size, std::string& bytes);
+  // Frees the disk space, and most of the memory.
+  void clear();
+
+ private:
+  const std::filesystem::path database_;
+  const std::size_t memory_bytes_;
+  std::string memory_;
+  std::unique_ptr<DiskFile> file_;
+  std::uint64_t size_ = 0;
+};
+
+}  // namespace quorate

@@ -1,0 +1,234 @@
+#include "engines/sqlite/pages/state_database.hpp"
+
+#include <SQLiteCpp/Column.h>
+#include <SQLiteCpp/Statement.h>
+#include <sqlite3.h>
+
+#include "core/storage/file.hpp"
+#include "engines/common/value_digest.hpp"
+#include "engines/sqlite/connection/connection.hpp"
+
+namespace quorate {
+namespace {
+
+// The SQL comments are for people who look at the schema.
+constexpr const char* kCreate = R"(
+CREATE TABLE state (            -- there is one row
+  id INTEGER NOT NULL,          -- _cluster_meta.state_id of the database
+  applied_index INTEGER NOT NULL,
+  membership TEXT NOT NULL,     -- one line for each member: id, instance, flags, peer address
+  checkpoint BLOB NOT NULL      -- the entry as of which the checksums are stored
+);
+CREATE TABLE accounts (bytes BLOB NOT NULL);
+CREATE TABLE outcomes (
+  key TEXT PRIMARY KEY,         -- an Idempotency-Key
+  expires_us INTEGER NOT NULL,  -- by _cluster_meta.elapsed_us
+  outcome BLOB NOT NULL         -- the response to every retry
+) WITHOUT ROWID;
+CREATE INDEX outcomes_by_expiry ON outcomes (expires_us);
+CREATE TABLE checksums (
+  chunk INTEGER PRIMARY KEY,
+  sums BLOB NOT NULL            -- of 500 pages, 8 bytes each
+))";
+
+// A commit removes more expired outcomes than it adds, so that they do not accumulate.
+constexpr std::size_t kRemovedAtLeast = 16;
+
+std::int64_t as_signed(std::uint64_t number) {
+  return static_cast<std::int64_t>(number);
+}
+
+std::uint64_t number_in(SQLite::Database& database, const char* sql) {
+  return static_cast<std::uint64_t>(database.execAndGet(sql).getInt64());
+}
+
+std::uint64_t checked_id(SQLite::Database& database) {
+  const std::uint64_t format = number_in(database, "PRAGMA user_version");
+  const bool is_confirmed = format == number_in(database, "PRAGMA application_id");
+  if (format > kFileFormat && is_confirmed) throw_later_format(database, as_signed(format));
+  if (format != kFileFormat || !is_confirmed) throw_damage("it is not a state database");
+  return number_in(database, "SELECT id FROM state");
+}
+
+std::string encode(const Checkpoint& checkpoint) {
+  Encoder out;
+  put(out, checkpoint.progress);
+  out.put(checkpoint.pages);
+  out.put(checkpoint.own_page);
+  out.put(checkpoint.pages_digest);
+  return out.take();
+}
+
+}  // namespace
+
+std::filesystem::path state_file_of(const std::filesystem::path& database) {
+  return with_suffix(database, "-state");
+}
+
+// The format is stored twice, so that damage is not taken for a later release.
+Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint64_t id) {
+  remove_database(file);
+  create_database(file);
+  keep_private(file);
+  SQLite::Database database = open_own_database(file, true);
+  const std::string format = std::to_string(kFileFormat);
+  database.exec("PRAGMA journal_mode = OFF; BEGIN");
+  database.exec(kCreate);
+  database.exec("PRAGMA user_version = " + format + "; PRAGMA application_id = " + format);
+  database.exec("INSERT INTO state VALUES (" + std::to_string(as_signed(id)) + ", 0, '', x'')");
+  database.exec("COMMIT");
+  return sync_directory(directory_of(file));
+}
+
+StateDatabase::StateDatabase(const std::filesystem::path& file, Access access)
+    : database_(open_own_database(file, access == Access::write)),
+      id_(checked_id(database_)),
+      begin_(database_.getHandle(), "BEGIN IMMEDIATE"),
+      commit_(database_.getHandle(), "COMMIT"),
+      advance_(database_.getHandle(), "UPDATE state SET applied_index = ?"),
+      find_(database_.getHandle(), "SELECT outcome FROM outcomes WHERE key = ? AND expires_us > ?"),
+      keep_(database_.getHandle(), "INSERT OR REPLACE INTO outcomes VALUES (?, ?, ?)"),
+      remove_expired_(database_.getHandle(),
+                      "DELETE FROM outcomes WHERE key IN (SELECT key FROM outcomes "
+                      "WHERE expires_us <= ? ORDER BY expires_us, key LIMIT ?)") {
+  if (access == Access::read) return;
+  use_write_ahead_log(database_);
+  database_.exec("PRAGMA cache_size = -16384");
+}
+
+std::uint64_t StateDatabase::applied_index() {
+  return number_in(database_, "SELECT applied_index FROM state");
+}
+
+void StateDatabase::load(ClusterMeta& meta) {
+  auto membership =
+      parse_membership(database_.execAndGet("SELECT membership FROM state").getString());
+  if (!membership) throw_damage("the state database has no valid list of members");
+  meta.membership = std::move(*membership);
+  SQLite::Statement accounts(database_, "SELECT bytes FROM accounts");
+  meta.accounts = accounts.executeStep() ? accounts.getColumn(0).getString() : "";
+}
+
+Checkpoint StateDatabase::checkpoint() {
+  const std::string bytes = database_.execAndGet("SELECT checkpoint FROM state").getString();
+  Decoder in(bytes);
+  const Checkpoint checkpoint{.progress = get_progress(in),
+                              .pages = in.get<PageNumber>(),
+                              .own_page = in.get<PageNumber>(),
+                              .pages_digest = in.get<std::uint64_t>()};
+  if (in.failed() || !in.at_end()) throw_damage("the state database has no checkpoint");
+  return checkpoint;
+}
+
+std::optional<Checksums> StateDatabase::checksums() {
+  Checksums checksums;
+  RawStatement chunks(database_.getHandle(),
+                      "SELECT CAST(sums AS BLOB) FROM checksums ORDER BY chunk");
+  while (chunks.step()) {
+    const ValueView sums = chunks.column(0);
+    if (!std::holds_alternative<BlobView>(sums)) return std::nullopt;
+    for (Decoder in(std::get<BlobView>(sums).bytes); !in.at_end() && !in.failed();)
+      checksums.set(checksums.pages() + 1, in.get<std::uint64_t>());
+  }
+  checksums.note_stored();
+  const Checkpoint stored = checkpoint();
+  if (checksums.pages() != stored.pages || checksums.digest() != stored.pages_digest)
+    return std::nullopt;
+  return checksums;
+}
+
+std::optional<std::string> StateDatabase::find_outcome(const std::string& key,
+                                                       std::int64_t now_us) {
+  find_.bind(1, std::string_view(key));
+  find_.bind(2, now_us);
+  std::optional<std::string> outcome;
+  if (find_.step()) outcome = find_.bytes(0);
+  find_.reset();
+  return outcome;
+}
+
+void StateDatabase::for_each_outcome(std::int64_t now_us, const OutcomeSink& take) {
+  RawStatement rows(
+      database_.getHandle(),
+      "SELECT key, expires_us, outcome FROM outcomes WHERE +expires_us > ? ORDER BY key");
+  rows.bind(1, now_us);
+  while (rows.step()) {
+    take({.key = rows.bytes(0),
+          .expires_us = sqlite3_column_int64(rows.handle(), 1),
+          .bytes = rows.bytes(2)});
+  }
+}
+
+void StateDatabase::add_digests(std::int64_t now_us, ContentDigest& content) {
+  ValueDigest digest;
+  std::uint64_t keys = 0;
+  for_each_outcome(now_us, [&](const StoredOutcome& outcome) {
+    ++keys;
+    digest.add_text(outcome.key);
+    digest.add_integer(outcome.expires_us);
+    digest.add_blob(outcome.bytes);
+  });
+  if (keys != 0) content.tables["_cluster_keys"] = {.digest = digest.finish(), .rows = keys};
+  ClusterMeta meta;
+  load(meta);
+  if (!meta.accounts.empty())
+    content.tables["_cluster_accounts"] = {.digest = digest_of(meta.accounts), .rows = 1};
+}
+
+void StateDatabase::write(const std::function<void()>& writes) {
+  begin_.run();
+  try {
+    writes();
+    commit_.run();
+  } catch (...) {
+    database_.tryExec("ROLLBACK");
+    throw;
+  }
+}
+
+void StateDatabase::store(std::uint64_t index, std::int64_t now_us, const MetaChange& change) {
+  advance_.bind(1, as_signed(index));
+  advance_.run();
+  if (change.membership) {
+    SQLite::Statement update(database_, "UPDATE state SET membership = ?");
+    update.bind(1, to_text(*change.membership));
+    update.exec();
+  }
+  if (change.accounts) {
+    RawStatement update(database_.getHandle(),
+                        "REPLACE INTO accounts (rowid, bytes) VALUES (1, ?)");
+    update.bind(1, BlobView{*change.accounts});
+    update.run();
+  }
+  if (change.outcomes.empty()) return;
+  for (const KeyedOutcome& outcome : change.outcomes)
+    store({.key = outcome.key, .expires_us = now_us + outcome.keep_us, .bytes = outcome.bytes});
+  remove_expired_.bind(1, now_us);
+  remove_expired_.bind(2, as_signed(2 * change.outcomes.size() + kRemovedAtLeast));
+  remove_expired_.run();
+}
+
+void StateDatabase::store(const StoredOutcome& outcome) {
+  keep_.bind(1, outcome.key);
+  keep_.bind(2, outcome.expires_us);
+  keep_.bind(3, BlobView{outcome.bytes});
+  keep_.run();
+}
+
+void StateDatabase::store(const Checkpoint& checkpoint, const Checksums& checksums) {
+  const std::string bytes = encode(checkpoint);
+  RawStatement update(database_.getHandle(), "UPDATE state SET checkpoint = ?");
+  update.bind(1, BlobView{bytes});
+  update.run();
+  database_.exec("DELETE FROM checksums WHERE chunk >= " + std::to_string(checksums.chunks()));
+  RawStatement replace(database_.getHandle(), "REPLACE INTO checksums VALUES (?, ?)");
+  for (const std::size_t chunk : checksums.changed_chunks()) {
+    if (chunk >= checksums.chunks()) break;
+    const std::span<const std::uint64_t> sums = checksums.chunk(chunk);
+    replace.bind(1, as_signed(chunk));
+    replace.bind(2, BlobView{{reinterpret_cast<const char*>(sums.data()), sums.size_bytes()}});
+    replace.run();
+  }
+}
+
+}  // namespace quorate

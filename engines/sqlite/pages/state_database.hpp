@@ -1,0 +1,84 @@
+// The SQLite file beside a node's database with what is not in its pages: the members, users and
+// tokens, the outcomes of keys, and the checksums of the pages. Each node updates it from the same
+// log entries.
+//
+// Threads: one at a time. Everything here throws SQLite::Exception.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/pages/checksums.hpp"
+#include "engines/sqlite/pages/own_row.hpp"
+
+namespace quorate {
+
+std::filesystem::path state_file_of(const std::filesystem::path& database);
+
+struct StoredOutcome {
+  std::string_view key;
+  // By Progress::elapsed_us.
+  std::int64_t expires_us = 0;
+  std::string_view bytes;
+};
+using OutcomeSink = std::function<void(const StoredOutcome&)>;
+
+// The entry as of which the checksums are stored. The database is durable up to there.
+struct Checkpoint {
+  Progress progress;
+  PageNumber pages = 0;
+  PageNumber own_page = 0;
+  std::uint64_t pages_digest = 0;
+};
+
+class StateDatabase {
+ public:
+  enum class Access : std::uint8_t { read, write };
+
+  // Replaces the file with an empty state, durably. Errors: io_error, disk_full.
+  static Result<void> create(const std::filesystem::path& file, std::uint64_t id);
+  // See throw_later_format().
+  StateDatabase(const std::filesystem::path& file, Access access);
+
+  SQLite::Database& database() { return database_; }
+  // See OwnRow::state_id.
+  std::uint64_t id() const { return id_; }
+
+  // The last entry that has changed the state, or a later one.
+  std::uint64_t applied_index();
+  // Fills in the membership and the accounts.
+  void load(ClusterMeta& meta);
+  Checkpoint checkpoint();
+  // Returns nullopt if they are not those of the checkpoint.
+  std::optional<Checksums> checksums();
+  // `now_us` is Progress::elapsed_us. Outcomes that have expired are left out.
+  std::optional<std::string> find_outcome(const std::string& key, std::int64_t now_us);
+  void for_each_outcome(std::int64_t now_us, const OutcomeSink& take);
+  // Adds "_cluster_keys" and "_cluster_accounts" to the tables, unless they are empty.
+  void add_digests(std::int64_t now_us, ContentDigest& content);
+
+  // Runs the writes below in one transaction.
+  void write(const std::function<void()>& writes);
+  void store(std::uint64_t index, std::int64_t now_us, const MetaChange& change);
+  void store(const StoredOutcome& outcome);
+  // Stores the checksums that have changed.
+  void store(const Checkpoint& checkpoint, const Checksums& checksums);
+
+ private:
+  SQLite::Database database_;
+  const std::uint64_t id_;
+  RawStatement begin_;
+  RawStatement commit_;
+  RawStatement advance_;
+  RawStatement find_;
+  RawStatement keep_;
+  RawStatement remove_expired_;
+};
+
+}  // namespace quorate

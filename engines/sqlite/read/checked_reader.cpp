@@ -1,0 +1,34 @@
+#include "engines/sqlite/read/checked_reader.hpp"
+
+#include "engines/sqlite/base/sqlite_error.hpp"
+
+namespace quorate {
+
+Result<Position> CheckedReader::pin() {
+  return guarded([this] {
+    Result<Position> position = SqliteReader::pin();
+    if (position) pinned_.emplace(*copy_);
+    return position;
+  });
+}
+
+void CheckedReader::unpin() {
+  pinned_.reset();
+  SqliteReader::unpin();
+}
+
+Result<ContentDigest> CheckedReader::content_digest() {
+  return guarded([this]() -> Result<ContentDigest> {
+    std::optional<PinnedCopy> briefly;
+    PinnedCopy& copy = pinned_ ? *pinned_ : briefly.emplace(*copy_);
+    copy.for_each_page([](std::string_view) {});
+    Result<ContentDigest> content = SqliteReader::content_digest();
+    // Sound pages are the same on every node, so no other copy is better.
+    if (!content && content.error().code == ErrorCode::corrupt)
+      content = ContentDigest{.tables = {{std::string(kFaults), {.rows = 1}}}};
+    if (content) copy.state().add_digests(copy.row().progress.elapsed_us, *content);
+    return content;
+  });
+}
+
+}  // namespace quorate

@@ -1,0 +1,68 @@
+#include "engines/sqlite/read/database_inspection.hpp"
+
+#include <SQLiteCpp/SQLiteCpp.h>
+#include <sqlite3.h>
+
+#include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/legacy/cluster_meta.hpp"
+#include "engines/sqlite/pages/state_database.hpp"
+#include "engines/sqlite/schema/schema.hpp"
+
+namespace quorate {
+namespace {
+
+// A copy whose state is lost can still be looked at.
+void add_state(const std::filesystem::path& file, const OwnRow& row, InspectedDatabase& found) {
+  [[maybe_unused]] const Result<void> added = guarded([&]() -> Result<void> {
+    StateDatabase state(state_file_of(file), StateDatabase::Access::read);
+    if (state.id() != row.state_id) return {};
+    state.load(*found.meta);
+    state.add_digests(row.progress.elapsed_us, found.content);
+    return {};
+  });
+}
+
+bool has_table(SQLite::Database& database, const std::string& schema, const std::string& table) {
+  SQLite::Statement found(database, "SELECT 1 FROM " + schema + ".sqlite_master WHERE name = ?");
+  found.bind(1, table);
+  return found.executeStep() || table == "sqlite_sequence";
+}
+
+}  // namespace
+
+Result<InspectedDatabase> inspect_database(const std::filesystem::path& file) {
+  return guarded([&]() -> Result<InspectedDatabase> {
+    SQLite::Database database = open_own_database(file, false);
+    if (auto sound = check_soundness(database); !sound) return fail(sound);
+    InspectedDatabase found{.content = digest_content(database)};
+    const std::optional<std::int64_t> format = find_file_format(database);
+    if (format > kFileFormat) throw_later_format(database, *format);
+    if (format != kFileFormat) {
+      found.meta = load_meta(database);
+      return found;
+    }
+    const OwnRow row = load_own_row(database);
+    found.meta = meta_of(row);
+    add_state(file, row, found);
+    return found;
+  });
+}
+
+Result<std::uint64_t> count_missing_rows(const std::filesystem::path& file,
+                                         const std::filesystem::path& other,
+                                         const std::string& table) {
+  return guarded([&]() -> Result<std::uint64_t> {
+    SQLite::Database database = open_own_database(file, false);
+    SQLite::Statement attach(database, "ATTACH ? AS other");
+    attach.bind(1, std::filesystem::absolute(other).string());
+    attach.exec();
+    if (!has_table(database, "other", table)) return 0;
+    std::string rows = "SELECT * FROM other." + quoted(table);
+    if (has_table(database, "main", table)) rows += " EXCEPT SELECT * FROM main." + quoted(table);
+    const std::string count = "SELECT count(*) FROM (" + rows + ")";
+    return static_cast<std::uint64_t>(database.execAndGet(count).getInt64());
+  });
+}
+
+}  // namespace quorate

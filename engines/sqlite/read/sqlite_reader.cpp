@@ -1,0 +1,360 @@
+#include "engines/sqlite/read/sqlite_reader.hpp"
+
+#include <sqlite3.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <map>
+#include <utility>
+
+#include "core/task_end.hpp"
+#include "engines/common/query_parts.hpp"
+#include "engines/common/result_budget.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/schema/schema.hpp"
+#include "engines/sqlite/schema/table_descriptions.hpp"
+
+namespace quorate {
+namespace {
+
+// Memory limit for try_fast_query(), which also bounds the size of the values that it reads.
+constexpr std::size_t kAtOnceBytes = 1024UL * 1024;
+constexpr std::size_t kMaxDescriptions = 100;
+// Larger tables are not cached in Session::descriptions.
+constexpr std::size_t kMaxColumns = 100;
+
+// While this exists, values can be read that are longer than clients may write. A restored file may
+// contain some.
+class AnyLength {
+ public:
+  explicit AnyLength(sqlite3* database)
+      : database_(database),
+        former_(sqlite3_limit(database, SQLITE_LIMIT_LENGTH, std::numeric_limits<int>::max())) {}
+  ~AnyLength() { sqlite3_limit(database_, SQLITE_LIMIT_LENGTH, former_); }
+  AnyLength(const AnyLength&) = delete;
+  AnyLength& operator=(const AnyLength&) = delete;
+
+ private:
+  sqlite3* database_;
+  int former_;
+};
+
+}  // namespace
+
+struct SqliteReader::Session {
+  // A read transaction for a scope. If the reader is pinned, one is already open. This costs less
+  // than BEGIN and COMMIT: SQLite keeps a statement's snapshot until the statement is reset.
+  class ReadTransaction {
+   public:
+    explicit ReadTransaction(Session& session) : version_(session.version) {
+      version_.step();
+      schema_version_ = sqlite3_column_int(version_.handle(), 0);
+    }
+    ~ReadTransaction() { version_.reset(); }
+    ReadTransaction(const ReadTransaction&) = delete;
+    ReadTransaction& operator=(const ReadTransaction&) = delete;
+
+    // Changes with every schema change. Reading it never makes SQLite reload the schema.
+    int schema_version() const { return schema_version_; }
+
+   private:
+    RawStatement& version_;
+    int schema_version_;
+  };
+
+  Session(const DatabaseFile& file, Connection::Access access)
+      : connection(file.path, access), version(connection.handle(), "PRAGMA schema_version") {
+    file.check_inode();
+  }
+
+  // Returns the position that the open read transaction sees.
+  Position position() {
+    unsigned int changes = 0;
+    sqlite3_file_control(connection.handle(), "main", SQLITE_FCNTL_DATA_VERSION, &changes);
+    if (!known_position || known_changes != changes) {
+      known_position = read_position();
+      known_changes = changes;
+    }
+    return *known_position;
+  }
+
+  Position read_position() {
+    if (!meta) {
+      if (!connection.database().tableExists("_cluster_meta")) return {};
+      meta.emplace(connection.handle(),
+                   "SELECT applied_index, applied_term FROM _cluster_meta WHERE id = 1");
+    }
+    Position position;
+    if (meta->step()) {
+      position.index = static_cast<std::uint64_t>(sqlite3_column_int64(meta->handle(), 0));
+      position.term = static_cast<std::uint64_t>(sqlite3_column_int64(meta->handle(), 1));
+    }
+    meta->reset();
+    return position;
+  }
+
+  void remember(const std::string& name, const TableDescription& table) {
+    const auto is_long = [](const ColumnDescription& column) {
+      return column.name.size() + column.type.size() + column.default_sql.value_or("").size() >
+             1'000;
+    };
+    if (table.columns.size() > kMaxColumns || std::ranges::any_of(table.columns, is_long)) return;
+    if (descriptions.size() >= kMaxDescriptions) descriptions.clear();
+    descriptions.insert_or_assign(name, table);
+  }
+
+  // Must be called after something else has been read in the transaction, because the connection
+  // then knows the schema that the transaction sees.
+  void note_schema(const ReadTransaction& transaction) {
+    const int now = transaction.schema_version();
+    if (std::exchange(known_version, now) != now) descriptions.clear();
+  }
+
+  Connection connection;
+  RawStatement version;
+  std::optional<RawStatement> meta;
+  // How often the connection had found the database changed by another one when it last read the
+  // position, and the position.
+  unsigned int known_changes = 0;
+  std::optional<Position> known_position;
+  StatementCache statements;
+  // Version of the schema that the statements were compiled for.
+  std::optional<int> compiled_version = {};
+  // Version of the schema that the connection knows.
+  std::optional<int> known_version;
+  // Some table descriptions of that version, keyed by the requested name.
+  std::map<std::string, TableDescription> descriptions = {};
+};
+
+void DatabaseFile::note_inode() {
+  struct stat status = {};
+  inode = ::stat(path.c_str(), &status) == 0 ? status.st_ino : 0;
+}
+
+void DatabaseFile::check_inode() const {
+  struct stat status = {};
+  if (::stat(path.c_str(), &status) != 0 || status.st_ino != inode)
+    throw SQLite::Exception("The database file has been moved, replaced or deleted", SQLITE_IOERR);
+}
+
+RequestLimits DatabaseFile::limits_of(const Query& query) const {
+  const auto reason_to_stop = [this]() -> std::optional<Error> {
+    if (must_task_end()) {
+      return Error{.code = ErrorCode::overloaded,
+                   .message = "Too many long queries are running. Retry after 1 s."};
+    }
+    if (!closing) return std::nullopt;
+    return Error{.code = ErrorCode::shutting_down,
+                 .message = "The node stopped while the statement ran."};
+  };
+  Deadline deadline = query.deadline;
+  if (const auto time = statement_time(query.rights); time != std::chrono::microseconds::max())
+    deadline = std::min(deadline, std::chrono::steady_clock::now() + time);
+  // A quarter, so that a few large queries cannot keep all others from reading.
+  return {.deadline = deadline,
+          .memory_bytes = result_memory().limit() / 4,
+          .is_abandoned = query.is_abandoned.get(),
+          .stop = reason_to_stop};
+}
+
+SqliteReader::SqliteReader(std::shared_ptr<const DatabaseFile> file) : file_(std::move(file)) {
+  session();
+}
+SqliteReader::~SqliteReader() {
+  unpin();
+}
+
+SqliteReader::Session& SqliteReader::session() {
+  const std::uint64_t generation = file_->generation.load();
+  if (!session_ || (generation != generation_ && !pinned_)) {
+    session_.reset();
+    small_session_.reset();
+    session_ = std::make_unique<Session>(*file_, Connection::Access::read);
+    generation_ = generation;
+  }
+  return *session_;
+}
+
+Result<QueryResult> SqliteReader::query(const Query& query) {
+  return guarded([&] {
+    Session& reading = session();
+    auto result = query.others.empty() ? run(reading, query) : run_parts(query);
+    reading.statements.settle();
+    if (small_session_) small_session_->statements.settle();
+    return result;
+  });
+}
+
+Result<QueryResult> SqliteReader::run_parts(const Query& query) {
+  if (auto pinned = pin(); !pinned) return fail(pinned);
+  Result<QueryResult> result =
+      query_parts(query, [this](const Query& each) { return run(*session_, each); });
+  unpin();
+  return result;
+}
+
+// Runs a query on a connection where LIKE and GLOB can use an index. Returns nullopt if it failed,
+// perhaps because something is too large for that connection.
+std::optional<Result<QueryResult>> SqliteReader::run_with_index(const Query& query) {
+  if (!small_session_) {
+    small_session_ = std::make_unique<Session>(*file_, Connection::Access::read_small);
+  }
+  auto result = guarded([&] { return run(*small_session_, query); });
+  const bool is_out_of_time = !result && result.error().code == ErrorCode::statement_timeout;
+  if (result || is_out_of_time) return result;
+  return std::nullopt;
+}
+
+std::optional<Result<QueryResult>> SqliteReader::try_fast_query(const Query& query) {
+  if (!session_ || pinned_ || file_->generation != generation_) return std::nullopt;
+  CompiledStatement* const statement = session_->statements.find(query.sql);
+  if (statement == nullptr || !statement->is_point_read()) return std::nullopt;
+  if (!statement->check_rights(query.rights)) return std::nullopt;
+  RequestLimits limits = file_->limits_of(query);
+  limits.memory_bytes = kAtOnceBytes;
+  limits.last_bytes = 0;
+  RequestGuard& guard = session_->connection.guard();
+  const GuardedRequest request(guard, std::move(limits));
+  std::optional<Result<QueryResult>> answer;
+  const Result<void> read = guarded([&]() -> Result<void> {
+    const Session::ReadTransaction transaction(*session_);
+    if (transaction.schema_version() == session_->known_version)
+      answer = read_rows(*session_, *statement, query);
+    return {};
+  });
+  if (!read) return fail(read);
+  if (guard.refusal()) return std::nullopt;
+  return answer;
+}
+
+Result<QueryResult> SqliteReader::run(Session& session, const Query& query) {
+  if (std::chrono::steady_clock::now() > query.deadline) {
+    return fail(ErrorCode::statement_timeout, "The query timed out before it started.");
+  }
+  RequestGuard& guard = session.connection.guard();
+  const GuardedRequest request(guard, file_->limits_of(query));
+  Result<QueryResult> result = guarded([&] { return run_guarded(session, query); });
+  // SQLite reports a stop by the guard in many ways.
+  if (!result && guard.refusal()) return std::unexpected(*guard.refusal());
+  return result;
+}
+
+Result<QueryResult> SqliteReader::run_guarded(Session& session, const Query& query) {
+  const Session::ReadTransaction transaction(session);
+  // What a statement reads depends on the views that there are.
+  if (std::exchange(session.compiled_version, transaction.schema_version()) !=
+      transaction.schema_version()) {
+    session.statements.clear();
+    // The connection would go on compiling for the schema it knows until it has read something.
+    session.position();
+  }
+  CompiledStatement* const known = session.statements.find(query.sql);
+  // Not worthwhile for a statement that never runs again.
+  if (known != nullptr) known->learn_speed(session.connection, query.sql);
+  const Result<CompiledStatement*> compiled = session.statements.get(session.connection, query.sql);
+  if (!compiled) return fail(compiled);
+  CompiledStatement& statement = **compiled;
+  // Only its columns are wanted, and it does not run.
+  if (query.max_rows == 0 && query.max_bytes == 0)
+    return QueryResult{.columns = statement.names().columns, .types = statement.names().types};
+  if (!statement.only_reads()) {
+    return fail(ErrorCode::forbidden_sql, "A query only reads; send writes as a transaction.");
+  }
+  if (auto permitted = statement.check_rights(query.rights); !permitted) return fail(permitted);
+  if (statement.uses_patterns() && &session == session_.get() && !pinned_) {
+    if (auto result = run_with_index(query)) return std::move(*result);
+  }
+  auto result = read_rows(session, statement, query);
+  if (result) session.note_schema(transaction);
+  return result;
+}
+
+Result<QueryResult> SqliteReader::read_rows(Session& session, CompiledStatement& statement,
+                                            const Query& query) {
+  QueryResult result;
+  result.index = session.position().index;
+  const StatementRun run(statement);
+  if (auto bound = statement.bind(query.parameters); !bound) return fail(bound);
+  ResultBudget budget(query.max_rows, query.max_bytes);
+  for (;;) {
+    const Result<bool> has_row = statement.step(session.connection);
+    if (!has_row) return fail(has_row);
+    if (!*has_row) break;
+    result.truncated = budget.rows_exhausted();
+    if (result.truncated) break;
+    Result<Row> row = statement.row(budget);
+    if (!row) return fail(row);
+    result.rows.push_back(std::move(*row));
+    if (auto added = budget.add(result.rows.back()); !added) return fail(added);
+  }
+  const ResultNames& names = statement.names();
+  result.columns = names.columns;
+  result.types = names.types;
+  for (const auto* texts : {&names.columns, &names.types}) {
+    if (auto added = budget.add(*texts); !added) return fail(added);
+  }
+  result.written_bytes = budget.written_bytes();
+  result.memory = budget.take_memory();
+  return result;
+}
+
+Result<SchemaDescription> SqliteReader::describe_tables(const std::string& table,
+                                                        Deadline deadline) {
+  return guarded([&]() -> Result<SchemaDescription> {
+    Session& reading = session();
+    const Session::ReadTransaction transaction(reading);
+    const std::uint64_t index = reading.position().index;
+    const GuardedRequest request(reading.connection.guard(), {.deadline = deadline});
+    SchemaDescription schema{
+        .tables = quorate::describe_tables(reading.connection.database(), table, deadline),
+        .index = index};
+    reading.note_schema(transaction);
+    if (!table.empty() && schema.tables.size() == 1) reading.remember(table, schema.tables.front());
+    return schema;
+  });
+}
+
+std::optional<SchemaDescription> SqliteReader::try_cached_description(const std::string& table) {
+  if (!session_ || pinned_ || file_->generation != generation_) return std::nullopt;
+  const auto found = session_->descriptions.find(table);
+  if (found == session_->descriptions.end()) return std::nullopt;
+  const auto schema = guarded([&]() -> Result<std::optional<SchemaDescription>> {
+    const Session::ReadTransaction transaction(*session_);
+    if (transaction.schema_version() != session_->known_version) return std::nullopt;
+    return SchemaDescription{.tables = {found->second}, .index = session_->position().index};
+  });
+  return schema ? *schema : std::nullopt;
+}
+
+Result<Position> SqliteReader::pin() {
+  return guarded([&]() -> Result<Position> {
+    unpin();
+    Session& reading = session();
+    reading.connection.database().exec("BEGIN");
+    pinned_ = true;
+    // Without a meta, nothing has been read yet, and only a read determines what the transaction
+    // sees.
+    reading.connection.database().tableExists("_cluster_meta");
+    return reading.position();
+  });
+}
+
+void SqliteReader::unpin() {
+  if (!pinned_) return;
+  pinned_ = false;
+  sqlite3_exec(session_->connection.handle(), "COMMIT", nullptr, nullptr, nullptr);
+}
+
+Result<ContentDigest> SqliteReader::content_digest() {
+  return guarded([&]() -> Result<ContentDigest> {
+    Session& reading = session();
+    const Session::ReadTransaction transaction(reading);
+    const AnyLength any_length(reading.connection.handle());
+    return quorate::digest_content(reading.connection.database());
+  });
+}
+
+}  // namespace quorate

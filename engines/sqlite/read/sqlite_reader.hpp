@@ -1,0 +1,72 @@
+// A read connection to a SQLite database.
+#pragma once
+
+#include <SQLiteCpp/Statement.h>
+
+#include <atomic>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+
+#include "core/storage/replicated_engine.hpp"
+#include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/statement/statement_cache.hpp"
+
+namespace quorate {
+
+// The database file, as shared by the engine and its readers.
+struct DatabaseFile {
+  std::filesystem::path path;
+  // Counts restores. After each one, `path` refers to another file.
+  std::atomic<std::uint64_t> generation{0};
+  // Identifies the file that the writer has open.
+  std::atomic<std::uint64_t> inode{0};
+  // Set to interrupt all readers.
+  std::atomic<bool> closing{false};
+
+  // Call this once the writer has opened the file.
+  void note_inode();
+  // Call this after opening the file again. Throws SQLite::Exception if it is not the writer's.
+  void check_inode() const;
+
+  // Returns the limits for a query. The DatabaseFile and the query must outlive them.
+  RequestLimits limits_of(const Query& query) const;
+};
+
+class SqliteReader : public ContentReader {
+ public:
+  // Throws SQLite::Exception.
+  explicit SqliteReader(std::shared_ptr<const DatabaseFile> file);
+  ~SqliteReader() override;
+
+  Result<QueryResult> query(const Query& query) override;
+  std::optional<Result<QueryResult>> try_fast_query(const Query& query) override;
+  Result<SchemaDescription> describe_tables(const std::string& table, Deadline deadline) override;
+  std::optional<SchemaDescription> try_cached_description(const std::string& table) override;
+  Result<Position> pin() override;
+  void unpin() override;
+  Result<ContentDigest> content_digest() override;
+
+ private:
+  // A connection and its statements.
+  struct Session;
+
+  Session& session();
+  Result<QueryResult> run(Session& session, const Query& query);
+  Result<QueryResult> run_parts(const Query& query);
+  Result<QueryResult> run_guarded(Session& session, const Query& query);
+  std::optional<Result<QueryResult>> run_with_index(const Query& query);
+  static Result<QueryResult> read_rows(Session& session, CompiledStatement& statement,
+                                       const Query& query);
+
+  std::shared_ptr<const DatabaseFile> file_;
+  std::unique_ptr<Session> session_;
+  // Uses Connection::Access::read_small. Opened when first needed.
+  std::unique_ptr<Session> small_session_;
+  // DatabaseFile::generation when session_ was opened.
+  std::uint64_t generation_ = 0;
+  bool pinned_ = false;
+};
+
+}  // namespace quorate

@@ -1,0 +1,46 @@
+#include "engines/sqlite/schema/references.hpp"
+
+#include <SQLiteCpp/Statement.h>
+
+#include "engines/sqlite/base/pragmas.hpp"
+
+namespace quorate {
+
+Result<void> check_droppable(SQLite::Database& database, const std::string& table) {
+  SQLite::Statement references(
+      database,
+      "SELECT t.name, k.\"from\" FROM main.sqlite_master t, pragma_foreign_key_list(t.name) k "
+      "WHERE t.type = 'table' AND k.seq = 0 AND k.\"table\" = ?1 COLLATE NOCASE "
+      "AND t.name <> ?1 COLLATE NOCASE AND k.on_delete NOT IN ('NO ACTION', 'RESTRICT')");
+  references.bind(1, table);
+  while (references.executeStep()) {
+    const std::string other = references.getColumn(0).getString();
+    const std::string column = references.getColumn(1).getString();
+    SQLite::Statement rows(database, "SELECT 1 FROM main." + quoted(other) + " WHERE " +
+                                         quoted(column) + " IS NOT NULL LIMIT 1");
+    if (!rows.executeStep()) continue;
+    return fail(
+        Error{.code = ErrorCode::constraint_failed,
+              .message = "FOREIGN KEY constraint failed: dropping the table " + table +
+                         " would delete or change rows of " + other +
+                         ", which refer to it. To rebuild it, send \"foreign_keys\": "
+                         "\"check_at_end\" with the transaction, or PRAGMA foreign_keys = OFF "
+                         "before it.",
+              .constraint = FailedConstraint{"foreign_key", other, {column}}});
+  }
+  return {};
+}
+
+Result<void> check_all_references(SQLite::Database& database) {
+  SQLite::Statement violations(database, "PRAGMA main.foreign_key_check");
+  if (!violations.executeStep()) return {};
+  const std::string table = violations.getColumn(0).getString();
+  return fail(Error{.code = ErrorCode::constraint_failed,
+                    .message = "FOREIGN KEY constraint failed: at the end of the transaction, a "
+                               "row of " +
+                               table + " refers to a missing one of " +
+                               violations.getColumn(2).getString() + ".",
+                    .constraint = FailedConstraint{"foreign_key", table}});
+}
+
+}  // namespace quorate

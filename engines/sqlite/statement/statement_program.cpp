@@ -1,0 +1,85 @@
+#include "engines/sqlite/statement/statement_program.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/schema/table_list.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr int kMainDatabase = 0;
+
+// What a program opens: the first pages of tables and indexes, and virtual tables, which it does
+// not name but marks with their addresses.
+struct Opened {
+  std::set<std::int64_t> roots;
+  std::set<std::string> virtual_tables;
+};
+
+Opened opened_by(sqlite3* database, const std::string& sql) {
+  RawStatement program(database, "EXPLAIN " + sql);
+  Opened opened;
+  while (program.step()) {
+    const auto name = std::get<std::string_view>(program.column(1));
+    if (name == "VOpen")
+      opened.virtual_tables.emplace(std::get<std::string_view>(program.column(5)));
+    const bool opens = name == "OpenRead" || name == "OpenWrite" || name == "ReopenIdx";
+    if (opens && std::get<std::int64_t>(program.column(4)) == kMainDatabase)
+      opened.roots.insert(std::get<std::int64_t>(program.column(3)));
+  }
+  return opened;
+}
+
+void add(std::vector<std::string>& tables, std::string_view table) {
+  if (std::ranges::find(tables, table) == tables.end()) tables.emplace_back(table);
+}
+
+// Finds the names of virtual tables by opening each there is.
+void add_virtual_tables(sqlite3* database, std::set<std::string> marks, StatementReach& reach) {
+  if (marks.empty()) return;
+  for (const ListedTable& table : list_tables(database)) {
+    if (table.type != "virtual" || marks.empty()) continue;
+    const Opened opened = opened_by(database, "SELECT 1 FROM " + quorate::quoted(table.name));
+    for (const std::string& mark : opened.virtual_tables) {
+      if (marks.erase(mark) != 0) add(reach.reads, table.name);
+    }
+  }
+  // These functions read no table. Any other one may tell something about all of them.
+  for (const char* function :
+       {"json_each('1')", "json_tree('1')", "jsonb_each('1')", "jsonb_tree('1')"}) {
+    for (const std::string& mark :
+         opened_by(database, std::string("SELECT 1 FROM ") + function).virtual_tables)
+      marks.erase(mark);
+  }
+  reach.reads_schema |= !marks.empty();
+}
+
+}  // namespace
+
+StatementReach whole_reach(sqlite3* database, const std::string& sql, StatementReach told) {
+  const Opened opened = opened_by(database, sql);
+  RawStatement table(database, "SELECT tbl_name FROM main.sqlite_schema WHERE rootpage = ?");
+  for (const std::int64_t root : opened.roots) {
+    table.bind(1, root);
+    if (table.step()) {
+      const auto name = std::get<std::string_view>(table.column(0));
+      // Every INSERT into an AUTOINCREMENT table uses it. SQLite tells of those who name it.
+      if (name != "sqlite_sequence") add(told.reads, name);
+    } else {
+      // The first page is the schema's own.
+      told.reads_schema = true;
+    }
+    table.reset();
+  }
+  if (!opened.virtual_tables.empty()) add_virtual_tables(database, opened.virtual_tables, told);
+  return told;
+}
+
+}  // namespace quorate

@@ -1,0 +1,105 @@
+#include "engines/sqlite/write/draft_session.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+
+#include "engines/sqlite/base/sqlite_error.hpp"
+
+namespace quorate {
+namespace {
+
+// SQLite's own limit.
+constexpr std::int64_t kMostPages = 4'294'967'294;
+
+// How long save_space() has an effect. It is called repeatedly while space is short.
+constexpr std::chrono::seconds kSavingTime{2};
+
+std::uint64_t status_of(sqlite3* database, int counter, bool resets = false) {
+  int value = 0;
+  int highest = 0;
+  sqlite3_db_status(database, counter, &value, &highest, resets ? 1 : 0);
+  return static_cast<unsigned>(value);
+}
+
+}  // namespace
+
+DraftSession::DraftSession(Draft& draft, const std::filesystem::path& database)
+    : draft_(draft), vfs_(draft, database), most_pages_(kMostPages) {
+  try {
+    connection_.emplace(database, Connection::Access::draft, vfs_.name());
+    runner_.emplace(*connection_);
+    begin_.emplace(connection_->handle(), "BEGIN IMMEDIATE");
+    commit_.emplace(connection_->handle(), "COMMIT");
+    overwrite_deleted(true);
+  } catch (const SQLite::Exception&) {
+    if (vfs_.failure()) throw ThrownError(*vfs_.failure());
+    throw;
+  }
+}
+
+void DraftSession::begin() {
+  if (saves_space_until_ && std::chrono::steady_clock::now() > *saves_space_until_) {
+    saves_space_until_.reset();
+    overwrite_deleted(true);
+  }
+  begin_->run();
+  status_of(connection_->handle(), SQLITE_DBSTATUS_CACHE_WRITE, true);
+  runner_->begin_batch();
+}
+
+bool DraftSession::roll_back() noexcept {
+  if (!runner_->is_ended()) database().tryExec("ROLLBACK");
+  // Free pages in the cache may still hold what was rolled back.
+  if (draft_.open_pages() != 0) sqlite3_db_release_memory(connection_->handle());
+  return runner_->is_ended() && !runner_->has_committed() && !failure();
+}
+
+PageNumber DraftSession::find_own_page() {
+  const Result<PageNumber> page =
+      guarded([this]() -> Result<PageNumber> { return quorate::find_own_page(database()); });
+  if (failure()) throw ThrownError(*failure());
+  throw_if_failed(page);
+  if (*page == 0)
+    throw ThrownError({.code = ErrorCode::internal, .message = "_cluster_meta is gone."});
+  return *page;
+}
+
+void DraftSession::overwrite_deleted(bool overwrites) {
+  database().tryExec(overwrites ? "PRAGMA secure_delete = ON" : "PRAGMA secure_delete = FAST");
+}
+
+bool DraftSession::save_space() {
+  const bool saves_already = saves_space_until_.has_value();
+  saves_space_until_ = std::chrono::steady_clock::now() + kSavingTime;
+  if (!saves_already) overwrite_deleted(false);
+  return !saves_already;
+}
+
+// Counts from the last sealed batch. Setting the limit is slow, so it need not be exact.
+void DraftSession::limit_growth(std::uint64_t bytes) {
+  if (bytes == kAnyGrowth && most_pages_ == kMostPages) return;
+  const std::int64_t pages = draft_.layout().pages;
+  const std::int64_t left = most_pages_ - pages;
+  const auto allowed = static_cast<std::int64_t>(
+      std::min<std::uint64_t>(bytes / draft_.layout().page_bytes, kMostPages));
+  if (bytes != kAnyGrowth && left >= allowed / 2 && left <= allowed + allowed / 4) return;
+  most_pages_ = std::min(pages + allowed, kMostPages);
+  database().exec("PRAGMA max_page_count = " + std::to_string(most_pages_));
+}
+
+// SQLite does not tell how many pages in its cache are changed, so they are written now if they
+// could be too many. Pages that are still in use are written at commit.
+Result<void> DraftSession::check_written(const PrepareLimits& limits) {
+  const auto written = [this] { return draft_.open_pages() * draft_.layout().page_bytes; };
+  const std::uint64_t cached = status_of(connection_->handle(), SQLITE_DBSTATUS_CACHE_USED);
+  if (written() + cached <= limits.write_bytes) return {};
+  const int code = sqlite3_db_cacheflush(connection_->handle());
+  // The connection does not remember this error.
+  if (code != SQLITE_OK && code != SQLITE_BUSY)
+    return fail(error_code_of(code), sqlite3_errstr(code));
+  if (written() <= limits.write_bytes) return {};
+  return fail(ErrorCode::disk_full, "The transaction changes more pages than there is room for.");
+}
+
+}  // namespace quorate

@@ -1,0 +1,408 @@
+#include "engines/sqlite/write/transaction_runner.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <ctime>
+#include <functional>
+#include <limits>
+#include <string>
+
+#include "engines/common/repetition.hpp"
+#include "engines/common/row_count.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/functions/repeatable.hpp"
+#include "engines/sqlite/schema/references.hpp"
+#include "engines/sqlite/schema/schema.hpp"
+#include "engines/sqlite/write/definition_checks.hpp"
+
+namespace quorate {
+namespace {
+
+Deadline deadline_after(Deadline begin, std::chrono::microseconds time) {
+  return time == std::chrono::microseconds::max() ? Deadline::max() : begin + time;
+}
+
+// Each connection to the database has its own parsed schema, which can take much more memory than
+// its text. There are at most about this many connections.
+constexpr std::size_t kConnections = 64;
+
+constexpr std::chrono::milliseconds kLargeTransactionTime{20};
+
+std::size_t schema_bytes(sqlite3* database) {
+  int bytes = 0;
+  int highest = 0;
+  sqlite3_db_status(database, SQLITE_DBSTATUS_SCHEMA_USED, &bytes, &highest, 0);
+  return static_cast<std::size_t>(bytes);
+}
+
+// Returns the CPU time of this thread. On a busy machine, a short transaction may take a long time,
+// but it is still short.
+std::chrono::microseconds processor_time() {
+  timespec time{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return std::chrono::seconds(time.tv_sec) + std::chrono::microseconds(time.tv_nsec / 1'000);
+}
+
+// SQLite also reports a full disk if an AUTOINCREMENT table has no rowid left. Returns true if it
+// is certain that neither the disk nor the limit on growth is the reason. Precondition: errno was 0
+// before the statement.
+bool has_room(sqlite3* database, const PrepareLimits& limits) {
+  constexpr std::uint64_t kLargestPageBytes = 65'536;
+  // Twice the size of the cache, whose new pages have not been written.
+  constexpr std::uint64_t kCachedBytes = 128UL * 1024 * 1024;
+  if (errno == ENOSPC) return false;
+  int written = 0;
+  int highest = 0;
+  sqlite3_db_status(database, SQLITE_DBSTATUS_CACHE_WRITE, &written, &highest, 0);
+  return kCachedBytes + kLargestPageBytes * static_cast<unsigned>(written) <
+         limits.growth_bytes / 2;
+}
+
+}  // namespace
+
+TransactionRunner::TransactionRunner(Connection& connection)
+    : connection_(connection),
+      rows_(connection.database()),
+      savepoint_(connection.database(), "SAVEPOINT client_transaction"),
+      release_(connection.database(), "RELEASE client_transaction"),
+      roll_back_to_(connection.database(), "ROLLBACK TO client_transaction"),
+      roll_back_(connection.database(), "ROLLBACK"),
+      settle_(connection.database(), "SAVEPOINT settle"),
+      settled_(connection.database(), "RELEASE settle") {
+  install_functions(connection.handle(), context_);
+  install_repeatable_functions(connection.handle());
+  look_for_virtual_tables();
+}
+
+void TransactionRunner::note_other_sql() {
+  are_statements_stale_ = true;
+  look_for_virtual_tables();
+}
+
+void TransactionRunner::look_for_virtual_tables() {
+  const char* sql = "SELECT count(*) FROM main.sqlite_master WHERE type = 'table' AND rootpage = 0";
+  has_virtual_tables_ |= connection_.database().execAndGet(sql).getInt() > 0;
+}
+
+bool TransactionRunner::is_ended() const {
+  return sqlite3_get_autocommit(connection_.handle()) != 0;
+}
+
+void TransactionRunner::begin() {
+  sqlite3_set_last_insert_rowid(connection_.handle(), 0);
+  context_.changes_before = sqlite3_total_changes64(connection_.handle());
+  rows_.begin_transaction();
+}
+
+void TransactionRunner::begin_batch() {
+  // The last batch may have been rolled back.
+  are_statements_stale_ |= std::exchange(definitions_before_batch_, definitions_) != definitions_;
+  has_committed_ = false;
+  rows_.take_summary();
+}
+
+// Creates a savepoint, which makes virtual tables write what they hold back. That then cannot
+// fail at commit.
+void TransactionRunner::settle() {
+  if (!has_virtual_tables_) return;
+  run_once(settle_);
+  run_once(settled_);
+}
+
+Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
+                                                 const PrepareLimits& limits, std::size_t place,
+                                                 bool in_savepoint) {
+  const std::uint64_t definitions_before = definitions_;
+  const auto began = in_savepoint ? std::chrono::steady_clock::now() : Deadline();
+  if (in_savepoint) run_once(savepoint_);
+  const bool had_committed = std::exchange(has_committed_, false);
+  begin();
+  ignore_references(transaction.checks_references_at_end);
+  Result<TransactionResult> result = run_guarded(transaction, limits, place);
+  ignore_references(false);
+  statements_.settle();
+  // VACUUM ends all savepoints.
+  const bool has_vacuumed = std::exchange(has_committed_, has_committed_ || had_committed);
+  const bool is_kept = result && !is_only_tried(transaction);
+  if (is_kept) rows_.keep_transaction();
+  if (is_ended()) return result;
+  if (is_kept) {
+    if (in_savepoint && !has_vacuumed) run_once(release_);
+    return result;
+  }
+  const bool has_defined = definitions_ != definitions_before;
+  are_statements_stale_ |= has_defined;
+  // Virtual tables in use do not notice that the schema returns to a savepoint, and later look for
+  // tables that are gone. After it has reported damage, SQLite refuses all further writes. And what
+  // a large transaction has written to free pages would stay there, and reach the log.
+  const bool is_savepoint_enough =
+      in_savepoint && !has_vacuumed && !(has_virtual_tables_ && has_defined) &&
+      (result || result.error().code != ErrorCode::corrupt) &&
+      !(rows_.has_written() && std::chrono::steady_clock::now() - began > kLargeTransactionTime);
+  run_once(is_savepoint_enough ? roll_back_to_ : roll_back_);
+  if (is_savepoint_enough) run_once(release_);
+  return result;
+}
+
+void TransactionRunner::ignore_references(bool ignores) {
+  if (std::exchange(ignores_references_, ignores) == ignores) return;
+  sqlite3_db_config(connection_.handle(), SQLITE_DBCONFIG_ENABLE_FKEY, ignores ? 0 : 1, nullptr);
+}
+
+Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& transaction,
+                                                         const PrepareLimits& limits,
+                                                         std::size_t place) {
+  // Reading the CPU time is expensive, and not needed in the first millisecond. The CPU time until
+  // the first reading is at most the time that has passed, and at most what the whole batch has
+  // used.
+  const auto begin = std::chrono::steady_clock::now();
+  if (place == 0) batch_began_ = processor_time();
+  std::optional<std::chrono::microseconds> began;
+  const auto ask = [this, &limits, place, begin, &began] {
+    const auto passed = std::chrono::duration_cast<std::chrono::microseconds>(
+        std::chrono::steady_clock::now() - begin);
+    if (passed < std::chrono::milliseconds(1)) return limits.stop(place, {});
+    const std::chrono::microseconds now = processor_time();
+    if (!began) began = std::max(batch_began_, now - passed);
+    return limits.stop(place, now - *began);
+  };
+  RequestLimits request{
+      .deadline = deadline_after(
+          begin, std::min(limits.statement_time, statement_time(transaction.rights))),
+      .memory_bytes = limits.memory_bytes};
+  if (limits.stop) request.stop = std::cref(ask);
+  RequestGuard& guard = connection_.guard();
+  const GuardedRequest guarded_request(guard, std::move(request));
+  if (guard.is_over_throttled()) return std::unexpected(*guard.refusal());
+  // An error in Quorate's own SQL fails only this transaction, unless the database itself has
+  // failed.
+  Result<TransactionResult> result = guarded([&] {
+    Result<TransactionResult> done = run_statements(transaction, limits);
+    if (done) settle();
+    // SQLite does not check the guard while it writes one large value.
+    guard.is_over_throttled();
+    return done;
+  });
+  if (!guard.refusal()) return result;
+  // SQLite reports a stop by the guard in many ways, and sometimes not at all.
+  Error error = *guard.refusal();
+  if (!result) error.statement = result.error().statement;
+  return fail(std::move(error));
+}
+
+Result<TransactionResult> TransactionRunner::run_statements(const Transaction& transaction,
+                                                            const PrepareLimits& limits) {
+  ResultBudget budget(limits.max_rows, limits.bytes_for(transaction));
+  TransactionResult result;
+  result.statements.reserve(transaction.statements.size());
+  std::optional<std::size_t> first_deferred;
+  std::optional<std::size_t> last_definition;
+  for (std::size_t i = 0; i < transaction.statements.size(); ++i) {
+    const std::uint64_t definitions_before = definitions_;
+    const Statement& statement = transaction.statements[i];
+    errno = 0;
+    Result<StatementResult> done = run_undoable(statement, transaction.rights, limits, budget);
+    if (!done && done.error().code == ErrorCode::corrupt) return fail(done);
+    // After OR ROLLBACK and its like, nothing is left of the transaction. It must not go on, even
+    // if it has seen this failure before: what follows would be committed by itself.
+    if (!is_ended()) done = check_repetition(statement, std::move(done));
+    if (!done) {
+      Error error = std::move(done.error());
+      if (error.code == ErrorCode::disk_full && has_room(connection_.handle(), limits))
+        error = {.code = ErrorCode::constraint_failed,
+                 .message = "An AUTOINCREMENT table has no row id left."};
+      error.statement = i;
+      return fail(std::move(error));
+    }
+    result.statements.push_back(std::move(*done));
+    if (definitions_ != definitions_before) last_definition = i;
+    if (check_foreign_keys()) {
+      first_deferred.reset();
+    } else if (!first_deferred) {
+      first_deferred = i;
+    }
+  }
+  if (first_deferred && !is_only_tried(transaction)) {
+    Error error = check_foreign_keys().error();
+    error.statement = first_deferred;
+    return fail(std::move(error));
+  }
+  // Check once, not after each definition, because it reads the whole schema.
+  if (auto checked = last_definition ? check_cluster_names(connection_.database()) : Result<void>();
+      !checked) {
+    checked.error().statement = last_definition;
+    return fail(checked);
+  }
+  if (ignores_references_ && !is_only_tried(transaction)) {
+    if (auto checked = check_all_references(connection_.database()); !checked) return fail(checked);
+  }
+  if (auto kept = check_kept(transaction, result, limits); !kept) return fail(kept);
+  result.memory = budget.take_memory();
+  return result;
+}
+
+// One that has failed before must change nothing this time, either. SQLite itself undoes what one
+// run of a statement has done, but neither several runs nor one with an unexpected number of rows.
+Result<StatementResult> TransactionRunner::run_undoable(const Statement& statement,
+                                                        const SharedValue<Rights>& rights,
+                                                        const PrepareLimits& limits,
+                                                        ResultBudget& budget) {
+  const RepeatableRun repeatable(statement.repetition);
+  const bool is_undone = statement.repetition && statement.repetition->has_failed &&
+                         kind_of(statement.sql) != StatementKind::other;
+  if (!is_undone) return run_statement(statement, rights, limits, budget);
+  run_once(settle_);
+  Result<StatementResult> result = run_statement(statement, rights, limits, budget);
+  if (!is_ended()) {
+    sqlite3_exec(connection_.handle(), "ROLLBACK TO settle", nullptr, nullptr, nullptr);
+    run_once(settled_);
+  }
+  return result;
+}
+
+Result<StatementResult> TransactionRunner::run_statement(const Statement& statement,
+                                                         const SharedValue<Rights>& rights,
+                                                         const PrepareLimits& limits,
+                                                         ResultBudget& budget) {
+  if (std::exchange(are_statements_stale_, false)) statements_.clear();
+  if (statements_.find(statement.sql) == nullptr && is_vacuum(statement.sql)) return vacuum(rights);
+  const Result<CompiledStatement*> compiled = statements_.get(connection_, statement.sql);
+  if (!compiled) return fail(compiled);
+  CompiledStatement& client = **compiled;
+  if (auto permitted = client.check_rights(rights); !permitted) return fail(permitted);
+  rows_.begin_statement();
+  const std::size_t schema_before = client.is_definition() ? schema_bytes(connection_.handle()) : 0;
+  const std::int64_t inserted_before = sqlite3_last_insert_rowid(connection_.handle());
+  if (client.is_definition()) {
+    if (limits.definitions) return std::unexpected(*limits.definitions);
+    if (!client.drops().empty() && !ignores_references_) {
+      if (auto free = check_droppable(connection_.database(), client.drops()); !free)
+        return fail(free);
+    }
+    settle();
+    ++definitions_;
+    are_statements_stale_ = true;
+  }
+  StatementResult result;
+  {
+    const StatementRun run(client);
+    if (!statement.rows.empty()) {
+      if (auto done = run_rows(statement, client, budget, result); !done) return fail(done);
+    } else {
+      if (auto bound = client.bind(statement.parameters); !bound) return fail(bound);
+      if (auto done = run_bound(statement, client, budget, result); !done) return fail(done);
+    }
+    result.columns = client.names().columns;
+    result.types = client.names().types;
+    if (auto added = budget.add(result.columns); !added) return fail(added);
+  }
+  if (auto mended = rows_.end_statement(); !mended) return fail(mended);
+  // A new virtual table inserts rows of its own.
+  if (client.is_definition()) sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
+  result.last_insert_id = sqlite3_last_insert_rowid(connection_.handle());
+  if (client.is_definition()) {
+    if (auto fits = after_definition(statement, schema_before); !fits) return fail(fits);
+  }
+  return result;
+}
+
+Result<void> TransactionRunner::run_bound(const Statement& statement, CompiledStatement& client,
+                                          ResultBudget& budget, StatementResult& result) {
+  const std::int64_t total_before = sqlite3_total_changes64(connection_.handle());
+  std::int64_t returned = 0;
+  for (;; ++returned) {
+    const Result<bool> has_row = client.step(connection_);
+    if (!has_row) return fail(has_row);
+    if (!*has_row) break;
+    Result<Row> row = client.row(budget);
+    if (!row) return fail(row);
+    result.rows.push_back(std::move(*row));
+    if (auto added = budget.add(result.rows.back()); !added) return added;
+  }
+  const bool changes_rows =
+      client.kind() != StatementKind::read && client.kind() != StatementKind::other;
+  std::int64_t changed = changes_rows ? sqlite3_changes64(connection_.handle()) : 0;
+  // A view has no rows of its own. What counts is what its INSTEAD OF triggers have changed.
+  if (changes_rows && client.changes_view())
+    changed = sqlite3_total_changes64(connection_.handle()) - total_before;
+  result.rows_affected += changed;
+  const StatementKind kind = client.kind();
+  const bool looks_for_rows = kind == StatementKind::update || kind == StatementKind::remove;
+  return check_row_count(statement, looks_for_rows,
+                         kind == StatementKind::read ? returned : changed);
+}
+
+Result<void> TransactionRunner::run_rows(const Statement& statement, CompiledStatement& client,
+                                         ResultBudget& budget, StatementResult& result) {
+  if (client.kind() == StatementKind::other) return takes_no_rows();
+  const Result<std::vector<std::size_t>> places = client.match(statement.rows);
+  if (!places) return fail(places);
+  ParameterRowsReader reader(statement.rows);
+  for (std::size_t i = 0; reader.next(); ++i) {
+    Result<void> done = client.bind_row(reader.row(), *places);
+    if (done) done = run_bound(statement, client, budget, result);
+    if (!done) {
+      done.error().params_index = i;
+      return done;
+    }
+    client.rewind();
+  }
+  return {};
+}
+
+Result<void> TransactionRunner::after_definition(const Statement& statement,
+                                                 std::size_t schema_before) {
+  if (auto fits = check_compilable(connection_.database(), connection_.guard(), statement.sql);
+      !fits)
+    return fits;
+  rows_.note_definition(statement.sql);
+  look_for_virtual_tables();
+  const std::size_t schema_now = schema_bytes(connection_.handle());
+  if (schema_now <= schema_before || schema_now <= result_memory().limit() / kConnections)
+    return {};
+  return fail(ErrorCode::limit_exceeded,
+              "The tables, views and triggers need more memory than there is for them on each "
+              "connection (a " +
+                  std::to_string(kConnections) + "th of --max-result-memory-bytes).");
+}
+
+// SQLite cannot vacuum within a transaction. But a commit in the draft decides nothing yet, so the
+// client's transaction is still all or nothing.
+Result<StatementResult> TransactionRunner::vacuum(const SharedValue<Rights>& rights) {
+  if (auto permitted = check_rights(rights, {.defines = true}); !permitted) return fail(permitted);
+  if (auto whole = check_foreign_keys(); !whole) return fail(whole);
+  sqlite3* const database = connection_.handle();
+  const std::int64_t inserted_before = sqlite3_last_insert_rowid(database);
+  has_committed_ = are_statements_stale_ = true;
+  // After a failure, the connection is closed. So there is no need for a journal of the whole file.
+  sqlite3_limit(database, SQLITE_LIMIT_ATTACHED, 1);
+  sqlite3_db_config(database, SQLITE_DBCONFIG_DEFENSIVE, 0, nullptr);
+  const int longest = sqlite3_limit(database, SQLITE_LIMIT_LENGTH, std::numeric_limits<int>::max());
+  const int code = connection_.database().tryExec(
+      "COMMIT; PRAGMA journal_mode = OFF; VACUUM; PRAGMA journal_mode = TRUNCATE; BEGIN IMMEDIATE");
+  const std::optional<Error> failure =
+      code == SQLITE_OK ? std::nullopt : std::optional(last_error(database));
+  sqlite3_limit(database, SQLITE_LIMIT_LENGTH, longest);
+  sqlite3_db_config(database, SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
+  sqlite3_limit(database, SQLITE_LIMIT_ATTACHED, 0);
+  if (failure) return std::unexpected(*failure);
+  sqlite3_set_last_insert_rowid(database, inserted_before);
+  rows_.note_definition("VACUUM");
+  return StatementResult{.last_insert_id = inserted_before};
+}
+
+Result<void> TransactionRunner::check_foreign_keys() const {
+  int unresolved = 0;
+  int highest = 0;
+  sqlite3_db_status(connection_.handle(), SQLITE_DBSTATUS_DEFERRED_FKS, &unresolved, &highest, 0);
+  if (unresolved == 0) return {};
+  return fail(Error{.code = ErrorCode::constraint_failed,
+                    .message = "FOREIGN KEY constraint failed: at the end of the transaction a row "
+                               "still refers to a missing one.",
+                    .constraint = FailedConstraint{"foreign_key"}});
+}
+
+}  // namespace quorate

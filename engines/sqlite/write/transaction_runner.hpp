@@ -1,0 +1,93 @@
+// Runs a client's transaction inside the open write transaction, with or without its own savepoint.
+#pragma once
+
+#include <SQLiteCpp/Statement.h>
+
+#include "core/storage/replicated_engine.hpp"
+#include "engines/common/result_budget.hpp"
+#include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/functions/functions.hpp"
+#include "engines/sqlite/statement/statement_cache.hpp"
+#include "engines/sqlite/write/row_watch.hpp"
+
+namespace quorate {
+
+class TransactionRunner {
+ public:
+  // Throws SQLite::Exception.
+  explicit TransactionRunner(Connection& connection);
+
+  // `place` is the index of the transaction in the batch that `limits` apply to. If a transaction
+  // with `in_savepoint` fails, it leaves no trace, unless SQLite has ended the whole write
+  // transaction (is_ended()). Without a savepoint, the write transaction must be rolled back.
+  // Errors for which is_database_failure() is true concern the database itself, as do exceptions.
+  // Throws SQLite::Exception.
+  Result<TransactionResult> run(const Transaction& transaction, const PrepareLimits& limits,
+                                std::size_t place, bool in_savepoint);
+
+  // Must be called when the schema may have been changed by anything other than run(). Throws
+  // SQLite::Exception.
+  void note_other_sql();
+
+  // Must be called when a batch begins.
+  void begin_batch();
+  // Of the transactions that have succeeded since then.
+  BatchSummary take_summary() { return rows_.take_summary(); }
+
+  // Whether VACUUM has committed a part of the batch, which no rollback undoes.
+  bool has_committed() const { return has_committed_; }
+
+  // Returns true if no write transaction is open. OR ROLLBACK, RAISE(ROLLBACK) and an interrupted
+  // write end it. So does run(), if rolling back to a savepoint is not enough.
+  bool is_ended() const;
+
+ private:
+  Result<TransactionResult> run_guarded(const Transaction& transaction, const PrepareLimits& limits,
+                                        std::size_t place);
+  Result<TransactionResult> run_statements(const Transaction& transaction,
+                                           const PrepareLimits& limits);
+  Result<StatementResult> run_undoable(const Statement& statement,
+                                       const SharedValue<Rights>& rights,
+                                       const PrepareLimits& limits, ResultBudget& budget);
+  Result<StatementResult> run_statement(const Statement& statement,
+                                        const SharedValue<Rights>& rights,
+                                        const PrepareLimits& limits, ResultBudget& budget);
+  // Run the statement once with what is bound, or once for each of its rows of parameters. Both add
+  // to `result`.
+  Result<void> run_bound(const Statement& statement, CompiledStatement& client,
+                         ResultBudget& budget, StatementResult& result);
+  Result<void> run_rows(const Statement& statement, CompiledStatement& client, ResultBudget& budget,
+                        StatementResult& result);
+  Result<void> after_definition(const Statement& statement, std::size_t schema_before);
+  Result<StatementResult> vacuum(const SharedValue<Rights>& rights);
+  Result<void> check_foreign_keys() const;
+  void look_for_virtual_tables();
+  void begin();
+  void ignore_references(bool ignores);
+  void settle();
+
+  Connection& connection_;
+  TransactionContext context_;
+  RowWatch rows_;
+  bool ignores_references_ = false;
+  // Whether the database has virtual tables, or has had any since it was opened.
+  bool has_virtual_tables_ = false;
+  SQLite::Statement savepoint_;
+  SQLite::Statement release_;
+  SQLite::Statement roll_back_to_;
+  SQLite::Statement roll_back_;
+  SQLite::Statement settle_;
+  SQLite::Statement settled_;
+  StatementCache statements_;
+  // CPU time of this thread when the batch began.
+  std::chrono::microseconds batch_began_{};
+  // Counts the statements that may have changed the schema.
+  std::uint64_t definitions_ = 0;
+  // That count when the batch began.
+  std::uint64_t definitions_before_batch_ = 0;
+  // A statement that was compiled earlier may miss a trigger, and thus a table that it writes to.
+  bool are_statements_stale_ = false;
+  bool has_committed_ = false;
+};
+
+}  // namespace quorate

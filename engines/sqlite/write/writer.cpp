@@ -1,0 +1,173 @@
+#include "engines/sqlite/write/writer.hpp"
+
+#include <sqlite3.h>
+
+#include <utility>
+
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/schema/indexes.hpp"
+
+namespace quorate {
+namespace {
+
+// How often a batch is prepared again because a transaction has ended the whole write transaction.
+// After that, those behind the last such one are left for the next batch, so that clients cannot
+// make a batch more expensive by filling it with them.
+constexpr int kMaxRestarts = 16;
+
+// A savepoint is expensive for a small transaction, and only one that fails needs it. So a batch
+// first runs without savepoints, and again with them if a transaction has failed. This many batches
+// after it also run with savepoints, because failures rarely come alone.
+constexpr int kBatchesInSavepoints = 64;
+
+// All pages have matched their checksums, so every copy is the same, and none is to blame.
+Error own_damage(Error error) {
+  if (error.code != ErrorCode::corrupt) return error;
+  return {.code = ErrorCode::sql_error,
+          .message =
+              "SQLite lost track of a row, perhaps one that a trigger, a foreign key or "
+              "REPLACE changed while the statement was writing it. If this stays so, "
+              "REINDEX rebuilds the indexes."};
+}
+
+}  // namespace
+
+template <typename Work>
+auto Writer::attempt(Work work) -> decltype(work()) {
+  auto result = guarded(work);
+  if (session_ && session_->failure()) result = std::unexpected(*session_->failure());
+  if (!result && !draft_.is_sealing()) discard_batch();
+  copy_.end_reading();
+  return result;
+}
+
+Result<void> Writer::check_closed() const {
+  if (!is_open_ && !draft_.is_sealing()) return {};
+  return fail(ErrorCode::internal, "A batch is open; no other one can begin.");
+}
+
+void Writer::discard_batch() noexcept {
+  if (!std::exchange(is_open_, false)) return;
+  if (session_ && !session_->roll_back()) session_.reset();
+  draft_.discard_open();
+  copy_.end_reading();
+}
+
+void Writer::begin(const PrepareLimits& limits) {
+  discard_batch();
+  is_open_ = true;
+  if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_.committed()->file);
+  if (limits.growth_bytes == 0) session_->save_space();
+  session_->begin();
+  if (draft_.sqlite_version() != SQLITE_VERSION_NUMBER) {
+    session_->limit_growth(kAnyGrowth);
+    rebuild_computed_indexes(session_->database());
+  }
+  session_->limit_growth(limits.growth_bytes);
+}
+
+Result<void> Writer::execute(const std::string& sql) {
+  if (auto closed = check_closed(); !closed) return closed;
+  return attempt([&]() -> Result<void> {
+    begin({});
+    session_->database().exec(sql);
+    session_->runner().note_other_sql();
+    return {};
+  });
+}
+
+Result<BatchOutcome> Writer::prepare(const Batch& batch, const PrepareLimits& limits) {
+  if (auto closed = check_closed(); !closed) return fail(closed);
+  return attempt([&]() -> Result<BatchOutcome> {
+    Result<BatchOutcome> outcome = run_batch(batch, limits);
+    Result<void> fits = outcome ? session_->check_written(limits) : Result<void>();
+    // A deletion may fit if the pages that it frees are left as they are.
+    if (!fits && fits.error().code == ErrorCode::disk_full && session_->save_space()) {
+      outcome = run_batch(batch, limits);
+      fits = outcome ? session_->check_written(limits) : Result<void>();
+    }
+    if (!fits) return fail(fits);
+    return outcome;
+  });
+}
+
+Result<std::optional<BatchOutcome>> Writer::extend(const Batch& more, const PrepareLimits& limits) {
+  if (!is_open_) return fail(ErrorCode::internal, "extend() needs an open batch.");
+  return attempt([&]() -> Result<std::optional<BatchOutcome>> {
+    Settled settled(more.size());
+    BatchOutcome outcome;
+    const bool in_savepoints = batches_in_savepoints_ > 0 || session_->runner().has_committed();
+    const Result<bool> complete = run_pass(more, limits, settled, outcome, in_savepoints);
+    if (!complete) return fail(complete);
+    if (!*complete) {
+      batches_in_savepoints_ = kBatchesInSavepoints;
+      discard_batch();
+      return std::nullopt;
+    }
+    if (auto fits = session_->check_written(limits); !fits) return fail(fits);
+    return outcome;
+  });
+}
+
+Result<BatchOutcome> Writer::run_batch(const Batch& batch, const PrepareLimits& limits) {
+  std::span<const Transaction> to_run = batch;
+  Settled settled(batch.size());
+  BatchOutcome outcome;
+  bool in_savepoints = batches_in_savepoints_ > 0;
+  if (in_savepoints) --batches_in_savepoints_;
+  for (int restarts = 0;; ++restarts) {
+    begin(limits);
+    const Result<bool> complete = run_pass(to_run, limits, settled, outcome, in_savepoints);
+    if (!complete) return fail(complete);
+    if (*complete) return outcome;
+    if (!std::exchange(in_savepoints, true)) batches_in_savepoints_ = kBatchesInSavepoints;
+    // The last one of these has ended the database transaction.
+    if (restarts >= kMaxRestarts) to_run = to_run.first(outcome.transactions.size() + 1);
+  }
+}
+
+Result<bool> Writer::run_pass(std::span<const Transaction> batch, const PrepareLimits& limits,
+                              Settled& settled, BatchOutcome& outcome, bool in_savepoints) {
+  TransactionRunner& runner = session_->runner();
+  outcome.transactions.clear();
+  outcome.transactions.reserve(batch.size());
+  for (std::size_t i = 0; i < batch.size(); ++i) {
+    if (settled[i]) {
+      outcome.transactions.push_back(*settled[i]);
+      continue;
+    }
+    const bool in_savepoint = in_savepoints || is_only_tried(batch[i]) || runner.has_committed();
+    Result<TransactionResult> done = runner.run(batch[i], limits, i, in_savepoint);
+    if (!done) done.error() = own_damage(std::move(done.error()));
+    if (session_->failure()) return std::unexpected(*session_->failure());
+    if (!done && is_database_failure(done.error().code)) return fail(done);
+    const bool is_ended = runner.is_ended();
+    if (!done || is_ended) settled[i] = done;
+    if (is_ended) return false;
+    outcome.transactions.push_back(std::move(done));
+  }
+  return true;
+}
+
+Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
+  if (!is_open_ && !draft_.is_sealing())
+    return fail(ErrorCode::internal, "changes() needs an open batch.");
+  return attempt([&]() -> Result<ChangesPart> {
+    if (draft_.is_sealing()) return draft_.take(max_bytes);
+    const Result<void> committed = guarded([this]() -> Result<void> {
+      session_->commit();
+      return {};
+    });
+    if (!committed) return std::unexpected(own_damage(committed.error()));
+    // From here on, a failure leaves the connection with a cache that a rollback does not undo.
+    std::unique_ptr<DraftSession> session = std::move(session_);
+    if (session->failure()) return std::unexpected(*session->failure());
+    const PageNumber own_page = draft_.has_new_schema() ? session->find_own_page() : 0;
+    draft_.begin_sealing(own_page, SQLITE_VERSION_NUMBER, session->runner().take_summary());
+    session_ = std::move(session);
+    is_open_ = false;
+    return draft_.take(max_bytes);
+  });
+}
+
+}  // namespace quorate

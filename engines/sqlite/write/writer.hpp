@@ -1,0 +1,59 @@
+// Runs batches of clients' transactions in a draft, and seals them. The members work as those of
+// ReplicatedEngine with the same names. Destroying the writer drops the draft.
+//
+// Threads: the engine's.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "engines/sqlite/write/draft_session.hpp"
+
+namespace quorate {
+
+class Writer {
+ public:
+  // The copy must outlive the writer.
+  explicit Writer(PageCopy& copy) : copy_(copy), draft_(copy) {}
+
+  Draft& draft() { return draft_; }
+
+  Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits);
+  Result<std::optional<BatchOutcome>> extend(const Batch& more, const PrepareLimits& limits);
+  // Opens a batch with SQL that is not a client's.
+  Result<void> execute(const std::string& sql);
+  // If it fails while the draft is sealing, the writer can only be destroyed.
+  Result<ChangesPart> changes(std::size_t max_bytes);
+  // Precondition: the draft is not sealing.
+  void discard_batch() noexcept;
+
+ private:
+  // For each transaction in the batch that must not run again: what came of it. It has failed, or
+  // was only tried.
+  using Settled = std::vector<std::optional<Result<TransactionResult>>>;
+
+  // Runs work in the draft. If it fails, the open batch is discarded.
+  template <typename Work>
+  auto attempt(Work work) -> decltype(work());
+  Result<void> check_closed() const;
+  // Discards what the open batch has done, and begins its write transaction.
+  void begin(const PrepareLimits& limits);
+  Result<BatchOutcome> run_batch(const Batch& batch, const PrepareLimits& limits);
+  // Runs the batch on top of the open one. Returns false if the write transaction has been rolled
+  // back, because the transaction after those in `outcome` has ended it or, without savepoints, has
+  // failed.
+  Result<bool> run_pass(std::span<const Transaction> batch, const PrepareLimits& limits,
+                        Settled& settled, BatchOutcome& outcome, bool in_savepoints);
+
+  PageCopy& copy_;
+  Draft draft_;
+  // Opened when needed, and closed when what it has cached may be wrong.
+  std::unique_ptr<DraftSession> session_;
+  // Number of the next batches that are to use savepoints.
+  int batches_in_savepoints_ = 0;
+  bool is_open_ = false;
+};
+
+}  // namespace quorate
