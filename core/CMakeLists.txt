@@ -48,6 +48,8 @@ add_library(quorate_core STATIC
   node/log_applier.cpp
   node/log_replay.cpp
   node/membership_manager.cpp
+  node/index_repair.cpp
+  node/last_copy.cpp
   node/node_context.cpp
   node/node.cpp
   node/query_stream.cpp
@@ -76,6 +78,7 @@ add_library(quorate_core STATIC
   storage/system_disk.cpp
   wire/batch_codec.cpp
   wire/outcome_codec.cpp
+  wire/chunk_blocks.cpp
   wire/chunk_compression.cpp
   wire/result_codec.cpp
   wire/transaction_codec.cpp

@@ -1,5 +1,5 @@
-// Who may use a cluster: users, and tokens that act for them. The log replicates them, and every
-// data node keeps them in _cluster_meta. Plain values; nothing here checks a password.
+// Who may use a cluster: users, and tokens that act for them. The log carries each change, and
+// every data node stores the result. Plain values; nothing here checks a password.
 #pragma once
 
 #include <cstdint>
@@ -7,8 +7,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/error.hpp"
+#include "core/persistent_map.hpp"
 #include "core/rights.hpp"
 #include "core/shared_value.hpp"
 
@@ -58,28 +60,79 @@ struct Token {
   bool operator==(const Token&) const = default;
 };
 
-struct Accounts {
-  // Counts the changes. A change names the version that it is based on, and fails if there is a
-  // newer one. 0: nobody has ever been added, so there is nobody to tell apart.
+// Users by name and tokens by id that are added or replaced, or, with nullopt, removed.
+struct AccountsChange {
+  // Of the accounts that result from it.
   std::uint64_t version = 0;
-  std::map<std::string, User, std::less<>> users = {};
-  std::map<std::string, Token, std::less<>> tokens = {};
-  bool operator==(const Accounts&) const = default;
+  // All others are removed. Release 0.2 knows only such changes.
+  bool is_whole = false;
+  std::map<std::string, std::optional<User>> users = {};
+  std::map<std::string, std::optional<Token>> tokens = {};
+  bool operator==(const AccountsChange&) const = default;
+};
+
+// Copies share their content, so neither a copy nor a change costs more with many accounts.
+class Accounts {
+ public:
+  // Counts the changes. A change fails unless it leads to the next version. 0: nobody has ever been
+  // added, so there is nobody to tell apart.
+  std::uint64_t version() const { return version_; }
+  const PersistentMap<std::string, User>& users() const { return users_; }
+  const PersistentMap<std::string, Token>& tokens() const { return tokens_; }
+  // The size of all users and tokens when they are encoded.
+  std::size_t bytes() const { return bytes_; }
+  // Whether an admin has a password, or a token that does not expire.
+  bool has_lasting_admin() const { return lasting_admins_ != 0; }
 
   // Returns what the user who has logged in like this may do now; nullopt for an admin. Error:
   // not_permitted, if they could not log in any more.
   Result<SharedValue<Rights>> rights_of(const Login& login) const;
+
+  void apply(const AccountsChange& change);
+  // Returns the change that leads here from that version: a whole one, unless the version is
+  // recent.
+  AccountsChange change_since(std::optional<std::uint64_t> version) const;
+
+ private:
+  bool is_lasting_admin(const std::string& name) const;
+  void set_user(const std::string& name, const std::optional<User>& user);
+  void set_token(const std::string& id, const std::optional<Token>& token);
+  void count_lasting(const Token& token, int step);
+
+  std::uint64_t version_ = 0;
+  PersistentMap<std::string, User> users_;
+  PersistentMap<std::string, Token> tokens_;
+  // The latest changes, by version.
+  PersistentMap<std::uint64_t, AccountsChange> recent_;
+  // For each user who has any, the number of tokens that do not expire.
+  PersistentMap<std::string, int> lasting_tokens_;
+  int lasting_admins_ = 0;
+  std::size_t bytes_ = 0;
 };
 
 // Returns true for 1 to 64 letters, digits, '-', '_', '.' and '@'.
 bool is_user_name(std::string_view text);
 
-std::string encode(const Accounts& accounts);
-// Empty text means that there are none. Error: corrupt.
-Result<Accounts> decode_accounts(std::string_view bytes);
+std::string encode(const AccountsChange& change);
+// Empty text stands for no accounts at all. Error: corrupt.
+Result<AccountsChange> decode_accounts_change(std::string_view bytes);
 
-// Checks that the encoded accounts are the next version after the current ones. Errors:
-// precondition_failed (somebody else has changed them), limit_exceeded, corrupt.
-Result<void> check_new_accounts(const Accounts& current, std::string_view bytes);
+// Encodes them as a whole change.
+std::string encode(const Accounts& accounts);
+// Returns the accounts after an encoded change. Error: corrupt.
+Result<Accounts> decode_accounts(std::string_view bytes, Accounts before = {});
+
+// For storage that keeps each user and token by itself.
+std::string encode(const User& user);
+std::string encode(const Token& token);
+// Joins such records to what encode(Accounts) returns.
+std::string join_accounts(std::uint64_t version, const std::vector<std::string>& users,
+                          const std::vector<std::string>& tokens);
+
+// Checks an encoded change to the current accounts, and returns the payload of its log entry, which
+// is a whole change if `needs_whole`. Errors: precondition_failed (somebody else has changed the
+// accounts), limit_exceeded, corrupt.
+Result<std::string> accounts_entry(const Accounts& current, std::string_view change,
+                                   bool needs_whole);
 
 }  // namespace quorate

@@ -120,10 +120,12 @@ void MultiDbCoordinator::set_mode(ConsistencyMode mode, WriteOptions options,
 
 void MultiDbCoordinator::set_accounts(const Accounts& accounts, WriteOptions options,
                                       Callback<std::uint64_t> done) {
-  impl_->ask({.body = AccountsCall{encode(accounts)},
-              .deadline_us = to_us(options.deadline),
-              .done = answer_index(std::move(done)),
-              .context = std::move(options.context)});
+  impl_->ask(
+      {.body = AccountsCall{.accounts = encode(accounts.change_since(accounts.version() - 1)),
+                            .result = std::make_shared<const Accounts>(accounts)},
+       .deadline_us = to_us(options.deadline),
+       .done = answer_index(std::move(done)),
+       .context = std::move(options.context)});
 }
 
 void MultiDbCoordinator::latest_accounts(Callback<std::shared_ptr<const Accounts>> done) {

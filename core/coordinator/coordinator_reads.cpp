@@ -145,19 +145,24 @@ ConsistencyMode MultiDbCoordinator::Routing::known_mode() const {
   return mode;
 }
 
-std::shared_ptr<const Accounts> MultiDbCoordinator::Routing::known_accounts() {
+// Returns null if this process has never had a data node.
+std::shared_ptr<const Accounts> MultiDbCoordinator::Routing::own_accounts() const {
   std::shared_ptr<const Accounts> latest;
-  {
-    const std::shared_lock lock(slots_mutex);
-    latest = former_accounts;
-    for (const auto& [id, slot] : slots) {
-      if (slot.data == nullptr) continue;
-      if (!latest || slot.data->accounts_version() > latest->version)
-        latest = slot.data->accounts();
-    }
+  const std::shared_lock lock(slots_mutex);
+  for (const auto& [id, slot] : slots) {
+    if (slot.data != nullptr && (!latest || slot.data->accounts_version() > latest->version()))
+      latest = slot.data->accounts();
   }
+  // At the same version, a node that has been repaired knows better.
+  const bool is_behind =
+      !latest || (former_accounts && former_accounts->version() > latest->version());
+  return is_behind ? former_accounts : latest;
+}
+
+std::shared_ptr<const Accounts> MultiDbCoordinator::Routing::known_accounts() {
+  std::shared_ptr<const Accounts> latest = own_accounts();
   if (!latest) return accounts_of_leader();
-  if (told_version <= latest->version) return latest;
+  if (told_version <= latest->version()) return latest;
   const std::lock_guard lock(told_mutex);
   return told_accounts;
 }
@@ -191,6 +196,7 @@ void MultiDbCoordinator::Routing::ask_for_accounts() {
   constexpr std::int64_t kPatienceUs = 1'000'000;
   const std::int64_t now = options.executor.now_us();
   std::vector<AccountsCallback> askers;
+  std::shared_ptr<const Accounts> base = own_accounts();
   {
     const std::lock_guard lock(told_mutex);
     if (want_accounts.empty()) {
@@ -199,30 +205,32 @@ void MultiDbCoordinator::Routing::ask_for_accounts() {
     }
     askers.swap(want_accounts);
     asked_us = now;
+    if (!base || told_version > base->version()) base = told_accounts;
   }
-  ask({.body = KnownAccountsCall{},
+  ask({.body = KnownAccountsCall{base ? std::optional(base->version()) : std::nullopt},
        .deadline_us = now + kPatienceUs,
-       .done = [self = shared_from_this(), now, askers = std::move(askers)](auto answer) mutable {
-         const auto told = self->note_accounts(answer, now);
+       .done = [self = shared_from_this(), now, base,
+                askers = std::move(askers)](auto answer) mutable {
+         const auto told = self->note_accounts(answer, base ? *base : Accounts(), now);
          for (AccountsCallback& done : askers) done(told);
          self->ask_for_accounts();
        }});
 }
 
 Result<std::shared_ptr<const Accounts>> MultiDbCoordinator::Routing::note_accounts(
-    const Result<CallResponse>& answer, std::int64_t asked_at_us) {
+    const Result<CallResponse>& answer, const Accounts& base, std::int64_t asked_at_us) {
   Result<Accounts> accounts = fail(ErrorCode::no_leader, "");
   if (!answer)
     accounts = fail(answer);
   else if (const auto* known = std::get_if<KnownAccounts>(&*answer))
-    accounts = decode_accounts(known->accounts);
+    accounts = decode_accounts(known->accounts, base);
   const std::lock_guard lock(told_mutex);
   // Without a leader, what it said last still counts.
   told_us = asked_at_us;
   if (!accounts) return fail(accounts);
-  if (!told_accounts || accounts->version > told_accounts->version) {
+  if (!told_accounts || accounts->version() > told_accounts->version()) {
     told_accounts = std::make_shared<const Accounts>(std::move(*accounts));
-    told_version = told_accounts->version;
+    told_version = told_accounts->version();
   }
   return told_accounts;
 }

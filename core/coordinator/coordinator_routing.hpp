@@ -122,11 +122,13 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   Index known_commit() const;
   ClusterStatus own_status() const;
   ConsistencyMode known_mode() const;
+  std::shared_ptr<const Accounts> own_accounts() const;
   std::shared_ptr<const Accounts> known_accounts();
   std::shared_ptr<const Accounts> accounts_of_leader();
   void latest_accounts(AccountsCallback done);
   void ask_for_accounts();
   Result<std::shared_ptr<const Accounts>> note_accounts(const Result<CallResponse>& answer,
+                                                        const Accounts& base,
                                                         std::int64_t asked_at_us);
   void tell_of_own_nodes(ClusterStatus& status) const;
 

@@ -98,8 +98,8 @@ class Database {
   virtual void set_mode(ConsistencyMode mode, WriteOptions options,
                         Callback<std::uint64_t> done) = 0;
 
-  // Replaces all users and tokens. Error: precondition_failed, if the change is not based on the
-  // latest version.
+  // Commits the last change that was applied to these accounts. Error: precondition_failed, if it
+  // is not based on the latest version.
   virtual void set_accounts(const Accounts& accounts, WriteOptions options,
                             Callback<std::uint64_t> done) = 0;
 

@@ -60,8 +60,8 @@ bool CallHandler::serve_at_once(const NodeId& from, Call& call) {
   }
   if (!node_.leads) return false;
   const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
-  if (std::holds_alternative<KnownAccountsCall>(call.body)) {
-    tell_accounts(deadline_us, replier(outbox_, from, call, node_.now_us()));
+  if (const auto* known = std::get_if<KnownAccountsCall>(&call.body)) {
+    tell_accounts(*known, deadline_us, replier(outbox_, from, call, node_.now_us()));
     return true;
   }
   auto* read = std::get_if<QueryCall>(&call.body);
@@ -134,8 +134,8 @@ void CallHandler::serve_as_leader(CallBody call, RequestContext context, std::in
                   .payload = std::make_shared<const std::string>(std::move(accounts->accounts)),
                   .deadline_us = deadline_us,
                   .done = answer_with_index(std::move(done))});
-  } else if (std::holds_alternative<KnownAccountsCall>(call)) {
-    tell_accounts(deadline_us, std::move(done));
+  } else if (const auto* known = std::get_if<KnownAccountsCall>(&call)) {
+    tell_accounts(*known, deadline_us, std::move(done));
   } else if (const auto* outcome = std::get_if<OutcomeCall>(&call)) {
     done(writes_.state_of_key(outcome->key));
   } else if (auto* handover = std::get_if<TransferCall>(&call)) {
@@ -211,9 +211,10 @@ void CallHandler::when_current(std::int64_t deadline_us, Answer done,
   });
 }
 
-void CallHandler::tell_accounts(std::int64_t deadline_us, Answer done) {
-  when_current(deadline_us, std::move(done),
-               [this](Answer answer) { answer(KnownAccounts{encode(*node_.accounts())}); });
+void CallHandler::tell_accounts(KnownAccountsCall call, std::int64_t deadline_us, Answer done) {
+  when_current(deadline_us, std::move(done), [this, call](Answer answer) {
+    answer(KnownAccounts{encode(node_.accounts()->change_since(call.version))});
+  });
 }
 
 }  // namespace quorate

@@ -40,7 +40,7 @@ class CallHandler {
   void serve_read_index(Answer done);
   void serve_query(QueryCall call, std::int64_t deadline_us, Answer done);
   void transfer(const NodeId& to, std::int64_t deadline_us, Answer done);
-  void tell_accounts(std::int64_t deadline_us, Answer done);
+  void tell_accounts(KnownAccountsCall call, std::int64_t deadline_us, Answer done);
   // Calls `then` once this node, as leader, has applied everything that was committed before the
   // call, or `done` with an error.
   void when_current(std::int64_t deadline_us, Answer done,

@@ -11,6 +11,9 @@ namespace {
 constexpr std::int64_t kComparisonUs = 3'600'000'000;
 // Minimum time between two comparisons.
 constexpr std::int64_t kCompareAgainUs = 1'000'000;
+// Minimum time between two that failed reads start. Clients can make full-text tables report
+// damage.
+constexpr std::int64_t kSuspectAgainUs = 600'000'000;
 
 constexpr std::size_t kMaxDifferencesTold = 10;
 
@@ -87,13 +90,15 @@ void ContentVerifier::report_content(const BarrierRecord& barrier, Index index) 
   auto pinned = reader ? (*reader)->pin() : Result<Position>(fail(reader));
   if (!pinned) {
     report.content = fail(pinned);
-    return node_.send(barrier.requester, std::move(report));
+    node_.send(barrier.requester, std::move(report));
+    return note_failed_check(pinned.error());
   }
   node_.options.readers.post([this, to = barrier.requester, report = std::move(report),
                               reader = std::move(*reader)]() mutable {
     report.content = reader->content_digest();
     reader->unpin();
-    node_.send(to, std::move(report));
+    node_.send(to, report);
+    if (!report.content) note_failed_check(report.content.error());
   });
 }
 
@@ -166,16 +171,44 @@ void ContentVerifier::doubt_copies() {
   node_.report_due = true;
 }
 
-// Once is enough: when the copy is replaced, the node is reopened with a new ContentVerifier. More
-// than that could be abused, because clients can make full-text tables report damage.
-void ContentVerifier::suspect_copy() {
-  if (is_suspect_.exchange(true)) return;
-  node_.options.writer.post([this] { doubt_copies(); });
+void ContentVerifier::suspect_copy(const Error& failure) {
+  if (failure.code != ErrorCode::corrupt) return;
+  const std::int64_t now = node_.now_us();
+  std::int64_t from = suspects_from_us_;
+  if (now >= from && suspects_from_us_.compare_exchange_strong(from, now + kSuspectAgainUs))
+    node_.post([this] { doubt_copies(); });
+}
+
+void ContentVerifier::note_failed_check(const Error& failure) {
+  if (failure.code != ErrorCode::corrupt) return;
+  node_.post([this, failure] {
+    if (!node_.is_running() || !has_checksums() || !beyond_repair_.empty()) return;
+    // Clients that wait for a comparison get what is known so far.
+    for (auto& [token, verification] : verifications_) {
+      verification.deadline_us = 0;
+      verification.reports.try_emplace(node_.id(), ContentReport{.content = fail(failure)});
+    }
+    expire(node_.now_us());
+    repair(node_, "The copy of node " + node_.id() + " is damaged: " + failure.message);
+  });
+}
+
+// A leader runs no transaction before it has applied the first entry of its term.
+void ContentVerifier::trust_copy() {
+  if (!node_.leads || node_.applied.index < node_.leadership.term_start) return;
+  node_.options.trusts_content = false;
+  const Result<void> trusted = node_.options.engine->trust_content();
+  if (trusted) return node_.publish();
+  if (trusted.error().code != ErrorCode::corrupt) return node_.go_down(trusted.error());
+  beyond_repair_ = trusted.error().message;
+  node_.explain(NodeContext::Topic::state,
+                "The only copy is damaged. Restore a backup. " + beyond_repair_);
 }
 
 void ContentVerifier::on_leadership_change() {
   compared_us_ = node_.now_us();
   settled_.clear();
+  checked_.clear();
   trusted_copies_.clear();
   lacked_copies_ = false;
   is_comparing_ = false;
@@ -184,13 +217,14 @@ void ContentVerifier::on_leadership_change() {
 void ContentVerifier::maintain(std::int64_t now_us) {
   // The next leader checks for itself.
   if (!node_.leads) node_.explain(NodeContext::Topic::copies, "");
+  if (!node_.leads) node_.explain(NodeContext::Topic::indexes, "");
   if (!node_.leads || is_comparing_ || node_.applied.index < node_.leadership.term_start) return;
   if (now_us - compared_us_ < kCompareAgainUs) return;
   std::map<NodeId, std::uint64_t> doubts = this->doubts();
   const bool is_due = now_us - compared_us_ >= to_us(node_.options.timing.compare_every);
-  if (!is_due &&
-      (std::ranges::includes(settled_, doubts) || (lacked_copies_ && !reaches_all_copies())))
-    return;
+  const bool may_help = !lacked_copies_ || reaches_all_copies() || has_unchecked(doubts);
+  const bool is_settled = std::ranges::includes(settled_, doubts) || !beyond_repair_.empty();
+  if (!is_due && (is_settled || !may_help)) return;
   is_comparing_ = true;
   compared_us_ = now_us;
   verify(now_us + kComparisonUs,
@@ -202,6 +236,10 @@ void ContentVerifier::maintain(std::int64_t now_us) {
              return !!node.error;
            });
            if (!lacked_copies_) settled_ = doubts;
+           if (!report) return;
+           for (const VerifyReport::Node& node : report->nodes) {
+             if (!node.error && doubts.contains(node.id)) checked_[node.id] = doubts.at(node.id);
+           }
          });
 }
 
@@ -214,18 +252,29 @@ std::map<NodeId, std::uint64_t> ContentVerifier::doubts() const {
   return all;
 }
 
+// A node can check its pages while others are away.
+bool ContentVerifier::has_unchecked(const std::map<NodeId, std::uint64_t>& doubts) const {
+  return has_checksums() && std::ranges::any_of(doubts, [this](const auto& doubt) {
+           const auto checked = checked_.find(doubt.first);
+           return (checked == checked_.end() || *checked != doubt) && reaches_copy(doubt.first);
+         });
+}
+
+bool ContentVerifier::reaches_copy(const NodeId& member) const {
+  const auto report = node_.reports.find(member);
+  return member == node_.id() || (node_.reaches(member) && report != node_.reports.end() &&
+                                  report->second.state == NodeState::running);
+}
+
 bool ContentVerifier::reaches_all_copies() const {
   return std::ranges::all_of(node_.membership.members, [this](const Member& member) {
-    const auto report = node_.reports.find(member.id);
-    return member.witness || member.id == node_.id() ||
-           (node_.reaches(member.id) && report != node_.reports.end() &&
-            report->second.state == NodeState::running);
+    return member.witness || reaches_copy(member.id);
   });
 }
 
 // Replaces wrong copies. A copy that was made from another one is no independent evidence until all
-// have been found equal. One that cannot be read, or whose indexes do not match its tables, is
-// replaced whatever the majority has, unless all copies are like that.
+// have been found equal. Without checksums, one that cannot be read, or whose indexes do not match
+// its tables, is replaced whatever the majority has, unless all copies are like that.
 void ContentVerifier::judge(VerifyReport report) {
   if (!node_.leads || !node_.keeps(Rule::majority_of_copies_wins)) return;
   std::vector<VerifyReport::Node>& nodes = report.nodes;
@@ -235,8 +284,10 @@ void ContentVerifier::judge(VerifyReport report) {
     const bool is_readable = !node.error || node.error->code != ErrorCode::corrupt;
     if (is_readable) ++readable;
     if (report.equal) trusted_copies_[node.id] = node.copied_at;
-    if (!is_readable || node.content.tables.erase(std::string(kFaults)) != 0)
-      damaged.insert(node.id);
+    const auto faults = node.content.tables.extract(std::string(kFaults));
+    if (!has_checksums() && (!is_readable || faults)) damaged.insert(node.id);
+    if (has_checksums() && node.id == node_.id() && !node.error)
+      indexes_.note(faults ? faults.mapped().rows : 0, report.index);
   }
   const auto is_witness_of = [this](const VerifyReport::Node& node,
                                     const VerifyReport::Node& content) {
@@ -255,6 +306,7 @@ void ContentVerifier::judge(VerifyReport report) {
   if (!disagreement.empty()) {
     // Makes the next leader compare the copies too.
     doubt_copies();
+    checked_[node_.id()] = doubt_;
     // Together with the missing copies, there may be a majority.
     if (std::ranges::none_of(nodes, [](const auto& node) { return !!node.error; }))
       settled_ = doubts();

@@ -1,7 +1,8 @@
-// Finds and replaces copies of the content that have diverged. The majority's rows win, even over
-// the leader's. The leader compares all copies periodically, and soon after a node has found a row
-// that differs from the leader's. Nodes in the minority re-sync from a snapshot. If no majority
-// agrees, every node keeps its copy and the difference is reported.
+// Finds wrong copies and has them replaced from a snapshot. At each comparison, every node checks
+// its pages against their checksums, and quarantines itself if they do not match. For what has no
+// checksums, the state and content in the format `rows`, the majority wins, even over the leader.
+// If no majority agrees, every node keeps its copy and the difference is reported. The leader
+// starts a comparison periodically, and soon after a node has doubts.
 //
 // Threads: members marked [any] may be called from any thread and return immediately, the others
 // only on the writer thread.
@@ -11,6 +12,7 @@
 #include <functional>
 #include <map>
 
+#include "core/node/index_repair.hpp"
 #include "core/node/node_context.hpp"
 
 namespace quorate {
@@ -19,7 +21,8 @@ class ContentVerifier {
  public:
   using Done = std::move_only_function<void(Result<VerifyReport>)>;
 
-  explicit ContentVerifier(NodeContext& node) : node_(node) {}
+  explicit ContentVerifier(NodeContext& node)
+      : node_(node), indexes_(node, [this] { doubt_copies(); }) {}
 
   // [any] Compares all copies at one index, and has wrong ones replaced.
   void verify(std::int64_t deadline_us, Done done);
@@ -33,8 +36,13 @@ class ContentVerifier {
 
   // Records that copies may differ for a new reason, so that all are compared.
   void doubt_copies();
-  // [any] The same, for a copy that may be damaged.
-  void suspect_copy();
+  // [any] The same, if this failure of a read suggests that the copy is damaged.
+  void suspect_copy(const Error& failure);
+  // [any] Quarantines this node, if content_digest() or snapshot() has failed because of damage.
+  void note_failed_check(const Error& failure);
+  // Carries out NodeOptions::trusts_content, once the log has no entries left for the copy as it
+  // was.
+  void trust_copy();
   // See AppliedReport::doubt.
   std::uint64_t doubt() const { return doubt_; }
 
@@ -62,19 +70,28 @@ class ContentVerifier {
   void finish(std::uint64_t token);
   std::map<NodeId, std::uint64_t> doubts() const;
   bool reaches_all_copies() const;
+  bool has_unchecked(const std::map<NodeId, std::uint64_t>& doubts) const;
+  bool reaches_copy(const NodeId& member) const;
+  bool has_checksums() const { return node_.options.engine->format() == ContentFormat::pages; }
   void judge(VerifyReport report);
 
   NodeContext& node_;
+  IndexRepair indexes_;
   std::map<std::uint64_t, Verification> verifications_;
   Index heard_leader_at_ = 0;
   std::uint64_t doubt_ = 0;
-  std::atomic<bool> is_suspect_ = false;
+  // Failed reads start no comparison before this time.
+  std::atomic<std::int64_t> suspects_from_us_ = 0;
+  // Why the only copy could not be taken for right. It is then used as far as it can be read.
+  std::string beyond_repair_;
   // Everything below is used only by the leader.
   // ContentReport::copied_at of each node when all copies were last equal.
   std::map<NodeId, Index> trusted_copies_;
   std::int64_t compared_us_ = 0;
   // The doubts of all nodes that have been dealt with.
   std::map<NodeId, std::uint64_t> settled_;
+  // Those for which the doubting node has at least checked its own pages.
+  std::map<NodeId, std::uint64_t> checked_;
   // The last comparison lacked at least one copy.
   bool lacked_copies_ = false;
   bool is_comparing_ = false;

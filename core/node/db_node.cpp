@@ -95,6 +95,7 @@ void DbNode::turn() {
     reads_.wake();
     applier_.prepare_waiting();
   }
+  if (node_.options.trusts_content) verifier_.trust_copy();
   writes_.process_queue();
 }
 

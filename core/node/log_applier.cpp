@@ -98,7 +98,7 @@ Result<void> LogApplier::apply_kept(const Entry& entry) {
       return result;
     }
     case EntryKind::accounts: {
-      auto accounts = decode_accounts(*entry.payload);
+      auto accounts = decode_accounts(*entry.payload, *node_.accounts());
       if (!accounts) return fail(accounts);
       auto result = apply_empty(entry, *change);
       if (result) node_.set_accounts(std::move(*accounts));

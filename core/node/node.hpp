@@ -60,7 +60,8 @@ class NodeObserver {
   virtual void on_returned(std::vector<Submission> submissions) = 0;
   // The node has stopped for good; `state` says why. It may be closed and reopened, but not from
   // inside this call: at once if `installing` (a snapshot is ready), with DbNode::Options::repair
-  // if `quarantined`, and not at all if `removed`.
+  // if `quarantined`, and not at all if `removed`. If it is `installing` with the error
+  // `quarantined`, it needs DbNode::Options::trusts_content.
   virtual void on_down(const NodeId& id, NodeState state, Error why) = 0;
   // Another process asks for a membership change. The call must be passed on to the current leader.
   virtual void on_member_call(MemberCall change, std::int64_t deadline_us,

@@ -116,7 +116,7 @@ void NodeContext::set_accounts(Accounts accounts) {
   auto next = std::make_shared<const Accounts>(std::move(accounts));
   const std::lock_guard lock(view_mutex_);
   accounts_ = std::move(next);
-  accounts_version_ = accounts_->version;
+  accounts_version_ = accounts_->version();
 }
 
 Result<void> NodeContext::decide(SharedValue<Rights>& rights,

@@ -38,6 +38,8 @@ struct NodeOptions {
   bool repair = false;
   // Another program may have changed the content since this node last had it.
   bool is_altered = false;
+  // The content is the only copy, and counts as right even where it does not match its checksums.
+  bool trusts_content = false;
   // Set by DbNode::open(), see ContentReport::copied_at.
   Index copied_at = 0;
   std::string engine_name;
@@ -154,7 +156,7 @@ class NodeContext {
 
   // What operators should know about this node, by what it is about. An empty text withdraws the
   // previous one. While the node is not up, only the text about its state is shown.
-  enum class Topic : std::uint8_t { state, copies, snapshot, space };
+  enum class Topic : std::uint8_t { state, copies, indexes, snapshot, space };
   void explain(Topic topic, std::string text);
 
   // Shows the current state to other threads. Must come before any response to a client, whose next

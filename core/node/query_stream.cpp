@@ -51,6 +51,7 @@ struct QueryStream::State : std::enable_shared_from_this<State> {
   std::mutex mutex;
   // Valid until `ended` is set.
   Executor* readers = nullptr;
+  std::function<void(const Error&)> on_failure;
   // Destroyed when `ended` is set or, if a read is running, at the end of that read.
   std::unique_ptr<CountedCursor> cursor;
   bool reading = false;
@@ -99,6 +100,7 @@ void QueryStream::State::read(GuaranteedCallback<ResultChunk> done) {
   const std::int64_t began_us = readers->now_us();
   Result<ResultChunk> chunk = (*cursor)->next(limits);
   time_left_us -= readers->now_us() - began_us;
+  if (!chunk && on_failure) on_failure(chunk.error());
   std::unique_ptr<CountedCursor> over;
   {
     const std::lock_guard lock(mutex);
@@ -151,11 +153,12 @@ void QueryStream::next(std::move_only_function<void(Result<ResultChunk>)> done) 
 }
 
 QueryStreams::QueryStreams(std::string node, StorageEngine& engine, Executor& readers,
-                           const CoreLimits& limits)
+                           const CoreLimits& limits, std::function<void(const Error&)> on_failure)
     : node_(std::move(node)),
       engine_(engine),
       readers_(readers),
       limits_(limits),
+      on_failure_(std::move(on_failure)),
       count_(std::make_shared<std::atomic<std::size_t>>(0)) {}
 
 QueryStreams::~QueryStreams() = default;
@@ -181,6 +184,7 @@ Result<std::unique_ptr<QueryStream>> QueryStreams::open(Query query) {
   if (own_time_ms != 0) state->time_left_us = own_time_ms * 1'000;
   state->expires_us = readers_.now_us() + to_us(limits_.stream_time);
   state->readers = &readers_;
+  state->on_failure = on_failure_;
   state->first_chunk_us = first_chunk_us;
   const std::lock_guard lock(mutex_);
   if (ended_) return std::unexpected(*ended_);

@@ -44,9 +44,9 @@ class QueryStream {
 class QueryStreams {
  public:
   // The engine and the executor must stay valid until end_all() has returned and the executor's
-  // tasks are gone.
-  QueryStreams(std::string node, StorageEngine& engine, Executor& readers,
-               const CoreLimits& limits);
+  // tasks are gone. Those tasks tell `on_failure` why a chunk could not be read.
+  QueryStreams(std::string node, StorageEngine& engine, Executor& readers, const CoreLimits& limits,
+               std::function<void(const Error&)> on_failure = {});
   // Call end_all() first.
   ~QueryStreams();
 
@@ -70,6 +70,7 @@ class QueryStreams {
   StorageEngine& engine_;
   Executor& readers_;
   const CoreLimits limits_;
+  const std::function<void(const Error&)> on_failure_;
   const std::shared_ptr<std::atomic<std::size_t>> count_;
 
   std::mutex mutex_;

@@ -63,7 +63,8 @@ constexpr std::size_t kMaxIdleReaders = 16;
 ReadService::ReadService(NodeContext& node, ContentVerifier& verifier)
     : node_(node),
       verifier_(verifier),
-      streams_(node.id(), *node.options.engine, node.options.readers, node.options.limits) {}
+      streams_(node.id(), *node.options.engine, node.options.readers, node.options.limits,
+               [&verifier](const Error& error) { verifier.suspect_copy(error); }) {}
 
 Index ReadService::known_to_clients(Index min_index) const {
   if (!node_.keeps(Rule::read_what_was_answered)) return min_index;
@@ -90,7 +91,9 @@ void ReadService::read_when_applied(Index min_index, std::int64_t deadline_us,
                      [this, read, query = std::move(query), done = std::move(done)]() mutable {
                        const auto may = node_.decide(query.rights, query.login);
                        if (!may) return done(fail(may));
-                       done((this->*read)(query));
+                       Result<T> answer = (this->*read)(query);
+                       if (!answer) verifier_.suspect_copy(answer.error());
+                       done(std::move(answer));
                      });
                });
 }
@@ -116,6 +119,7 @@ std::optional<Result<QueryResponse>> ReadService::try_fast_query(const Query& qu
   if (result) query_times_.record(query.sql, node_.options.readers.now_us() - begin);
   give_back_reader(std::move(reader));
   if (!result) return std::nullopt;
+  if (!*result) verifier_.suspect_copy(result->error());
   if (!*result) return std::unexpected(std::move(result->error()));
   return QueryResponse{.result = std::move(**result), .node = node_.id()};
 }
@@ -130,7 +134,8 @@ void ReadService::backup(std::filesystem::path target, CopyKind kind, Done<Posit
   auto copy = [this, kind, target = std::move(target), done = std::move(done)]() mutable {
     ReplicatedEngine& engine = *node_.options.engine;
     auto copied = kind == CopyKind::plain ? engine.backup(target) : engine.snapshot(target);
-    if (!copied && copied.error().code == ErrorCode::corrupt) verifier_.suspect_copy();
+    if (!copied && kind == CopyKind::plain) verifier_.suspect_copy(copied.error());
+    if (!copied && kind != CopyKind::plain) verifier_.note_failed_check(copied.error());
     done(std::move(copied));
   };
   // Whether or not it gets there in time, the copy says up to where it goes.
@@ -202,7 +207,6 @@ Result<QueryResponse> ReadService::run_query(Query& query) {
   auto result = read_with(**reader, query);
   query_times_.record(query.sql, node_.options.readers.now_us() - begin);
   give_back_reader(std::move(*reader));
-  if (!result && result.error().code == ErrorCode::corrupt) verifier_.suspect_copy();
   if (!result && result.error().code == ErrorCode::shutting_down) return fail(interrupted());
   if (!result) return fail(result);
   return QueryResponse{.result = std::move(*result), .node = node_.id()};

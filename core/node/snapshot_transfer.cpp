@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/wire/chunk_blocks.hpp"
 #include "core/wire/chunk_compression.hpp"
 
 namespace quorate {
@@ -95,25 +96,32 @@ void SnapshotTransfer::request_chunks() {
                           .at_least = fetch_->at_least,
                           .max_bytes = chunk_bytes,
                           .compressed = node_.options.limits.snapshot_compression};
-  if (!fetch_->info) {
-    fetch_->asked_us = now;
-    return node_.send(fetch_->source, std::move(request));
-  }
+  if (!fetch_->info) return send_request(std::move(request));
   request.name = fetch_->info->name;
   std::uint64_t end =
       std::min(fetch_->info->total_bytes, fetch_->received + kChunksAsked * chunk_bytes);
   if (const std::uint64_t rate = node_.options.limits.snapshot_bytes_per_second; rate != 0) {
     const auto elapsed_us = static_cast<std::uint64_t>(now - fetch_->began_us);
-    end = std::min(end, fetch_->began_at + chunk_bytes + elapsed_us * rate / 1'000'000);
+    end = std::min(end,
+                   fetch_->began_at + fetch_->reused + chunk_bytes + elapsed_us * rate / 1'000'000);
   }
   fetch_->requested = std::max(fetch_->requested, fetch_->received);
   while (fetch_->requested < end) {
     request.offset = fetch_->requested;
-    fetch_->asked_us = now;
-    node_.send(fetch_->source, request);
+    send_request(request);
     fetch_->requested +=
         std::min<std::uint64_t>(chunk_bytes, fetch_->info->total_bytes - request.offset);
   }
+}
+
+// The guess is kept, because the own copy may change before the chunk arrives.
+void SnapshotTransfer::send_request(SnapshotRequest request) {
+  const auto [guess, is_new] = fetch_->guesses.try_emplace(request.offset);
+  if (is_new && !fetches_whole_)
+    guess->second = node_.options.engine->guess_snapshot(request.offset, request.max_bytes);
+  request.checksums = block_checksums(guess->second);
+  fetch_->asked_us = node_.now_us();
+  node_.send(fetch_->source, std::move(request));
 }
 
 void SnapshotTransfer::maintain() {
@@ -147,19 +155,7 @@ void SnapshotTransfer::continue_fetch() {
 
 void SnapshotTransfer::repair_if_possible() {
   if (node_.state != NodeState::repairing || fetch_) return;
-  if (has_last_copy()) {
-    if (!fits_log_) {
-      return node_.explain(
-          NodeContext::Topic::snapshot,
-          "No node has a copy that the log can continue. Put one back, or run `quorate recover`.");
-    }
-    return node_.actions.go_down(
-        NodeState::installing,
-        {.code = ErrorCode::node_unavailable,
-         .message = "No node has a copy that is trusted. The one of node " + node_.id() +
-                    ", which has the latest log, is used again, and the others get it.",
-         .node = node_.id()});
-  }
+  if (last_copy_.is_here()) return last_copy_.use();
   const NodeId& leader = node_.leadership.leader;
   if (leader.empty() || leader == node_.id()) return;
   const ConsensusDriver::View consensus = node_.driver->view();
@@ -168,17 +164,6 @@ void SnapshotTransfer::repair_if_possible() {
   if (node_.options.repair && repair_from_ == 0) repair_from_ = consensus.leader_commit;
   if (node_.options.repair && repair_from_ == 0) return;
   fetch(leader, std::max(consensus.base, repair_from_));
-}
-
-// On a leader without trusted content: whether all other data nodes report the same. One that
-// cannot be asked may have better content.
-bool SnapshotTransfer::has_last_copy() const {
-  return node_.leadership.role == Role::leader &&
-         std::ranges::all_of(node_.membership.members, [this](const Member& member) {
-           const auto report = node_.reports.find(member.id);
-           return member.witness || member.id == node_.id() ||
-                  (report != node_.reports.end() && report->second.state == NodeState::repairing);
-         });
 }
 
 void SnapshotTransfer::abandon_fetch(const Error& why) {
@@ -212,22 +197,20 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotChunk& chunk) {
                                        " MiB, and the disk has no room for so much more."});
     }
     fetch_->info = info;
-    fetch_->received = fetch_->requested = fetch_->began_at = 0;
+    fetch_->received = fetch_->requested = fetch_->began_at = fetch_->reused = 0;
     fetch_->early.clear();
+    fetch_->guesses.erase(fetch_->guesses.upper_bound(0), fetch_->guesses.end());
     fetch_->began_us = now;
   }
-  if (chunk.offset < fetch_->received || chunk.bytes.empty() || fetch_->early.size() > kChunksAsked)
+  if (chunk.offset < fetch_->received || fetch_->early.contains(chunk.offset) ||
+      fetch_->early.size() > kChunksAsked)
     return;
-  const std::size_t max_bytes = node_.options.limits.snapshot_chunk_bytes;
-  if (chunk.compressed) {
-    auto bytes = decompress_chunk(chunk.bytes, max_bytes);
-    if (!bytes) return abandon_fetch(bytes.error());
-    chunk.bytes = std::move(*bytes);
-  }
-  if (chunk.bytes.size() > max_bytes)
-    return abandon_fetch(
-        {.code = ErrorCode::corrupt, .message = "a chunk is larger than was asked for."});
-  fetch_->early[chunk.offset] = std::move(chunk.bytes);
+  auto bytes = unpack(chunk);
+  if (!bytes) return abandon_fetch(bytes.error());
+  if (!*bytes || (*bytes)->empty()) return;
+  fetch_->fetched += chunk.bytes.size();
+  fetch_->reused += (*bytes)->size() - chunk.bytes.size();
+  fetch_->early[chunk.offset] = std::move(**bytes);
   fetch_->progress_us = now;
   while (!fetch_->early.empty() && fetch_->early.begin()->first <= fetch_->received) {
     const auto next = fetch_->early.extract(fetch_->early.begin());
@@ -236,27 +219,50 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotChunk& chunk) {
       return abandon_fetch(written.error());
     fetch_->received += next.mapped().size();
   }
+  fetch_->guesses.erase(fetch_->guesses.begin(), fetch_->guesses.lower_bound(fetch_->received));
   if (fetch_->received < info.total_bytes) return request_chunks();
   finish_fetch();
+}
+
+// Decompresses the chunk in place, and returns it with the omitted blocks. nullopt: it answers an
+// earlier request, whose guess is gone.
+Result<std::optional<std::string>> SnapshotTransfer::unpack(SnapshotChunk& chunk) const {
+  const std::size_t max_bytes = node_.options.limits.snapshot_chunk_bytes;
+  if (chunk.compressed) {
+    auto bytes = decompress_chunk(chunk.bytes, max_bytes);
+    if (!bytes) return fail(bytes);
+    chunk.bytes = std::move(*bytes);
+  }
+  const auto guess = fetch_->guesses.find(chunk.offset);
+  auto whole =
+      fill_omitted_blocks(chunk.bytes, chunk.omitted,
+                          guess == fetch_->guesses.end() ? std::string_view() : guess->second);
+  if (whole && whole->size() > max_bytes)
+    return fail(ErrorCode::corrupt, "a chunk is larger than was asked for.");
+  return whole;
 }
 
 // Makes the received snapshot ready to install. This happens when the node is reopened; until then,
 // its log and content stay as they are.
 void SnapshotTransfer::finish_fetch() {
   const SnapshotInfo info = *fetch_->info;
+  const std::uint64_t fetched = fetch_->fetched;
   fetch_.reset();
   if (node_.is_running() && node_.applied.index >= info.position.index)
     return node_.options.snapshots->drop_incoming();
   const auto digest = node_.options.snapshots->incoming_digest();
   if ((!digest || *digest != info.digest) && node_.keeps(Rule::verify_snapshots)) {
     node_.options.snapshots->drop_incoming();
+    fetches_whole_ = true;
     return abandon_fetch({.code = ErrorCode::corrupt, .message = "its digest does not match."});
   }
   if (auto done = node_.options.snapshots->complete(); !done) return abandon_fetch(done.error());
   node_.actions.go_down(NodeState::installing,
                         {.code = ErrorCode::node_unavailable,
                          .message = "Node " + node_.id() + " installs a snapshot of index " +
-                                    std::to_string(info.position.index) + ".",
+                                    std::to_string(info.position.index) + ". It has fetched " +
+                                    std::to_string(fetched) + " of its " +
+                                    std::to_string(info.total_bytes) + " bytes.",
                          .node = node_.id()});
 }
 
@@ -288,23 +294,25 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
                       .digest = info.digest,
                       .offset = request.name == info.name ? request.offset : 0};
   const std::size_t max_bytes = std::min<std::uint64_t>(request.max_bytes, kMaxChunkBytes);
-  const bool compress = request.compressed;
-  node_.options.readers.post([this, from, max_bytes, compress, chunk = std::move(chunk)]() mutable {
-    auto bytes = node_.options.snapshots->read(chunk.offset, max_bytes);
-    if (!bytes) chunk.refusal = bytes.error();
-    if (bytes) chunk.bytes = std::move(*bytes);
-    if (auto compressed = compress ? compress_chunk(chunk.bytes) : std::nullopt) {
-      chunk.bytes = std::move(*compressed);
-      chunk.compressed = true;
-    }
-    node_.send(from, std::move(chunk));
-  });
+  if (chunk.offset != request.offset) request.checksums.clear();
+  node_.options.readers.post(
+      [this, from, max_bytes, request = std::move(request), chunk = std::move(chunk)]() mutable {
+        auto bytes = node_.options.snapshots->read(chunk.offset, max_bytes);
+        if (!bytes) chunk.refusal = bytes.error();
+        if (bytes) chunk.bytes = std::move(*bytes);
+        chunk.omitted = omit_equal_blocks(chunk.bytes, request.checksums);
+        if (auto compressed = request.compressed ? compress_chunk(chunk.bytes) : std::nullopt) {
+          chunk.bytes = std::move(*compressed);
+          chunk.compressed = true;
+        }
+        node_.send(from, std::move(chunk));
+      });
 }
 
 void SnapshotTransfer::make_snapshot() {
   if (making_from_) return;
   making_from_ = node_.durable;
-  // The receiver gets any damage that this copy has, so all copies are compared.
+  // The receiver gets any damage in what has no checksums, so all copies are compared.
   verifier_.doubt_copies();
   lent_.reset();
   node_.options.readers.post([this] {
@@ -315,6 +323,7 @@ void SnapshotTransfer::make_snapshot() {
         lent_ = Lent{.info = *made, .used_us = node_.now_us()};
       } else {
         not_made_ = made.error();
+        verifier_.note_failed_check(made.error());
       }
     });
   });

@@ -1,6 +1,7 @@
 // Transfers snapshots between nodes: sends one to a node that needs it, chunk by chunk, and
-// receives one. A received snapshot is installed when the node is reopened. Until then, the node's
-// log and content stay as they are.
+// receives one. Blocks that the receiver's own copy has at the same offset are not sent. A received
+// snapshot is installed when the node is reopened. Until then, the node's log and content stay as
+// they are.
 //
 // Threads: the writer thread; snapshots are made and read on the reader executor.
 #pragma once
@@ -10,15 +11,16 @@
 #include <string>
 
 #include "core/node/content_verifier.hpp"
+#include "core/node/last_copy.hpp"
 #include "core/storage/snapshot_store.hpp"
 
 namespace quorate {
 
 class SnapshotTransfer {
  public:
-  // `fits_log`: when the node was opened, its content was as of an entry in the log.
+  // For `fits_log`, see LastCopy.
   SnapshotTransfer(NodeContext& node, ContentVerifier& verifier, bool fits_log)
-      : node_(node), verifier_(verifier), fits_log_(fits_log) {}
+      : node_(node), verifier_(verifier), last_copy_(node, fits_log) {}
 
   // Installs a completely received snapshot, if there is one. Must be called before the node is
   // opened.
@@ -50,6 +52,11 @@ class SnapshotTransfer {
     std::uint64_t began_at = 0;
     // Chunks that arrived out of order, by offset.
     std::map<std::uint64_t, std::string> early = {};
+    // What the own copy has for each chunk that is requested and not stored yet, by offset.
+    std::map<std::uint64_t, std::string> guesses = {};
+    // Bytes that were taken from the own copy, and bytes that the source has sent.
+    std::uint64_t reused = 0;
+    std::uint64_t fetched = 0;
     std::int64_t asked_us = 0;
     std::int64_t progress_us = 0;
     std::int64_t began_us = 0;
@@ -60,18 +67,21 @@ class SnapshotTransfer {
   };
 
   void request_chunks();
+  void send_request(SnapshotRequest request);
+  Result<std::optional<std::string>> unpack(SnapshotChunk& chunk) const;
   void continue_fetch();
   void finish_fetch();
   void abandon_fetch(const Error& why);
   void repair_if_possible();
-  bool has_last_copy() const;
   void make_snapshot();
 
   NodeContext& node_;
   ContentVerifier& verifier_;
-  const bool fits_log_;
+  LastCopy last_copy_;
   std::optional<Fetch> fetch_;
   std::int64_t fetch_not_before_us_ = 0;
+  // A snapshot did not match its digest, perhaps because of a block from the own copy.
+  bool fetches_whole_ = false;
   // The minimum index of a snapshot that replaces untrusted content; 0: not known yet.
   Index repair_from_ = 0;
   std::optional<Lent> lent_;

@@ -184,8 +184,10 @@ void WritePipeline::propose_other(Submission submission) {
     next.payload = std::make_shared<const std::string>(to_text(*membership));
   }
   if (next.kind == EntryKind::accounts) {
-    if (auto based = check_new_accounts(*node_.accounts(), *next.payload); !based)
-      return confirm(std::move(submission), fail(based));
+    const bool needs_whole = node_.options.engine->format() == ContentFormat::rows;
+    auto entry = accounts_entry(*node_.accounts(), *next.payload, needs_whole);
+    if (!entry) return confirm(std::move(submission), fail(entry));
+    next.payload = std::make_shared<const std::string>(std::move(*entry));
   }
   if (next.kind == EntryKind::restore) {
     const RestoreRecord& record = *submission.restore;

@@ -70,6 +70,7 @@ struct MetaChange {
   std::int64_t clock_us = 0;
   std::optional<ConsistencyMode> mode = {};
   std::optional<Membership> membership = {};
+  // See encode(AccountsChange).
   std::optional<std::string> accounts = {};
   std::vector<KeyedOutcome> outcomes = {};
 };

@@ -12,6 +12,8 @@
 
 namespace quorate {
 
+class Accounts;
+
 // Identifies a batch from its preparation to its commit.
 struct BatchId {
   std::uint64_t high = 0;
@@ -126,6 +128,8 @@ struct SnapshotRequest {
   std::uint64_t max_bytes = 0;
   // Whether to compress the chunk, if that makes it smaller.
   bool compressed = false;
+  // Checksums of the blocks that the receiver has from `offset` on, see core/wire/chunk_blocks.hpp.
+  std::vector<std::uint64_t> checksums = {};
 };
 
 struct SnapshotChunk {
@@ -142,6 +146,8 @@ struct SnapshotChunk {
   // See core/wire/chunk_compression.hpp.
   bool compressed = false;
   std::string bytes;
+  // The numbers of the blocks that are left out of `bytes`, because the receiver has them.
+  std::vector<std::uint32_t> omitted = {};
 };
 
 // --- calls: requests from one node to another, with a reply ---
@@ -199,13 +205,18 @@ struct RestoreRecord {
 struct RestoreCall {
   RestoreRecord record;
 };
-// Replaces all users and tokens. Fails if the change is not based on the latest version.
+// Changes users and tokens. Fails if the change is not based on the latest version.
 struct AccountsCall {
-  // See encode(Accounts).
+  // See encode(AccountsChange).
   std::string accounts;
+  // The result of the change, which is sent in its place to a leader of release 0.2.
+  std::shared_ptr<const Accounts> result = {};
 };
-// Asks for all users and tokens.
-struct KnownAccountsCall {};
+// Asks for the users and tokens.
+struct KnownAccountsCall {
+  // The version that the sender has, if any.
+  std::optional<std::uint64_t> version = {};
+};
 using CallBody = std::variant<WriteCall, ModeCall, ReadIndexCall, QueryCall, VerifyCall, StatusCall,
                               TransferCall, MemberCall, OutcomeCall, RestoreCall, AccountsCall,
                               KnownAccountsCall>;
@@ -228,7 +239,7 @@ struct IndexAnswer {
   Index index = 0;
 };
 struct KnownAccounts {
-  // See encode(Accounts).
+  // The change since KnownAccountsCall::version, see encode(AccountsChange).
   std::string accounts;
 };
 using CallResponse = std::variant<IndexAnswer, WriteReceipt, QueryResponse, VerifyReport,

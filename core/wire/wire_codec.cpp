@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
+#include "core/accounts.hpp"
 #include "core/consensus/message_bounds.hpp"
 #include "core/wire/wire_fields.hpp"
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 15};
+const WireVersions kWireVersions{.oldest = 13, .newest = 16};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -106,10 +107,12 @@ void fields(auto& visit, Like<ClusterAssignment> auto& m) {
 }
 void fields(auto& visit, Like<SnapshotRequest> auto& m) {
   visit(m.token, m.name, m.at_least, m.offset, m.max_bytes, m.compressed);
+  if (visit.version() >= 16) visit(m.checksums);
 }
 void fields(auto& visit, Like<SnapshotChunk> auto& m) {
   visit(m.token, m.refusal, m.name, m.position, m.total_bytes, m.digest, m.offset, m.compressed,
         m.bytes);
+  if (visit.version() >= 16) visit(m.omitted);
 }
 
 // --- calls ---
@@ -142,9 +145,14 @@ void fields(auto& visit, Like<RestoreCall> auto& m) {
   visit(m.record);
 }
 void fields(auto& visit, Like<AccountsCall> auto& m) {
+  if constexpr (std::is_const_v<std::remove_reference_t<decltype(m)>>) {
+    if (visit.version() < 16 && m.result) return visit(encode(*m.result));
+  }
   visit(m.accounts);
 }
-void fields(auto&, Like<KnownAccountsCall> auto&) {}
+void fields(auto& visit, Like<KnownAccountsCall> auto& m) {
+  if (visit.version() >= 16) visit(m.version);
+}
 void fields(auto& visit, Like<TransferCall> auto& m) {
   visit.node(m.to);
 }

@@ -11,10 +11,10 @@
 #include <string_view>
 #include <vector>
 
+#include "core/persistent_map.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/memory/compare.hpp"
-#include "engines/memory/persistent_map.hpp"
 
 namespace quorate {
 

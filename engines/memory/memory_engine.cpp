@@ -6,6 +6,7 @@
 #include <map>
 #include <mutex>
 
+#include "core/accounts.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
 #include "engines/memory/executor.hpp"
@@ -264,7 +265,12 @@ Result<void> MemoryEngine::commit_at(Position position, const MetaChange& change
   if (change.clock_us != 0) pass_time(*content.meta, change.clock_us, disk_->most_clock_step_us);
   if (change.mode) content.meta->mode = *change.mode;
   if (change.membership) content.meta->membership = *change.membership;
-  if (change.accounts) content.meta->accounts = *change.accounts;
+  if (change.accounts) {
+    auto accounts = decode_accounts(content.meta->accounts);
+    if (accounts) accounts = decode_accounts(*change.accounts, std::move(*accounts));
+    if (!accounts) return fail(accounts);
+    content.meta->accounts = encode(*accounts);
+  }
   if (!change.outcomes.empty()) keep(content, change.outcomes);
   disk_->commit(std::make_shared<const MemoryContent>(std::move(content)));
   return {};

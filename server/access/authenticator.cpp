@@ -141,7 +141,7 @@ Authenticator::KnownAccounts Authenticator::certain_accounts() {
   KnownAccounts known = database_.known_accounts();
   if (is_settled_) return known;
   const bool is_cut_off = std::chrono::steady_clock::now() - started_ >= kPatience;
-  return known && known->version != 0 && is_cut_off ? known : nullptr;
+  return known && known->version() != 0 && is_cut_off ? known : nullptr;
 }
 
 asio::awaitable<Authenticator::KnownAccounts> Authenticator::accounts() {
@@ -169,15 +169,15 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
   }
   const bool logs_in = !header.empty() || !request.certificate.empty();
   if (const KnownAccounts known = certain_accounts()) {
-    if (known->version != 0) has_users_ = true;
+    if (known->version() != 0) has_users_ = true;
     // The first user may be too new for this process.
-    if (must_ask_leader(needed) || (known->version == 0 && logs_in)) return std::nullopt;
+    if (must_ask_leader(needed) || (known->version() == 0 && logs_in)) return std::nullopt;
     FirstLook look = identify_among(known, request);
     Found* const found = std::get_if<Found>(&look);
     return found == nullptr ? std::nullopt : std::optional(std::move(*found));
   }
   const KnownAccounts own = database_.known_accounts();
-  const bool knows_of_users = has_users_ || (own && own->version != 0);
+  const bool knows_of_users = has_users_ || (own && own->version() != 0);
   if (!options_.is_local || knows_of_users || is_settled_) return std::nullopt;
   if (needed == Permission::status) return Identity{.role = UserRole::none, .rights = Rights{}};
   if (needed == Permission::user && needs_no_users() && !logs_in && !comes_from_afar(request))
@@ -209,7 +209,7 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
     latest = co_await await_result<KnownAccounts>(until, ask);
   }
   if (!latest && needed == Permission::admin) co_return std::unexpected(unknown_users(request));
-  if (latest && (*latest)->version > known->version) known = *latest;
+  if (latest && (*latest)->version() > known->version()) known = *latest;
   FirstLook look = identify_among(known, request);
   if (auto* given = std::get_if<PasswordLogin>(&look))
     co_return co_await check_password(known, request, std::move(*given));
@@ -219,7 +219,7 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
 
 Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& accounts,
                                                        const HttpRequest& request) {
-  if (accounts->version == 0 && needs_no_users()) {
+  if (accounts->version() == 0 && needs_no_users()) {
     if (!comes_from_afar(request)) return Found(Identity{.login = Login{}});
     return Found(std::unexpected(
         problem_response(HttpProblem::unauthenticated,
@@ -252,12 +252,12 @@ Authenticator::FirstLook Authenticator::log_in(const KnownAccounts& accounts, Lo
                                                std::string_view credential,
                                                const HttpRequest& request,
                                                std::chrono::milliseconds recent) {
-  const auto found = accounts->users.find(login.user);
-  if (found == accounts->users.end())
+  const User* found = accounts->users().find(login.user);
+  if (found == nullptr)
     return Refusal{.user = login.user, .detail = "There is no user " + login.user + "."};
-  const User& user = found->second;
+  const User& user = *found;
   note_login(request, user.name, credential);
-  login.accounts_version = accounts->version;
+  login.accounts_version = accounts->version();
   Identity identity{.user = user.name,
                     .role = user.role,
                     .rights = user.rights(),
@@ -283,14 +283,14 @@ Authenticator::FirstLook Authenticator::check_token(const KnownAccounts& account
   }
   const std::string kWrong = "The token is wrong, or has expired or been revoked.";
   const std::optional<TokenText> given = parse_token(text);
-  const auto token = given ? accounts->tokens.find(given->id) : accounts->tokens.end();
-  if (token == accounts->tokens.end() || !is_same(secret_digest(given->secret), token->second.hash))
+  const Token* token = given ? accounts->tokens().find(std::string(given->id)) : nullptr;
+  if (token == nullptr || !is_same(secret_digest(given->secret), token->hash))
     return Refusal{.user = "", .detail = kWrong};
-  const std::int64_t expires_ms = token->second.expires_ms;
+  const std::int64_t expires_ms = token->expires_ms;
   const std::int64_t left_ms = expires_ms == 0 ? kRecentTime.count() : expires_ms - unix_ms();
-  if (left_ms <= 0) return Refusal{.user = token->second.user, .detail = kWrong};
-  return log_in(accounts, {.user = token->second.user, .token = token->first}, token->first,
-                request, std::min(std::chrono::milliseconds(left_ms), kRecentTime));
+  if (left_ms <= 0) return Refusal{.user = token->user, .detail = kWrong};
+  return log_in(accounts, {.user = token->user, .token = token->id}, token->id, request,
+                std::min(std::chrono::milliseconds(left_ms), kRecentTime));
 }
 
 Authenticator::FirstLook Authenticator::check_basic(const KnownAccounts& accounts,
@@ -301,8 +301,7 @@ Authenticator::FirstLook Authenticator::check_basic(const KnownAccounts& account
   if (colon == std::string::npos)
     return Refusal{.user = "", .detail = "Basic authentication needs base64 of NAME:PASSWORD."};
   PasswordLogin given{.name = decoded.substr(0, colon), .password = decoded.substr(colon + 1)};
-  const auto user = accounts->users.find(given.name);
-  if (user != accounts->users.end()) given.hash = user->second.password_hash;
+  if (const User* user = accounts->users().find(given.name)) given.hash = user->password_hash;
   if (!passwords_.knows(given.name, given.password, given.hash, client_key(request))) return given;
   return log_in(accounts, given.login(), "password", request);
 }

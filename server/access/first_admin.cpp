@@ -25,13 +25,14 @@ void create_first_admin(Database& database, const std::stop_token& stop,
                     .hash = secret_digest(secret),
                     .note = "made when the cluster was new",
                     .created_ms = unix_ms()};
-  const Accounts first{.version = 1, .users = {{admin.name, admin}}, .tokens = {{token.id, token}}};
+  Accounts first;
+  first.apply({.version = 1, .users = {{admin.name, admin}}, .tokens = {{token.id, token}}});
   while (!stop.stop_requested()) {
     std::this_thread::sleep_for(kLookTime);
     const std::shared_ptr<const Accounts> known = database.known_accounts();
-    if (known && known->version != 0) {
+    if (known && known->version() != 0) {
       // Also after an attempt of its own whose outcome was unclear.
-      if (known->tokens.contains(id)) tell(make_token(id, secret));
+      if (known->tokens().find(id) != nullptr) tell(make_token(id, secret));
       return;
     }
     if (!database.check_ready()) continue;

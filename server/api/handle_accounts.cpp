@@ -1,5 +1,4 @@
 // /v1/users[/{name}] and /v1/tokens[/{id}]
-#include <algorithm>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <functional>
@@ -47,6 +46,16 @@ JsonTree to_json(const Token& token) {
                 {"created_ms", token.created_ms}};
   json["expires_ms"] = token.expires_ms == 0 ? JsonTree(nullptr) : JsonTree(token.expires_ms);
   return json;
+}
+
+template <typename Account>
+JsonTree to_json(const PersistentMap<std::string, Account>& all) {
+  JsonTree list = JsonTree::array();
+  all.for_each([&](const std::string&, const Account& each) {
+    list.push_back(to_json(each));
+    return true;
+  });
+  return list;
 }
 
 // --- requests ---
@@ -171,14 +180,7 @@ Result<JsonValue> read_request(const Services& services, const HttpRequest& requ
 
 // Whoever takes away the last way in for an admin would lock everybody out.
 Result<void> check_admin_remains(const Accounts& accounts) {
-  const auto can_log_in = [&](const auto& named) {
-    const User& user = named.second;
-    const bool has_token = std::ranges::any_of(accounts.tokens, [&](const auto& token) {
-      return token.second.user == user.name && token.second.expires_ms == 0;
-    });
-    return user.role == UserRole::admin && (!user.password_hash.empty() || has_token);
-  };
-  if (std::ranges::any_of(accounts.users, can_log_in)) return {};
+  if (accounts.has_lasting_admin()) return {};
   return fail(ErrorCode::malformed_request,
               "There must always be an admin with a password or with a token that does not expire. "
               "Create the first user as an admin with a password.");
@@ -205,7 +207,7 @@ boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Services& se
                  "This process has not heard from a leader yet, so it does not know the users.");
 }
 
-using Change = std::function<Result<void>(Accounts&)>;
+using Change = std::function<Result<AccountsChange>(const Accounts&)>;
 
 // Applies the change to the latest accounts, and again if somebody else changes them meanwhile.
 // Returns once this process knows the result.
@@ -220,11 +222,13 @@ boost::asio::awaitable<Result<std::uint64_t>> change_accounts(const Services& se
     if (auto permitted = co_await check_still_permitted(services, request); !permitted)
       co_return fail(permitted);
     Accounts next = **known;
-    if (auto changed = change(next); !changed) co_return fail(changed);
+    Result<AccountsChange> changed = change(next);
+    if (!changed) co_return fail(changed);
+    changed->version = next.version() + 1;
+    next.apply(*changed);
     const Result<void> remains =
         services.authenticator.has_admin_token() ? Result<void>{} : check_admin_remains(next);
     if (!remains) co_return fail(remains);
-    ++next.version;
     auto start = [&](Database::Callback<std::uint64_t> done) {
       services.database.set_accounts(next, {.deadline = deadline, .context = request.context},
                                      std::move(done));
@@ -235,7 +239,7 @@ boost::asio::awaitable<Result<std::uint64_t>> change_accounts(const Services& se
     if (!index && !is_outdated) co_return index;
     const auto has_followed = [&] {
       const SharedAccounts now = services.database.known_accounts();
-      return now && now->version > (*known)->version;
+      return now && now->version() > (*known)->version();
     };
     co_await wait_until(has_followed, deadline);
     if (!is_outdated || std::chrono::steady_clock::now() >= deadline) co_return index;
@@ -258,9 +262,7 @@ HandlerResult get_users(const Services& services, const HttpRequest& request) {
   if (!parameters) co_return fail(parameters);
   const Result<SharedAccounts> accounts = co_await known_accounts(services);
   if (!accounts) co_return fail(accounts);
-  JsonTree users = JsonTree::array();
-  for (const auto& [name, user] : (*accounts)->users) users.push_back(to_json(user));
-  co_return answer_with({{"users", std::move(users)}});
+  co_return answer_with({{"users", to_json((*accounts)->users())}});
 }
 
 HandlerResult get_user(const Services& services, const HttpRequest& request) {
@@ -269,9 +271,9 @@ HandlerResult get_user(const Services& services, const HttpRequest& request) {
   const std::string name = percent_decoded(request.path_arguments.front());
   const Result<SharedAccounts> accounts = co_await known_accounts(services);
   if (!accounts) co_return fail(accounts);
-  const auto user = (*accounts)->users.find(name);
-  if (user == (*accounts)->users.end()) co_return no_user(name);
-  co_return answer_with(to_json(user->second));
+  const User* user = (*accounts)->users().find(name);
+  if (user == nullptr) co_return no_user(name);
+  co_return answer_with(to_json(*user));
 }
 
 HandlerResult put_user(const Services& services, const HttpRequest& request) {
@@ -288,19 +290,18 @@ HandlerResult put_user(const Services& services, const HttpRequest& request) {
   if (decoded->password) {
     const Result<SharedAccounts> known = co_await known_accounts(services);
     if (!known) co_return fail(known);
-    const auto former = (*known)->users.find(user.name);
+    const User* former = (*known)->users().find(user.name);
     auto hash = co_await services.authenticator.hash(
-        *decoded->password, former == (*known)->users.end() ? "" : former->second.password_hash);
+        *decoded->password, former == nullptr ? "" : former->password_hash);
     if (!hash) co_return fail(hash);
     user.password_hash = std::move(*hash);
   }
   bool is_new = false;
-  const auto change = [&](Accounts& accounts) -> Result<void> {
-    const auto former = accounts.users.find(user.name);
-    is_new = former == accounts.users.end();
-    if (!is_new && !decoded->password) user.password_hash = former->second.password_hash;
-    accounts.users.insert_or_assign(user.name, user);
-    return {};
+  const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
+    const User* former = accounts.users().find(user.name);
+    is_new = former == nullptr;
+    if (!is_new && !decoded->password) user.password_hash = former->password_hash;
+    return AccountsChange{.users = {{user.name, user}}};
   };
   const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
@@ -311,10 +312,14 @@ HandlerResult delete_user(const Services& services, const HttpRequest& request) 
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string name = percent_decoded(request.path_arguments.front());
-  const auto change = [&name](Accounts& accounts) -> Result<void> {
-    if (accounts.users.erase(name) == 0) return no_user(name);
-    std::erase_if(accounts.tokens, [&](const auto& token) { return token.second.user == name; });
-    return {};
+  const auto change = [&name](const Accounts& accounts) -> Result<AccountsChange> {
+    if (accounts.users().find(name) == nullptr) return no_user(name);
+    AccountsChange removal{.users = {{name, std::nullopt}}};
+    accounts.tokens().for_each([&](const std::string& id, const Token& token) {
+      if (token.user == name) removal.tokens.emplace(id, std::nullopt);
+      return true;
+    });
+    return removal;
   };
   const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
@@ -326,9 +331,7 @@ HandlerResult get_tokens(const Services& services, const HttpRequest& request) {
   if (!parameters) co_return fail(parameters);
   const Result<SharedAccounts> accounts = co_await known_accounts(services);
   if (!accounts) co_return fail(accounts);
-  JsonTree tokens = JsonTree::array();
-  for (const auto& [id, token] : (*accounts)->tokens) tokens.push_back(to_json(token));
-  co_return answer_with({{"tokens", std::move(tokens)}});
+  co_return answer_with({{"tokens", to_json((*accounts)->tokens())}});
 }
 
 HandlerResult post_token(const Services& services, const HttpRequest& request) {
@@ -345,10 +348,9 @@ HandlerResult post_token(const Services& services, const HttpRequest& request) {
       .note = decoded->note,
       .created_ms = now_ms,
       .expires_ms = decoded->expires_in_s == 0 ? 0 : now_ms + 1'000 * decoded->expires_in_s};
-  const auto change = [&token](Accounts& accounts) -> Result<void> {
-    if (!accounts.users.contains(token.user)) return no_user(token.user);
-    accounts.tokens.insert_or_assign(token.id, token);
-    return {};
+  const auto change = [&token](const Accounts& accounts) -> Result<AccountsChange> {
+    if (accounts.users().find(token.user) == nullptr) return no_user(token.user);
+    return AccountsChange{.tokens = {{token.id, token}}};
   };
   const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
@@ -361,10 +363,10 @@ HandlerResult delete_token(const Services& services, const HttpRequest& request)
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string id = percent_decoded(request.path_arguments.front());
-  const auto change = [&id](Accounts& accounts) -> Result<void> {
-    if (accounts.tokens.erase(id) == 0)
+  const auto change = [&id](const Accounts& accounts) -> Result<AccountsChange> {
+    if (accounts.tokens().find(id) == nullptr)
       return fail(ErrorCode::not_found, "There is no token " + id + ".");
-    return {};
+    return AccountsChange{.tokens = {{id, std::nullopt}}};
   };
   const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);

@@ -22,7 +22,8 @@ void ClusterLog::note(const ClusterStatus& status) {
   last_ = status;
 }
 
-// Tells what keeps a node from catching up. One that stops reports that by itself.
+// Tells what keeps a node from catching up, and what the leader has found. A node that stops
+// reports that by itself.
 void ClusterLog::note_troubles(const std::vector<NodeStatus>& nodes) {
   for (const NodeStatus& node : nodes) {
     const auto before = std::ranges::find(last_.nodes, node.id, &NodeStatus::id);
@@ -30,6 +31,8 @@ void ClusterLog::note_troubles(const std::vector<NodeStatus>& nodes) {
         before == last_.nodes.end() || before->detail != node.detail || before->state != node.state;
     if (is_new && node.state == "catching_up" && !node.detail.empty())
       spdlog::warn("node {} is behind: {}", node.id, node.detail);
+    else if (is_new && node.role == "leader" && !node.detail.empty())
+      spdlog::warn("the leader, node {}, reports: {}", node.id, node.detail);
   }
 }
 

@@ -77,6 +77,7 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
                               .api_url = config.member.api_url,
                               .repair = repairs,
                               .is_altered = files.is_altered,
+                              .trusts_content = trusting.erase(node.id) != 0,
                               .engine_name = config.engine,
                               .engine_version = files.engine->version(),
                               .engine = std::move(files.engine),

@@ -105,6 +105,8 @@ struct LocalNodes::Impl {
   // Nodes that are up.
   std::map<std::string, Runtime> runtimes;
   std::set<std::string> joining;
+  // Nodes to be opened with NodeOptions::trusts_content.
+  std::set<std::string> trusting;
   std::map<std::string, Failure> last_quarantine;
   bool stopped = false;
 };

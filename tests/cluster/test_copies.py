@@ -1,4 +1,4 @@
-"""Copies of which one differs: what most of them say is right, and the other is replaced."""
+"""Copies of which one differs: its node notices, and replaces it."""
 
 import contextlib
 import sqlite3
@@ -15,25 +15,24 @@ def change_file(node, sql):
         connection.commit()
 
 
-def test_a_row_that_differs_is_put_right_once_all_nodes_are_back(make_cluster):
-    """With one node away there is no majority for either content."""
+def test_a_row_that_differs_is_put_right_while_a_node_is_away(make_cluster):
+    """That needs no majority for either content."""
     cluster = make_cluster()
     leader = cluster.leader()
     leader.must_write(TABLE, "INSERT INTO item VALUES (1, 'first', 'as written')")
     cluster.wait_settled()
     damaged, away = cluster.others(leader)
+    away.terminate()
     change_file(damaged, "UPDATE item SET other = 'as found'")
     cluster.start_node(damaged)
     cluster.wait_ready(damaged)
-    away.terminate()
     cluster.wait_writable(cluster.leader(), "UPDATE item SET note = 'second'")
 
     def others(node):
         response = node.query("SELECT note, other FROM item", consistency="local")
         return response.json()["rows"] if response.status_code == 200 else None
-    assert wait_until(lambda: others(damaged) == [["second", "as found"]], PATIENCE_S)
-    cluster.start_node(away)
     assert wait_until(lambda: others(damaged) == [["second", "as written"]], PATIENCE_S), others(damaged)
+    cluster.start_node(away)
     cluster.wait_ready()
     cluster.check_equal()
 

@@ -1,10 +1,11 @@
 """Who may do what, on nodes that cannot know the users by themselves."""
 
 import concurrent.futures
+import re
 import time
 
 import requests
-from processes import PATIENCE_S, wait_until
+from processes import PATIENCE_S, PATIENT, wait_until
 
 TABLE = "CREATE TABLE t (id INTEGER PRIMARY KEY)"
 
@@ -141,3 +142,36 @@ def test_without_a_leader_nobody_has_to_log_in_until_there_are_users(make_cluste
     stale = cluster["n3"]
     start_alone(cluster, stale)
     assert wait_until(lambda: count(stale, {}) in (401, 403), PATIENCE_S)
+
+
+def test_a_new_token_adds_as_little_to_the_log_among_many_as_among_few(make_cluster):
+    cluster = make_cluster(flags=PATIENT)
+    leader = cluster.leader()
+    admin = create_admin(leader)
+    for node in cluster:
+        node.session.auth = None
+        node.session.headers.update(admin)
+    follower = cluster.others(leader)[0]
+
+    def log_bytes():
+        return int(float(re.search(r"^quorate_node_log_bytes\S* (\S+)", leader.request("GET", "/metrics").text, re.M)[1]))
+
+    def add_tokens(node, number):
+        before = log_bytes()
+        tokens = [node.request("POST", "/v1/tokens", {"user": "ada", "note": "n" * 200}).json() for _ in range(number)]
+        return tokens, log_bytes() - before
+    first, among_few = add_tokens(follower, 10)
+    add_tokens(leader, 200)
+    last, among_many = add_tokens(follower, 10)
+    assert 10 * 200 < among_many < 2 * among_few
+
+    assert leader.request("DELETE", f"/v1/tokens/{first[0]['id']}").status_code == 200
+    listed = leader.request("GET", "/v1/tokens").json()
+    assert len(listed["tokens"]) == 220
+    cluster.stop()
+    cluster.start()
+    for node in cluster:
+        assert node.request("GET", "/v1/tokens").json() == listed
+        for token, status in ((first[0], 401), (last[-1], 200)):
+            headers = {"Authorization": f"Bearer {token['token']}"}
+            assert requests.get(node.url + "/v1/users", headers=headers, timeout=60).status_code == status

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "core/persistent_map.hpp"
 #include "core/storage/prepared_batch.hpp"
 #include "engines/memory/memory_engine.hpp"
-#include "engines/memory/persistent_map.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -5,8 +5,9 @@
 #include "core/accounts.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const auto accounts = quorate::decode_accounts({reinterpret_cast<const char*>(data), size});
-  if (accounts && quorate::decode_accounts(quorate::encode(*accounts)).value() != *accounts)
+  const auto accounts =
+      quorate::decode_accounts_change({reinterpret_cast<const char*>(data), size});
+  if (accounts && quorate::decode_accounts_change(quorate::encode(*accounts)).value() != *accounts)
     std::abort();
   if (!accounts && accounts.error().code != quorate::ErrorCode::corrupt) std::abort();
   return 0;

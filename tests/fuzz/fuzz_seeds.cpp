@@ -28,9 +28,9 @@ void write_all(const std::filesystem::path& directory) {
     std::filesystem::remove_all(directory / name);
     std::filesystem::create_directories(directory / name);
   }
-  Accounts accounts{.version = 1};
-  accounts.users["u"] = {.name = "u", .tables = {{"t", Access::read}}, .password_hash = "h"};
-  accounts.tokens["t"] = {.id = "t", .user = "u", .hash = "h", .expires_ms = 1};
+  AccountsChange accounts{.version = 1, .users = {{"gone", std::nullopt}}};
+  accounts.users["u"] = User{.name = "u", .tables = {{"t", Access::read}}, .password_hash = "h"};
+  accounts.tokens["t"] = Token{.id = "t", .user = "u", .hash = "h", .expires_ms = 1};
   write(directory / "fuzz_accounts", 0, encode(accounts));
   const std::string cut_after_seven_bytes(1, '\6');
   std::size_t number = 0;

@@ -121,8 +121,13 @@ inline std::vector<MessageBody> sample_node_bodies() {
       ClusterAssignment{.cluster_id = "c1",
                         .mode = ConsistencyMode::dual_write,
                         .membership = sample_membership()},
-      SnapshotRequest{
-          .token = 1, .name = "s1", .at_least = 2, .offset = 3, .max_bytes = 4, .compressed = true},
+      SnapshotRequest{.token = 1,
+                      .name = "s1",
+                      .at_least = 2,
+                      .offset = 3,
+                      .max_bytes = 4,
+                      .compressed = true,
+                      .checksums = {5, 6}},
       SnapshotChunk{.token = 1,
                     .name = "s1",
                     .position = {.index = 5, .term = 6},
@@ -131,7 +136,7 @@ inline std::vector<MessageBody> sample_node_bodies() {
                     .offset = 10,
                     .compressed = true,
                     .bytes = std::string("\0\1\2", 3)},
-      SnapshotChunk{.token = 1, .refusal = sample_error(), .name = "s1"},
+      SnapshotChunk{.token = 1, .refusal = sample_error(), .name = "s1", .omitted = {0, 2}},
       RepairContent{.term = 5, .why = "w"},
   };
 }
@@ -152,7 +157,7 @@ inline std::vector<MessageBody> sample_calls() {
            TransferCall{.to = "n2"}, MemberCall{.member = member, .remove = true},
            OutcomeCall{.key = "k"}, RestoreCall{{.offset = 1, .bytes = std::string("\0x", 2)}},
            RestoreCall{{.end = RestoreEnd{.token = {1, 2}, .total_bytes = 3, .digest = {4, 5}}}},
-           AccountsCall{.accounts = "a"}, KnownAccountsCall{}}) {
+           AccountsCall{.accounts = "a"}, KnownAccountsCall{.version = 3}}) {
     bodies.push_back(Call{.id = 1,
                           .term = 2,
                           .timeout_us = -3,

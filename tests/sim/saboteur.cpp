@@ -95,6 +95,19 @@ void World::corrupt_one() {
   trace(host.config.id + " will store a wrong row");
 }
 
+// Takes the bytes from a snapshot that some node lends, which is often the right one, and spoils or
+// shortens some guesses.
+std::string World::guess_snapshot(std::uint64_t offset, std::size_t bytes) {
+  for (const auto& host : hosts_) {
+    if (host->files.size_of("db.lent").value_or(0) <= offset) continue;
+    std::string guess = host->files.content("db.lent").substr(offset, bytes);
+    if (offset / bytes % 4 == 1) guess.front() ^= 1;
+    if (offset / bytes % 4 == 2) guess.pop_back();
+    return guess;
+  }
+  return {};
+}
+
 void World::crash_some() {
   const bool leader_only = scheduler_.random.chance(400);
   const bool all = scheduler_.random.chance(100);

@@ -17,18 +17,21 @@ class SimEngine final : public MemoryEngine {
  public:
   // `before_prepare` gets every batch before it is prepared, and `may_extend` decides whether
   // transactions may be added to one. `on_changes` gets all changes of a prepared batch.
-  // `before_apply` gets the changes for the copy, accumulated part by part.
+  // `before_apply` gets the changes for the copy, accumulated part by part. `guess` stands for
+  // guess_snapshot().
   SimEngine(std::shared_ptr<MemoryDisk> content, SimDisk& disk,
             std::function<void(const Batch&)> before_prepare,
             std::function<bool(const Batch&)> may_extend,
             std::function<void(std::string_view)> on_changes,
-            std::function<void(std::string_view)> before_apply)
+            std::function<void(std::string_view)> before_apply,
+            std::function<std::string(std::uint64_t, std::size_t)> guess)
       : MemoryEngine(std::move(content)),
         disk_(disk),
         before_prepare_(std::move(before_prepare)),
         may_extend_(std::move(may_extend)),
         on_changes_(std::move(on_changes)),
-        before_apply_(std::move(before_apply)) {}
+        before_apply_(std::move(before_apply)),
+        guess_(std::move(guess)) {}
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override {
     before_prepare_(batch);
@@ -58,6 +61,10 @@ class SimEngine final : public MemoryEngine {
     return std::nullopt;
   }
 
+  std::string guess_snapshot(std::uint64_t offset, std::size_t bytes) const override {
+    return guess_(offset, bytes);
+  }
+
   // Its readers take every query for a fast one.
   Result<std::unique_ptr<Reader>> open_reader() override;
 
@@ -83,6 +90,7 @@ class SimEngine final : public MemoryEngine {
   std::function<bool(const Batch&)> may_extend_;
   std::function<void(std::string_view)> on_changes_;
   std::function<void(std::string_view)> before_apply_;
+  std::function<std::string(std::uint64_t, std::size_t)> guess_;
   // All parts so far of the open batch, and of the one that is held.
   std::string changes_;
   std::string held_changes_;

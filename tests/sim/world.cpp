@@ -163,7 +163,10 @@ void World::start(Host& host) {
            host.disk, host.files, [this, &host](const Batch& batch) { see_prepare(host, batch); },
            [this, &host](const Batch& batch) { return see_extension(host, batch); },
            [this, &host](std::string_view changes) { see_changes(host, changes); },
-           [this, &host](std::string_view changes) { see_apply(host, changes); }),
+           [this, &host](std::string_view changes) { see_apply(host, changes); },
+           [this](std::uint64_t offset, std::size_t bytes) {
+             return guess_snapshot(offset, bytes);
+           }),
        .log = std::move(log),
        .snapshots = std::move(snapshots),
        .consensus = *host.consensus,

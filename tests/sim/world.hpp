@@ -237,6 +237,7 @@ class World {
   void pause_one();
   void fill_disk();
   void corrupt_one();
+  std::string guess_snapshot(std::uint64_t offset, std::size_t bytes);
   void hunt(Host& leader);
   void strike(Host& leader);
   void calm_down();

@@ -4,6 +4,7 @@
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
 
+#include "core/accounts.hpp"
 #include "core/storage/file.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/sqlite/connection/connection.hpp"
@@ -17,9 +18,11 @@ CREATE TABLE state (            -- there is one row
   id INTEGER NOT NULL,          -- _cluster_meta.state_id of the database
   applied_index INTEGER NOT NULL,
   membership TEXT NOT NULL,     -- one line for each member: id, instance, flags, peer address
-  checkpoint BLOB NOT NULL      -- the entry as of which the checksums are stored
+  checkpoint BLOB NOT NULL,     -- the entry as of which the checksums are stored
+  accounts_version INTEGER NOT NULL
 );
-CREATE TABLE accounts (bytes BLOB NOT NULL);
+CREATE TABLE users (key TEXT PRIMARY KEY, record BLOB NOT NULL) WITHOUT ROWID;
+CREATE TABLE tokens (key TEXT PRIMARY KEY, record BLOB NOT NULL) WITHOUT ROWID;
 CREATE TABLE outcomes (
   key TEXT PRIMARY KEY,         -- an Idempotency-Key
   expires_us INTEGER NOT NULL,  -- by _cluster_meta.elapsed_us
@@ -59,6 +62,38 @@ std::string encode(const Checkpoint& checkpoint) {
   return out.take();
 }
 
+std::vector<std::string> records_in(SQLite::Database& database, const std::string& table) {
+  std::vector<std::string> records;
+  SQLite::Statement rows(database, "SELECT record FROM " + table + " ORDER BY key");
+  while (rows.executeStep()) records.push_back(rows.getColumn(0).getString());
+  return records;
+}
+
+template <typename Account>
+void store_records(SQLite::Database& database, const std::string& table,
+                   const std::map<std::string, std::optional<Account>>& changed) {
+  if (changed.empty()) return;
+  RawStatement replace(database.getHandle(), "REPLACE INTO " + table + " VALUES (?, ?)");
+  RawStatement remove(database.getHandle(), "DELETE FROM " + table + " WHERE key = ?");
+  for (const auto& [key, account] : changed) {
+    const std::string record = account ? encode(*account) : "";
+    RawStatement& statement = account ? replace : remove;
+    statement.bind(1, std::string_view(key));
+    if (account) statement.bind(2, BlobView{record});
+    statement.run();
+  }
+}
+
+void store_accounts(SQLite::Database& database, std::string_view encoded) {
+  const auto change = decode_accounts_change(encoded);
+  if (!change) throw_damage("a change of the users and tokens cannot be read");
+  if (change->is_whole) database.exec("DELETE FROM users; DELETE FROM tokens");
+  store_records(database, "users", change->users);
+  store_records(database, "tokens", change->tokens);
+  database.exec("UPDATE state SET accounts_version = " +
+                std::to_string(as_signed(change->version)));
+}
+
 }  // namespace
 
 std::filesystem::path state_file_of(const std::filesystem::path& database) {
@@ -75,7 +110,7 @@ Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint6
   database.exec("PRAGMA journal_mode = OFF; BEGIN");
   database.exec(kCreate);
   database.exec("PRAGMA user_version = " + format + "; PRAGMA application_id = " + format);
-  database.exec("INSERT INTO state VALUES (" + std::to_string(as_signed(id)) + ", 0, '', x'')");
+  database.exec("INSERT INTO state VALUES (" + std::to_string(as_signed(id)) + ", 0, '', x'', 0)");
   database.exec("COMMIT");
   return sync_directory(directory_of(file));
 }
@@ -105,8 +140,13 @@ void StateDatabase::load(ClusterMeta& meta) {
       parse_membership(database_.execAndGet("SELECT membership FROM state").getString());
   if (!membership) throw_damage("the state database has no valid list of members");
   meta.membership = std::move(*membership);
-  SQLite::Statement accounts(database_, "SELECT bytes FROM accounts");
-  meta.accounts = accounts.executeStep() ? accounts.getColumn(0).getString() : "";
+  const std::uint64_t version = number_in(database_, "SELECT accounts_version FROM state");
+  meta.accounts.clear();
+  if (version == 0) return;
+  meta.accounts =
+      join_accounts(version, records_in(database_, "users"), records_in(database_, "tokens"));
+  if (!decode_accounts_change(meta.accounts))
+    throw_damage("the state database has damaged users or tokens");
 }
 
 Checkpoint StateDatabase::checkpoint() {
@@ -194,12 +234,7 @@ void StateDatabase::store(std::uint64_t index, std::int64_t now_us, const MetaCh
     update.bind(1, to_text(*change.membership));
     update.exec();
   }
-  if (change.accounts) {
-    RawStatement update(database_.getHandle(),
-                        "REPLACE INTO accounts (rowid, bytes) VALUES (1, ?)");
-    update.bind(1, BlobView{*change.accounts});
-    update.run();
-  }
+  if (change.accounts) store_accounts(database_, *change.accounts);
   if (change.outcomes.empty()) return;
   for (const KeyedOutcome& outcome : change.outcomes)
     store({.key = outcome.key, .expires_us = now_us + outcome.keep_us, .bytes = outcome.bytes});
