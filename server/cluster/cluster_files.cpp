@@ -41,7 +41,7 @@ fs::path closed_record(const NodeConfig& node) {
 // of its last change, which no program can set.
 std::string outside_of(const NodeConfig& node) {
   std::string text;
-  for (const char* suffix : {"", "-wal"}) {
+  for (const char* suffix : {"", "-wal", "-state", "-state-wal"}) {
     struct stat file{};
     if (::stat((node.database + suffix).c_str(), &file) != 0 || file.st_size == 0) continue;
     text += std::to_string(file.st_ino) + ' ' + std::to_string(file.st_size) + ' ' +

@@ -61,7 +61,9 @@ std::optional<FailedConstraint> failed_constraint(int sqlite_code, std::string_v
 }
 
 Error make_error(int sqlite_code, const std::string& message) {
-  const ErrorCode code = error_code_of(sqlite_code);
+  // SQLite has no code for a header whose schema format it does not know.
+  const ErrorCode code =
+      message == "unsupported file format" ? ErrorCode::corrupt : error_code_of(sqlite_code);
   return Error{.code = code,
                .message = describe(code, message),
                .constraint = failed_constraint(sqlite_code, message)};
