@@ -39,7 +39,8 @@ add_executable(contract_tests
   sqlite/rollback_test.cpp
   sqlite/schema_test.cpp
   sqlite/self_damage_test.cpp
-  sqlite/stale_rows_test.cpp
+  sqlite/page_log_test.cpp
+  sqlite/page_damage_test.cpp
   sqlite/statement_test.cpp
 )
 target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 engine_main)

@@ -306,7 +306,7 @@ TEST_CASE("while a batch is held, prepare, execute and restore are refused") {
 TEST_CASE("commit without a prepared batch is refused, rollback is not") {
   for_every_replicated_engine([](const std::string& name) {
     TestEngine engine(name);
-    CHECK_FALSE(engine->commit_at({1, 1}).has_value());
+    CHECK_FALSE(engine->commit({}).has_value());
     engine->rollback();
     engine.apply({kCreate});
   });

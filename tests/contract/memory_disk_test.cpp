@@ -17,7 +17,7 @@ std::string apply(MemoryEngine& engine, const std::string& sql, std::uint64_t in
   PreparedBatch prepared = expect_value(prepare_batch(engine, batch({sql}), {}));
   REQUIRE(prepared.outcome().transactions[0].has_value());
   const std::vector<std::string> changes = take_changes(prepared);
-  REQUIRE(expect_value(prepared.commit({index, 1})));
+  apply_changes(engine, changes, {index, 1});
   return changes.front();
 }
 
@@ -74,14 +74,14 @@ TEST_CASE("injected faults fail the operation and change nothing") {
     const Digest digest = engine.get_digest();
     Result<PreparedBatch> prepared = prepare_batch(engine, batch({"CREATE TABLE t (a)"}), {});
     CHECK(prepared.has_value() == (failing != "prepare"));
-    if (failing == "commit") CHECK(prepared->commit({1, 1}).error().code == ErrorCode::disk_full);
+    if (failing == "commit") CHECK(engine.commit({}).error().code == ErrorCode::disk_full);
     CHECK(engine.flush().has_value() == (failing != "flush"));
     CHECK(engine.get_version() == before);
     CHECK(engine.get_digest() == digest);
   }
 }
 
-TEST_CASE("a row that was stored wrongly is noticed whenever it changes") {
+TEST_CASE("a row that was stored wrongly shows in the content, and not in the digest") {
   const auto disk = std::make_shared<MemoryDisk>();
   MemoryEngine sound(std::make_shared<MemoryDisk>());
   MemoryEngine corrupt(disk);
@@ -91,9 +91,7 @@ TEST_CASE("a row that was stored wrongly is noticed whenever it changes") {
                                 "UPDATE t SET a = 2", "UPDATE t SET a = 3"}) {
     disk->corrupt_next_batch = index == 1;
     const std::string changes = apply(sound, sql, ++index);
-    const Differences differences = expect_value(corrupt.apply(changes));
-    CHECK(differences.rows == (index >= 3 ? 1 : 0));
-    REQUIRE(expect_value(corrupt.commit_at({index, 1}, {})));
+    apply_changes(corrupt, {changes}, {index, 1});
     const bool is_equal =
         expect_value(expect_value(corrupt.open_content_reader())->content_digest()) ==
         expect_value(expect_value(sound.open_content_reader())->content_digest());

@@ -76,6 +76,12 @@ std::vector<std::string> take_changes(PreparedBatch& prepared, std::size_t part_
   return parts;
 }
 
+void apply_changes(ReplicatedEngine& engine, const std::vector<std::string>& parts,
+                   Position position, const MetaChange& change) {
+  for (const std::string& part : parts) expect_ok(engine.apply(part));
+  expect_ok(engine.commit_at(position, change));
+}
+
 BatchOutcome TestDatabase::apply(const Batch& batch) {
   BatchOutcome outcome = expect_value(any_engine().prepare(batch, {}));
   for (const auto& done : outcome.transactions) {
@@ -196,17 +202,9 @@ void TestEngine::reopen() {
 
 void TestEngine::commit(PreparedBatch prepared, Position position, const MetaChange& change) {
   const std::vector<std::string> changes = take_changes(prepared);
-  const bool is_committed = expect_value(prepared.commit(position, change));
-  const auto follow = [&](ReplicatedEngine& engine) {
-    for (const std::string& part : changes) {
-      const Differences differences = expect_value(engine.apply(part));
-      INFO(differences.first);
-      CHECK(differences.rows == 0);
-    }
-    REQUIRE(expect_value(engine.commit_at(position, change)));
-  };
-  if (!is_committed) follow(*engine_);
-  if (follower_) follow(*follower_);
+  for (ReplicatedEngine* const engine : {engine_.get(), follower_.get()}) {
+    if (engine != nullptr) apply_changes(*engine, changes, position, change);
+  }
 }
 
 BatchOutcome TestEngine::apply(const Batch& batch) {

@@ -169,8 +169,11 @@ void for_every_replicated_engine(Body&& body) {
   }
 }
 
-// Returns all changes of a prepared batch. After that, a held batch can be committed.
+// Returns all changes of a prepared batch, which seals it.
 std::vector<std::string> take_changes(PreparedBatch& prepared, std::size_t part_bytes = 1'000'000);
+
+void apply_changes(ReplicatedEngine& engine, const std::vector<std::string>& parts,
+                   Position position, const MetaChange& change = {});
 
 }  // namespace quorate::testing
 

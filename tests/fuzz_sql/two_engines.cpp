@@ -68,9 +68,8 @@ class TwoEngines {
     // A leader that has lost its term discards the batch, and may receive the same changes from the
     // next leader.
     const bool is_given_up = chance % 7 == 0;
-    if (is_given_up) leader.rollback();
-    if (is_given_up || !take(prepared.commit(position, change), "commit"))
-      apply(leader, parts, position, change);
+    if (is_given_up) leader.drop_draft();
+    apply(leader, parts, position, change);
     apply(*engines_[1 - leader_], parts, position, change);
     return outcomes;
   }
@@ -148,12 +147,8 @@ class TwoEngines {
 
   static void apply(ReplicatedEngine& engine, const std::vector<std::string>& parts,
                     Position position, const MetaChange& change) {
-    for (const std::string& part : parts) {
-      const Differences differences = take(engine.apply(part), "apply");
-      if (differences.rows != 0) throw Finding{"difference", differences.first};
-    }
-    if (!take(engine.commit_at(position, change), "commit of what was applied"))
-      throw Finding{"node_down", "what was applied cannot be committed"};
+    for (const std::string& part : parts) take(engine.apply(part), "apply");
+    take(engine.commit_at(position, change), "commit of what was applied");
   }
 
   ContentDigest digest(std::size_t place) {

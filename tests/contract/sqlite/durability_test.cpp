@@ -114,6 +114,10 @@ TEST_CASE("sqlite: a database file that is older than its write-ahead log is not
     engine.apply({"INSERT INTO other VALUES (1)"});
     fs::copy_file(with_suffix(engine.file(), "-wal"), with_suffix(copy, "-wal"),
                   fs::copy_options::overwrite_existing);
+    for (const char* suffix : {"-state", "-state-wal"}) {
+      fs::copy_file(with_suffix(engine.file(), suffix), with_suffix(copy, suffix),
+                    fs::copy_options::overwrite_existing);
+    }
     const auto copied = expect_value(open_engine("sqlite", {.uri = copy.string()}));
     CHECK(copied->check_health().has_value() == !waits);
   }
@@ -133,7 +137,7 @@ TEST_CASE("sqlite: another program's checkpoint is no change, and hides none") {
     engine.apply({"INSERT INTO t VALUES (2)"});
     write_from_outside(engine.file(), "INSERT INTO t VALUES (3); " + checkpoint);
     CHECK(engine->prepare({}, {}).error().code == ErrorCode::quarantined);
-    engine.reopen();
+    expect_ok(engine->trust_content());
   }
 }
 
@@ -164,7 +168,7 @@ TEST_CASE(
   REQUIRE(sqlite3_open(engine.file().c_str(), &other) == SQLITE_OK);
   REQUIRE(sqlite3_exec(other, "BEGIN IMMEDIATE; INSERT INTO t VALUES (1)", nullptr, nullptr,
                        nullptr) == SQLITE_OK);
-  CHECK(engine->prepare({}, {}).error().code == ErrorCode::io_error);
+  CHECK(engine->commit_at({2, 1}).error().code == ErrorCode::io_error);
   REQUIRE(sqlite3_exec(other, "COMMIT", nullptr, nullptr, nullptr) == SQLITE_OK);
   REQUIRE(sqlite3_close(other) == SQLITE_OK);
   CHECK(engine->prepare({}, {}).error().code == ErrorCode::quarantined);
@@ -174,7 +178,7 @@ TEST_CASE(
 fs::path cut_power(const TestEngine& engine, const std::string& name) {
   const fs::path directory = engine.directory() / name;
   fs::create_directory(directory);
-  for (const char* suffix : {"", "-wal"}) {
+  for (const char* suffix : {"", "-wal", "-state", "-state-wal"}) {
     const fs::path file = engine.file().string() + suffix;
     if (fs::exists(file)) fs::copy_file(file, directory / file.filename());
   }
@@ -197,8 +201,9 @@ TEST_CASE("sqlite: after a power cut the content is as of a committed position")
   }
   for (std::size_t i = 0; i < cuts.size(); ++i) {
     const auto opened = expect_value(open_engine("sqlite", {.uri = cuts[i].string()}));
-    CHECK(opened->get_version().index == i + 1);
-    CHECK(opened->get_digest() == digests[i]);
+    const ClusterMeta meta = expect_value(opened->read_meta()).value();
+    CHECK(meta.applied.index == i + 1);
+    CHECK(meta.digest == digests[i]);
     Query query;
     query.sql = "SELECT count(*) FROM t WHERE a = 1";
     const QueryResult result = expect_value(expect_value(opened->open_reader())->query(query));
@@ -215,7 +220,7 @@ TEST_CASE("sqlite: a log whose end is torn gives an earlier position") {
   log += "-wal";
   fs::resize_file(log, fs::file_size(log) - 2'000);
   const auto opened = expect_value(open_engine("sqlite", {.uri = cut.string()}));
-  CHECK(opened->get_version().index == 5);
+  CHECK(opened->missing_entries().last == 5);
   expect_ok(opened->check_health());
 }
 
@@ -313,14 +318,6 @@ TEST_CASE("sqlite: a restore that a crash has interrupted is done again") {
   const fs::path adopted = target.file().string() + ".restore";
   SUBCASE("before anything was changed") {
     fs::create_hard_link(snapshot, adopted);
-  }
-  SUBCASE("with the change of its identity in the -wal only") {
-    fs::create_hard_link(snapshot, adopted);
-    const fs::path elsewhere = target.directory() / "elsewhere";
-    fs::copy_file(snapshot, elsewhere);
-    const auto other = expect_value(open_engine("sqlite", {.uri = elsewhere.string()}));
-    expect_ok(other->write_meta(test_meta("n2")));
-    fs::copy_file(elsewhere.string() + "-wal", adopted.string() + "-wal");
   }
   SUBCASE("with another snapshot") {
     std::ofstream(adopted) << "of an earlier attempt";

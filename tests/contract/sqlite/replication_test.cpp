@@ -129,10 +129,8 @@ TEST_CASE("sqlite: names that hide the row id") {
        "DELETE FROM t WHERE b = 1"});
   run({"CREATE TABLE t (rowid, oid, _rowid_, id INTEGER PRIMARY KEY)",
        "INSERT INTO t VALUES (1, 1, 1, 7), (1, 1, 1, 9)", "DELETE FROM t WHERE id = 7"});
-  TestEngine engine("sqlite");
-  CHECK(engine.failure("CREATE TABLE t (rowid, oid, _rowid_)").code == ErrorCode::forbidden_sql);
-  engine.apply({"CREATE TABLE t (rowid, oid, b)"});
-  CHECK(engine.failure("ALTER TABLE t RENAME b TO _rowid_").code == ErrorCode::forbidden_sql);
+  run({"CREATE TABLE t (rowid, oid, _rowid_)", "INSERT INTO t VALUES (1, 1, 1), (1, 1, 2)",
+       "DELETE FROM t WHERE _rowid_ = 1"});
 }
 
 TEST_CASE("sqlite: columns that were added, renamed and dropped between changes") {
@@ -298,7 +296,7 @@ TEST_CASE("sqlite: row ids that SQLite draws by chance") {
        "INSERT INTO t VALUES (random()), (randomblob(9)), (CURRENT_TIMESTAMP)"});
 }
 
-TEST_CASE("sqlite: statistics are each node's own") {
+TEST_CASE("sqlite: statistics are replicated") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (a, b)", "CREATE INDEX i ON t (a)", "INSERT INTO t VALUES (1, 2)",
                 "ANALYZE", "INSERT INTO sqlite_stat1 VALUES ('t', 'i', '9 9')",
@@ -341,8 +339,7 @@ TEST_CASE("sqlite: what a failed transaction has defined is gone on all nodes") 
   CHECK(engine.value("SELECT count(*) FROM t") == integer(7));
 }
 
-TEST_CASE(
-    "sqlite: large changes go along in parts, and those before a definition wait on the disk") {
+TEST_CASE("sqlite: large changes go along in parts") {
   TestEngine engine("sqlite");
   run_together(engine,
                {"CREATE TABLE t (a INTEGER PRIMARY KEY, v)",
