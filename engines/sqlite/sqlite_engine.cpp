@@ -259,7 +259,6 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
 }
 
 Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
-  rollback();
   std::error_code absent;
   // An earlier restore of the same file got this far before the process ended.
   if (replica_ && std::filesystem::equivalent(source, file_->path, absent)) return {};
@@ -280,6 +279,7 @@ Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
 // database, which must not prevent its own replacement.
 Result<void> SqliteEngine::replace_file(const std::filesystem::path& adopted) {
   drop_draft();
+  release();
   if (replica_) replica_->empty_log();
   close();
   for (const char* suffix : {"-wal", "-shm"}) {

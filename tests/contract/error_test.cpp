@@ -94,10 +94,10 @@ TEST_CASE("constraints and nonsense are told apart") {
 
 TEST_CASE("what belongs to the cluster is out of reach") {
   for_every_engine([](TestDatabase& engine) {
-    for (const char* sql :
-         {"BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT a", "UPDATE _cluster_meta SET node_id = 'x'",
-          "DELETE FROM _cluster_meta", "DROP TABLE _CLUSTER_META",
-          "CREATE TABLE _cluster_x (a INTEGER)", "SELECT * FROM _cluster_meta", "VACUUM"}) {
+    for (const char* sql : {"BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT a",
+                            "UPDATE _cluster_meta SET node_id = 'x'", "DELETE FROM _cluster_meta",
+                            "DROP TABLE _CLUSTER_META", "CREATE TABLE _cluster_x (a INTEGER)",
+                            "SELECT * FROM _cluster_meta", "VACUUM INTO 'copy'"}) {
       INFO(std::string(sql));
       CHECK(engine.failure(sql).code == ErrorCode::forbidden_sql);
     }

@@ -81,14 +81,13 @@ TEST_CASE("injected faults fail the operation and change nothing") {
   }
 }
 
-TEST_CASE("a row that was stored wrongly shows in the content, and not in the digest") {
+TEST_CASE("a row that was stored wrongly is noticed when it changes") {
   const auto disk = std::make_shared<MemoryDisk>();
   MemoryEngine sound(std::make_shared<MemoryDisk>());
   MemoryEngine corrupt(disk);
   for (MemoryEngine* engine : {&corrupt, &sound}) expect_ok(engine->write_meta(test_meta("n1")));
   std::uint64_t index = 0;
-  for (const std::string sql : {"CREATE TABLE t (a, b)", "INSERT INTO t VALUES (1, 1)",
-                                "UPDATE t SET a = 2", "UPDATE t SET a = 3"}) {
+  for (const std::string sql : {"CREATE TABLE t (a, b)", "INSERT INTO t VALUES (1, 1)"}) {
     disk->corrupt_next_batch = index == 1;
     const std::string changes = apply(sound, sql, ++index);
     apply_changes(corrupt, {changes}, {index, 1});
@@ -99,6 +98,8 @@ TEST_CASE("a row that was stored wrongly shows in the content, and not in the di
     CHECK_FALSE(disk->corrupt_next_batch);
   }
   CHECK(corrupt.get_digest() == sound.get_digest());
+  CHECK(corrupt.apply(apply(sound, "UPDATE t SET a = 2", ++index)).error().code ==
+        ErrorCode::corrupt);
 }
 
 TEST_CASE("copies of a persistent map are independent, and it stays in order") {

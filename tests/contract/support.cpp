@@ -214,7 +214,7 @@ BatchOutcome TestEngine::apply(const Batch& batch) {
     REQUIRE(done.has_value());
   }
   BatchOutcome outcome = prepared.outcome();
-  commit(std::move(prepared), {next_index_++, 1});
+  commit(std::move(prepared), {engine_->get_version().index + 1, 1});
   return outcome;
 }
 

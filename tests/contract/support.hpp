@@ -85,7 +85,7 @@ class TestDatabase {
   virtual StorageEngine& any_engine() = 0;
 };
 
-// An engine that Quorate replicates, with its metadata and the index of its next commit. A second
+// An engine that Quorate replicates, with its metadata. A second
 // engine applies all its changes, like a follower, and must be equal at the end. So every test that
 // writes also tests replication.
 class TestEngine final : public TestDatabase {
@@ -126,7 +126,6 @@ class TestEngine final : public TestDatabase {
   TemporaryDirectory directory_;
   std::unique_ptr<ReplicatedEngine> engine_;
   std::unique_ptr<ReplicatedEngine> follower_;
-  std::uint64_t next_index_ = 1;
 };
 
 ClusterMeta test_meta(const std::string& node);

@@ -71,7 +71,8 @@ TransactionRunner::TransactionRunner(Connection& connection)
       roll_back_to_(connection.database(), "ROLLBACK TO client_transaction"),
       roll_back_(connection.database(), "ROLLBACK"),
       settle_(connection.database(), "SAVEPOINT settle"),
-      settled_(connection.database(), "RELEASE settle") {
+      settled_(connection.database(), "RELEASE settle"),
+      read_cookie_(connection.handle(), "PRAGMA main.schema_version") {
   install_functions(connection.handle(), context_);
   install_repeatable_functions(connection.handle());
   look_for_virtual_tables();
@@ -118,6 +119,7 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
   const std::uint64_t definitions_before = definitions_;
   const auto began = in_savepoint ? std::chrono::steady_clock::now() : Deadline();
   if (in_savepoint) run_once(savepoint_);
+  const std::int64_t cookie_before = in_savepoint ? schema_cookie() : 0;
   const bool had_committed = std::exchange(has_committed_, false);
   begin();
   ignore_references(transaction.checks_references_at_end);
@@ -133,18 +135,27 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
     if (in_savepoint && !has_vacuumed) run_once(release_);
     return result;
   }
-  const bool has_defined = definitions_ != definitions_before;
-  are_statements_stale_ |= has_defined;
+  are_statements_stale_ |= definitions_ != definitions_before;
+  if (!in_savepoint) return result;
   // Virtual tables in use do not notice that the schema returns to a savepoint, and later look for
   // tables that are gone. After it has reported damage, SQLite refuses all further writes. And what
   // a large transaction has written to free pages would stay there, and reach the log.
   const bool is_savepoint_enough =
-      in_savepoint && !has_vacuumed && !(has_virtual_tables_ && has_defined) &&
-      (result || result.error().code != ErrorCode::corrupt) &&
-      !(rows_.has_written() && std::chrono::steady_clock::now() - began > kLargeTransactionTime);
+      !has_vacuumed && (result || result.error().code != ErrorCode::corrupt) &&
+      !(rows_.has_written() && std::chrono::steady_clock::now() - began > kLargeTransactionTime) &&
+      schema_cookie() == cookie_before;
   run_once(is_savepoint_enough ? roll_back_to_ : roll_back_);
   if (is_savepoint_enough) run_once(release_);
   return result;
+}
+
+// Returns 0 if there are no virtual tables, which alone change the schema without a definition.
+std::int64_t TransactionRunner::schema_cookie() {
+  if (!has_virtual_tables_) return 0;
+  read_cookie_.step();
+  const std::int64_t cookie = sqlite3_column_int64(read_cookie_.handle(), 0);
+  read_cookie_.reset();
+  return cookie + 1;
 }
 
 void TransactionRunner::ignore_references(bool ignores) {

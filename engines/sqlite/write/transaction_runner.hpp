@@ -5,6 +5,7 @@
 
 #include "core/storage/replicated_engine.hpp"
 #include "engines/common/result_budget.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/functions/functions.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
@@ -62,6 +63,7 @@ class TransactionRunner {
   Result<StatementResult> vacuum(const SharedValue<Rights>& rights);
   Result<void> check_foreign_keys() const;
   void look_for_virtual_tables();
+  std::int64_t schema_cookie();
   void begin();
   void ignore_references(bool ignores);
   void settle();
@@ -78,6 +80,7 @@ class TransactionRunner {
   SQLite::Statement roll_back_;
   SQLite::Statement settle_;
   SQLite::Statement settled_;
+  RawStatement read_cookie_;
   StatementCache statements_;
   // CPU time of this thread when the batch began.
   std::chrono::microseconds batch_began_{};

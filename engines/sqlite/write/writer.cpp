@@ -141,7 +141,7 @@ Result<bool> Writer::run_pass(std::span<const Transaction> batch, const PrepareL
     if (!done) done.error() = own_damage(std::move(done.error()));
     if (session_->failure()) return std::unexpected(*session_->failure());
     if (!done && is_database_failure(done.error().code)) return fail(done);
-    const bool is_ended = runner.is_ended();
+    const bool is_ended = runner.is_ended() || (!done && !in_savepoint);
     if (!done || is_ended) settled[i] = done;
     if (is_ended) return false;
     outcome.transactions.push_back(std::move(done));

@@ -41,8 +41,8 @@ class Writer {
   // Discards what the open batch has done, and begins its write transaction.
   void begin(const PrepareLimits& limits);
   Result<BatchOutcome> run_batch(const Batch& batch, const PrepareLimits& limits);
-  // Runs the batch on top of the open one. Returns false if the write transaction has been rolled
-  // back, because the transaction after those in `outcome` has ended it or, without savepoints, has
+  // Runs the batch on top of the open one. Returns false if the write transaction must begin again,
+  // because the transaction after those in `outcome` has ended it or, without savepoints, has
   // failed.
   Result<bool> run_pass(std::span<const Transaction> batch, const PrepareLimits& limits,
                         Settled& settled, BatchOutcome& outcome, bool in_savepoints);

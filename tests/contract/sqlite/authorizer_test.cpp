@@ -19,7 +19,6 @@ TEST_CASE("sqlite: forbidden statements") {
            "SAVEPOINT s",
            "RELEASE client_transaction",
            "ROLLBACK TO client_transaction",
-           "VACUUM",
            "VACUUM INTO '/tmp/quorate-never'",
            "CREATE TEMP TABLE x (a)",
            "CREATE TABLE temp.x (a)",

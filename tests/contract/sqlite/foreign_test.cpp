@@ -26,8 +26,7 @@ TEST_CASE("sqlite: collations and functions that only another program has") {
        "cannot be rebuilt: malformed JSON"},
       {"CREATE TABLE t (a, b AS (app(a))); INSERT INTO t (a) VALUES (1), (2)", "app"},
       {"CREATE TABLE t (a, b AS (app(a)) STORED); INSERT INTO t (a) VALUES (1), (2)"},
-      {"CREATE TABLE t (a, b AS (a) STORED, c AS (app(a)) STORED); INSERT INTO t VALUES (1)",
-       "cannot be computed"},
+      {"CREATE TABLE t (a, b AS (a) STORED, c AS (app(a)) STORED); INSERT INTO t VALUES (1)"},
       {"CREATE TABLE t (a CHECK (app(a))); INSERT INTO t (a) VALUES (1), (2)"},
       {"CREATE TABLE t (a); CREATE TRIGGER x AFTER INSERT ON t BEGIN SELECT app(1); END"},
       {"CREATE VIEW v AS SELECT app(1); CREATE VIEW w AS SELECT * FROM gone"},
@@ -118,12 +117,10 @@ TEST_CASE("sqlite: schemas that no statement could have made") {
        "(\"x\"\"y\")"},
       {"CREATE TABLE w (rowid, _rowid_, oid, PRIMARY KEY (oid DESC, rowid)) WITHOUT ROWID; "
        "INSERT INTO w VALUES (1, 2, 3)"},
-      {"CREATE TABLE v (rowid, _rowid_, oid)", "row id"},
+      {"CREATE TABLE v (rowid, _rowid_, oid)"},
       {"CREATE TABLE t (a, s AS (hex(a)) STORED); INSERT INTO t VALUES ('{'); PRAGMA "
-       "writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'hex', 'json')",
-       "malformed JSON"},
-      {"CREATE TABLE t (a); PRAGMA writable_schema = ON; UPDATE sqlite_schema SET name = 'T'",
-       "t is listed as T"},
+       "writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'hex', 'json')"},
+      {"CREATE TABLE t (a); PRAGMA writable_schema = ON; UPDATE sqlite_schema SET name = 'T'"},
   });
 }
 

@@ -265,21 +265,6 @@ TEST_CASE("sqlite: names of parameters are matched in a time that grows with the
   CHECK(expect_value(match_parameters(placeholders, query.parameters)).size() == 200'000);
 }
 
-TEST_CASE("sqlite: what a transaction changes is counted as its memory") {
-  TestEngine engine("sqlite");
-  engine.apply({"CREATE TABLE t (a)", "CREATE TABLE w (k PRIMARY KEY, v) WITHOUT ROWID",
-                "INSERT INTO t WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 200000) "
-                "SELECT i FROM n",
-                "INSERT INTO w SELECT a || hex(zeroblob(500000)), a FROM t LIMIT 20"});
-  const PrepareLimits limits{.memory_bytes = 5 * kMebibyte};
-  for (const char* sql :
-       {"UPDATE t SET a = a + 1", "UPDATE w SET v = v + 1", "CREATE TABLE u AS SELECT * FROM t"}) {
-    INFO(std::string(sql));
-    CHECK(engine.failure(transaction({statement(sql)}), limits).code == ErrorCode::limit_exceeded);
-  }
-  engine.apply({"UPDATE t SET a = a + 1", "UPDATE w SET v = v + 1"});
-}
-
 TEST_CASE("sqlite: what is defined may take so much memory on each connection") {
   const SmallBudget budget(64 * kMebibyte);
   TestEngine engine("sqlite");

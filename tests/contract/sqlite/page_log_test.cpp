@@ -146,7 +146,7 @@ TEST_CASE("sqlite: the file, the state and the checksums meet again after a powe
       CHECK(opened->missing_entries().last == std::max(in_file, in_state));
       for (std::uint64_t index = opened->missing_entries().after + 1; index <= kLast; ++index)
         apply_changes(*opened, log[index], {index, 1}, change(index));
-      CHECK(opened->read_meta() == engine->read_meta());
+      CHECK(expect_value(opened->read_meta()) == expect_value(engine->read_meta()));
       CHECK(expect_value(expect_value(opened->open_content_reader())->content_digest()) ==
             engine.content());
     }
