@@ -1,7 +1,7 @@
 openapi: 3.0.3
 info:
   title: Quorate
-  version: 0.2.0
+  version: 0.3.0
   description: |
     Quorate writes each SQL transaction atomically to several database nodes, and keeps serving when nodes fail.
 

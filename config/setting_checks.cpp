@@ -60,7 +60,8 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
     std::vector<std::string> files;
     if (!node.database.empty()) {
       files.push_back(node.database);
-      for (const char* suffix : {"-wal", "-shm", "-journal", ".closed"})
+      for (const char* suffix :
+           {"-wal", "-shm", "-journal", "-state", "-state-wal", "-state-shm", ".closed"})
         files.push_back(resolve(node.database) + suffix);
     }
     files.insert(files.end(), {node.log, node.log + ".reserve"});

@@ -33,6 +33,7 @@ add_library(quorate_core STATIC
   coordinator/shared_database_work.cpp
   coordinator/write_sequences.cpp
   growing_pool.cpp
+  node/base_sender.cpp
   node/call_handler.cpp
   node/checkpoints.cpp
   node/cluster_view.cpp
@@ -43,6 +44,7 @@ add_library(quorate_core STATIC
   node/content_verifier.cpp
   node/db_node.cpp
   node/db_node_opening.cpp
+  node/format_switch.cpp
   node/outcome_lookup.cpp
   node/held_batch.cpp
   node/log_applier.cpp
@@ -59,6 +61,7 @@ add_library(quorate_core STATIC
   node/snapshot_transfer.cpp
   node/space_keeper.cpp
   node/stall_watch.cpp
+  node/waiting_writes.cpp
   node/witness_node.cpp
   node/write_admission.cpp
   node/write_answers.cpp

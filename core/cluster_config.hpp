@@ -143,6 +143,8 @@ struct ClusterConfig {
   MemberConfig member;
   // dual_write proceeds without a data node that is gone, until that node has caught up.
   bool dual_write_degrade = false;
+  // Content in the format of release 0.2 is not converted, so it can only be read.
+  bool keeps_format = false;
   std::size_t reader_threads = usual_threads();
   CoreLimits limits;
   Timing timing;

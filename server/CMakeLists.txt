@@ -103,6 +103,7 @@ add_library(quorate_server STATIC
   backup/backup_watch.cpp
   backup/content_chain.cpp
   backup/directory_store.cpp
+  backup/restore_upload.cpp
   backup/s3_store.cpp
   cluster/cluster_files.cpp
   cluster/cluster_joining.cpp

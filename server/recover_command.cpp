@@ -53,7 +53,13 @@ void tell_what_is_next(const Recovered& recovered, std::ostream& out) {
 }
 
 int finish(const LocalCopy& kept, const std::vector<LocalCopy>& copies, std::ostream& out) {
-  const auto recovered = finish_recovery(kept, copies);
+  const Result<Index> dropped = trust_recovered_copy(kept.node);
+  if (dropped.value_or(0) != 0) {
+    out << "The last " << *dropped
+        << " of its log entries do not fit this copy, which was changed outside Quorate. They were "
+           "not applied.\n";
+  }
+  const Result<Recovered> recovered = dropped ? finish_recovery(kept, copies) : fail(dropped);
   if (!recovered) {
     return refuse(
         recovered.error().message +

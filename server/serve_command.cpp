@@ -23,6 +23,7 @@
 #include "server/access_options.hpp"
 #include "server/api/api.hpp"
 #include "server/api/trace_exporter.hpp"
+#include "server/backup/restore_upload.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
@@ -233,6 +234,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   }
   Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(config.cluster);
   if (!cluster) return report(cluster.error());
+  RestoreUpload::remove_leftovers(config.cluster);
   HttpMetrics metrics;
   const AuditLog audit(config.audit_log);
   Authenticator authenticator((*cluster)->database(), audit, std::move(*access));
@@ -282,7 +284,8 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   shut_down(services, **server, **cluster, config.http.timeouts.shutdown);
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();
-  // Destroyed before the server, because late responses still need the server's io_context.
+  // Ended before the server, because late responses still need the server's io_context.
+  services.restore_check = {};
   cluster->reset();
   spdlog::info("stopped");
   return EXIT_SUCCESS;

@@ -126,6 +126,8 @@ enum class Rule {
   bound_clock_steps,
   // A restored file replaces the data only on nodes that have all of it.
   restore_only_whole_files,
+  // The switch to pages waits until every member has announced a release that can read them.
+  switch_waits_for_all,
   // Reopening a log rewrites its last frame, which may never have reached the disk.
   rewrite_last_frame,
   // A node that has lost durable log entries does not vote with what is left.
@@ -195,6 +197,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::keep_outcomes_everywhere, "keep_outcomes_everywhere"},
     {Rule::bound_clock_steps, "bound_clock_steps"},
     {Rule::restore_only_whole_files, "restore_only_whole_files"},
+    {Rule::switch_waits_for_all, "switch_waits_for_all"},
     {Rule::rewrite_last_frame, "rewrite_last_frame"},
     {Rule::notice_lost_end, "notice_lost_end"},
     {Rule::allocate_before_accepting, "allocate_before_accepting"},

@@ -86,9 +86,9 @@ class Database {
   // Error: node_unavailable, if no node here has content that may be read.
   virtual void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) = 0;
 
-  // Sends a chunk of a database file to all data nodes, or the end of the file, which then replaces
-  // their content: see RestoreRecord. Errors: malformed_request (not a database), node_unavailable
-  // (chunks are missing).
+  // Sends a chunk of a base to all data nodes, or the end of it, which then replaces their content:
+  // see RestoreRecord. Errors: malformed_request (not a base), node_unavailable (chunks are
+  // missing).
   virtual void restore(RestoreRecord record, WriteOptions options,
                        Callback<std::uint64_t> done) = 0;
 

@@ -57,6 +57,7 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
       is_viewer || (peer != view.peers.end() && view.now - peer->second.last_contact < contact_us);
   node.detail = report.detail;
   node.disk_free_bytes = report.free_bytes;
+  node.version = report.version;
   if (member.witness) {
     if (leads) node.lag = view.commit - std::min(view.commit, node.match_index);
     node.state = leads ? state_of(report, node.lag, in_contact) : "unknown";
@@ -65,7 +66,6 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   const bool is_known = is_viewer || reported != view.reports.end();
   node.engine = report.engine;
   node.engine_version = report.engine_version;
-  node.version = report.version;
   node.applied_index = report.applied.index;
   node.digest = is_known ? to_string(report.digest) : "";
   node.url = report.api_url;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/node/entry_format.hpp"
+
 namespace quorate {
 namespace {
 
@@ -20,10 +22,15 @@ bool is_own_failure(ErrorCode code) {
   return code == ErrorCode::io_error || code == ErrorCode::disk_full;
 }
 
-Error refusal_of(Error error) {
-  if (is_own_failure(error.code)) return error;
-  return {.code = ErrorCode::malformed_request,
-          .message = "The file cannot be restored, and nothing was changed: " + error.message};
+std::vector<KeyedOutcome> outcomes_of(const RestoreEnd& end, const WriteReceipt& receipt) {
+  const IdempotencyKey key = key_of(end);
+  if (end.is_switch) {
+    const KeptOutcome quiet{.request = {.low = end.last_write}, .receipt = receipt};
+    return {{.key = std::string(kSwitchedKey), .keep_us = key.keep_us, .bytes = encode(quiet)}};
+  }
+  const std::string bytes = encode(KeptOutcome{.request = key.request, .receipt = receipt});
+  return {{.key = key.key, .keep_us = key.keep_us, .bytes = bytes},
+          {.key = std::string(kRestoredKey), .keep_us = key.keep_us, .bytes = bytes}};
 }
 
 }  // namespace
@@ -41,15 +48,20 @@ Result<bool> ContentRestore::has_all_of(const RestoreEnd& end) const {
 // All committed entries have been applied at this point, so missing chunks are not on their way.
 std::optional<Result<WriteReceipt>> ContentRestore::outcome_of(const RestoreRecord& record) const {
   if (!record.end) return std::nullopt;
+  if (!record.end->is_base) {
+    return fail(ErrorCode::malformed_request,
+                "The file was sent to a server of release 0.2, which cannot prepare it for this "
+                "cluster. Nothing was restored; send it to another server.");
+  }
   auto kept = outcomes_.outcome_under(key_of(*record.end));
   if (!kept) return fail(kept);
   if (*kept) return std::move(**kept);
   const auto is_whole = has_all_of(*record.end);
   if (!is_whole) return fail(is_whole);
   if (*is_whole) {
-    auto prepared = node_.options.snapshots->prepare_replacement(*node_.options.engine);
+    auto prepared = node_.options.snapshots->prepare_replacement();
     if (prepared) return std::nullopt;
-    return std::unexpected(refusal_of(std::move(prepared.error())));
+    return fail(prepared);
   }
   return fail(ErrorCode::node_unavailable,
               "Not all of the file has come to node " + node_.id() +
@@ -62,6 +74,10 @@ Result<bool> ContentRestore::apply(const RestoreRecord& record, const Entry& ent
     if (auto taken = take_chunk(record); !taken) return fail(taken);
     return false;
   }
+  if (!record.end->is_switch) {
+    if (auto fits = check_format(*node_.options.engine, !record.end->is_base); !fits)
+      return fail(fits);
+  }
   const auto is_whole = has_all_of(*record.end);
   if (!is_whole) return fail(is_whole);
   if (!*is_whole) {
@@ -72,7 +88,7 @@ Result<bool> ContentRestore::apply(const RestoreRecord& record, const Entry& ent
   const auto replaced = replace_content(entry, *record.end);
   if (replaced) return true;
   if (is_own_failure(replaced.error().code)) return fail(replaced);
-  // The leader was able to use the file, so this node is at fault.
+  // The sender was able to use the file, so this node is at fault.
   return fail(
       ErrorCode::quarantined,
       "Entry " + std::to_string(entry.index) +
@@ -111,22 +127,16 @@ void ContentRestore::maintain() {
 
 Result<void> ContentRestore::replace_content(const Entry& entry, const RestoreEnd& end) {
   node_.held.reset();
-  if (auto prepared = node_.options.snapshots->prepare_replacement(*node_.options.engine);
-      !prepared)
-    return prepared;
+  if (auto prepared = node_.options.snapshots->prepare_replacement(); !prepared) return prepared;
   auto meta = node_.options.engine->read_meta();
   if (!meta) return fail(meta);
   ClusterMeta next = **meta;
   next.applied = entry.position();
-  next.digest = chain(next.digest, end.digest);
-  const IdempotencyKey key = key_of(end);
-  const KeptOutcome outcome{
-      .request = key.request,
-      .receipt = {.index = entry.index, .term = entry.term, .mode = node_.mode}};
+  if (!end.is_switch) next.digest = chain(next.digest, end.digest);
+  const WriteReceipt receipt{.index = entry.index, .term = entry.term, .mode = node_.mode};
   return node_.options.snapshots->complete_replacement(
-      *node_.options.engine, next,
-      {{.key = key.key, .keep_us = key.keep_us, .bytes = encode(outcome)},
-       {.key = std::string(kRestoredKey), .keep_us = key.keep_us, .bytes = encode(outcome)}});
+      *node_.options.engine, next, outcomes_of(end, receipt),
+      end.is_base ? ContentFormat::pages : ContentFormat::rows);
 }
 
 }  // namespace quorate

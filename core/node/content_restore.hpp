@@ -1,10 +1,9 @@
-// Restores a database file on all data nodes. The file travels through the log in chunks, which
-// every data node stores beside its database. The last entry replaces the content on every node at
-// the same index: the file becomes a snapshot of that index, which is installed when the node is
-// reopened (SnapshotTransfer). So a majority has the file before the restore is committed, and a
-// node that misses chunks gets a snapshot from the others. The leader prepares the whole file
-// before it proposes the last entry, so a file that cannot be used is refused before anything
-// changes. A record with neither bytes nor end discards an unfinished file.
+// Replaces the content of all data nodes with a base. The base travels through the log in chunks,
+// which every data node stores beside its database. The last entry replaces the content on every
+// node at the same index: the base becomes a snapshot of that index, which is installed when the
+// node is reopened (SnapshotTransfer). So a majority has the base before the restore is committed,
+// and a node that misses chunks gets a snapshot from the others. The sender has checked the file;
+// nodes only compare its digest. A record with neither bytes nor end discards an unfinished file.
 //
 // Threads: the writer thread.
 #pragma once
@@ -20,7 +19,7 @@ class ContentRestore {
   ContentRestore(NodeContext& node, const OutcomeLookup& outcomes);
 
   // As leader: returns nullopt if the record may be proposed, otherwise its outcome. The last
-  // record may be proposed once the whole file is here and usable.
+  // record may be proposed once the whole file is here.
   std::optional<Result<WriteReceipt>> outcome_of(const RestoreRecord& record) const;
 
   // Returns true if the new content is ready and the node must be reopened to install it, false if

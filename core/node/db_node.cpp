@@ -24,6 +24,7 @@ struct Overloaded : Functions... {
 DbNode::~DbNode() {
   std::vector<Submission> untouched = writes_.take_untouched();
   writes_.fail_deciding("stopped");
+  switch_.start_over();
   const Error stopped{.code = ErrorCode::shutting_down,
                       .message = "Node " + id() + " has stopped."};
   reads_.fail_all();
@@ -45,6 +46,11 @@ void DbNode::stop() {
   node_.options.engine->interrupt_readers();
   reads_.end_streams(
       {.code = ErrorCode::shutting_down, .message = "Node " + id() + " has stopped."});
+}
+
+void DbNode::submit(Submission&& submission) {
+  if (switch_.must_wait(submission)) return switch_.hold(std::move(submission));
+  writes_.submit(std::move(submission));
 }
 
 void DbNode::read_index(std::int64_t deadline_us,
@@ -76,6 +82,7 @@ NodeCounts DbNode::counts() const {
 bool DbNode::has_caught_up() const {
   const ConsensusDriver::View consensus = node_.driver->view();
   if (!serves() || node_.fetches_snapshot || consensus.leadership.leader.empty()) return false;
+  if (switch_.stops_writes()) return false;
   const bool leads = consensus.leadership.role == Role::leader;
   const Index goal = leads ? consensus.leadership.term_start : consensus.leader_commit;
   return leads ? node_.applied_index >= goal
@@ -103,6 +110,7 @@ void DbNode::on_committed(Committed committed) {
   // While nobody else waits, the client hears of it first.
   const bool is_quiet = node_.leads && writes_.queued() == 0 && committed.entries.size() == 1;
   auto take = [this, is_quiet, committed = std::move(committed)]() mutable {
+    switch_.note_committed(committed.entries);
     std::ranges::move(committed.entries, std::back_inserter(node_.to_apply));
     node_.matches = std::move(committed.matches);
     if (!is_quiet) return turn();
@@ -170,6 +178,7 @@ void DbNode::take_leadership(Leadership leadership, Index leader_commit) {
     space_.on_leadership_change();
     members_.on_leadership_change();
     verifier_.on_leadership_change();
+    switch_.start_over();
     if (led) writes_.on_leadership_lost();
     // A held batch may still be committed, so it is not released here. The log tells when to
     // discard it, or sweep() does so after a while.
@@ -194,6 +203,7 @@ void DbNode::sweep() {
   members_.maintain();
   verifier_.maintain(now);
   restore_.maintain();
+  switch_.maintain();
   writes_.maintain();
   make_room();
   check_database(now);
@@ -238,19 +248,20 @@ void DbNode::report_progress(bool now) {
   node_.report_due = false;
   const NodeId& leader = node_.leadership.leader;
   if (leader.empty() || leader == id()) return;
-  node_.send(leader, AppliedReport{.applied = node_.applied,
-                                   .durable = node_.durable,
-                                   .digest = node_.options.engine->get_digest(),
-                                   .state = node_.state,
-                                   .doubt = verifier_.doubt(),
-                                   .is_short_of_space = space_.is_short(),
-                                   .free_bytes = space_.free_bytes(),
-                                   .reaches_majority = members_.reaches_majority(),
-                                   .detail = node_.detail,
-                                   .engine = node_.options.engine_name,
-                                   .engine_version = node_.options.engine_version,
-                                   .api_url = node_.options.api_url,
-                                   .version = kVersion});
+  node_.send(leader,
+             AppliedReport{.applied = node_.applied,
+                           .durable = node_.durable,
+                           .digest = node_.options.engine->get_digest(),
+                           .state = node_.state,
+                           .doubt = verifier_.doubt(),
+                           .is_short_of_space = space_.is_short(),
+                           .free_bytes = space_.free_bytes(),
+                           .reaches_majority = members_.reaches_majority() && switch_.could_lead(),
+                           .detail = node_.detail,
+                           .engine = node_.options.engine_name,
+                           .engine_version = node_.options.engine_version,
+                           .api_url = node_.options.api_url,
+                           .version = kVersion});
 }
 
 void DbNode::go_down(NodeState state, Error why) {
@@ -263,6 +274,7 @@ void DbNode::go_down(NodeState state, Error why) {
   node_.to_apply.clear();
   writes_.on_leadership_lost();
   writes_.fail_deciding("failed");
+  switch_.start_over();
   node_.publish();
   reads_.end_streams({.code = ErrorCode::node_unavailable,
                       .message = "Node " + id() + " has stopped serving: " + why.message,
@@ -311,7 +323,8 @@ void DbNode::take_report(const NodeId& from, AppliedReport& report) {
   AppliedReport& known = found->second;
   // Messages that reached its process while the node was being opened are lost.
   const bool has_come_up = gone_.erase(from) != 0 || is_first || report.state != known.state;
-  const bool is_news = report.applied >= known.applied || report.state != known.state;
+  const bool is_news = report.applied >= known.applied || report.state != known.state ||
+                       report.version != known.version;
   if (is_news) known = report;
   node_.publish_reports();
   if (has_come_up) writes_.on_report(from);

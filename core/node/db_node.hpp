@@ -14,6 +14,7 @@
 
 #include "core/core_counts.hpp"
 #include "core/node/call_handler.hpp"
+#include "core/node/format_switch.hpp"
 #include "core/node/log_applier.hpp"
 
 namespace quorate {
@@ -46,7 +47,7 @@ class DbNode final : public MessageReceiver,
 
   // [any] If this node is not the leader, the submission comes back through
   // NodeObserver::on_returned().
-  void submit(Submission&& submission) override { writes_.submit(std::move(submission)); }
+  void submit(Submission&& submission) override;
 
   // [any] Only for its members marked [any].
   ReadService& reads() { return reads_; }
@@ -130,6 +131,7 @@ class DbNode final : public MessageReceiver,
   WritePipeline writes_;
   LogApplier applier_;
   CallHandler calls_;
+  FormatSwitch switch_;
   // Nodes that have become unreachable since their last report.
   std::set<NodeId> gone_;
   std::int64_t last_report_us_ = 0;

@@ -74,7 +74,10 @@ DbNode::DbNode(Options options, Opened opened)
       checkpoints_(node_, snapshots_),
       writes_(node_, outcomes_, members_, restore_, space_),
       applier_(node_, outcomes_, verifier_, restore_, space_, checkpoints_, writes_),
-      calls_(node_, outcomes_, verifier_, reads_, members_, writes_) {
+      calls_(node_, outcomes_, verifier_, reads_, members_, writes_),
+      switch_(
+          node_, outcomes_, verifier_, members_,
+          [this](Submission&& own) { writes_.submit(std::move(own)); }, opened.applied.index) {
   const Options& own = node_.options;
   node_.mode = opened.meta.mode;
   node_.set_accounts(decode_accounts(opened.meta.accounts).value());

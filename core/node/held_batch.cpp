@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/node/entry_format.hpp"
 #include "core/wire/outcome_codec.hpp"
 
 namespace quorate {
 
 Result<void> HeldBatch::add(BatchRecord record) {
+  if (auto fits = check_format(engine_, record.has_rows); !fits) return fits;
   ++parts;
   clock_us_ = record.clock_us;
   std::ranges::move(record.transactions, std::back_inserter(transactions));

@@ -63,7 +63,7 @@ void LogApplier::install_replacement(const Entry& entry) {
   writes_.settle(entry);
   node_.actions.go_down(NodeState::installing,
                         {.code = ErrorCode::node_unavailable,
-                         .message = "Node " + node_.id() + " puts the restored content, of index " +
+                         .message = "Node " + node_.id() + " puts the new content, of index " +
                                     std::to_string(entry.index) + ", in place.",
                          .node = node_.id()});
 }

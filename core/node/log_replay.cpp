@@ -46,6 +46,15 @@ Result<void> replay_entries(EntryRange range, LogStore& log, ReplicatedEngine& e
   return {};
 }
 
+Result<void> replay_entries(std::span<const Entry> entries, ReplicatedEngine& engine) {
+  std::optional<HeldBatch> held;
+  for (const Entry& entry : entries) {
+    if (auto done = replay(entry, engine, held); !done)
+      return fail(failure_to_apply(std::move(done.error()), entry.index));
+  }
+  return {};
+}
+
 Error failure_to_apply(Error error, Index index) {
   const bool may_be_repeated = error.code == ErrorCode::io_error ||
                                error.code == ErrorCode::disk_full ||

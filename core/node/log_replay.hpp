@@ -1,6 +1,8 @@
 // Brings the parts of an engine to one position after a crash, before its node starts.
 #pragma once
 
+#include <span>
+
 #include "core/consensus/log_store.hpp"
 #include "core/storage/replicated_engine.hpp"
 
@@ -10,6 +12,8 @@ namespace quorate {
 // have them all. Blocks, and reads a bounded amount at a time. Errors: quarantined (the engine
 // cannot take an entry), io_error, disk_full, and those of LogStore::read().
 Result<void> replay_entries(EntryRange range, LogStore& log, ReplicatedEngine& engine);
+// The same for entries in memory.
+Result<void> replay_entries(std::span<const Entry> entries, ReplicatedEngine& engine);
 
 // Returns what a node makes of this failure to apply a committed entry. Every sound copy can apply
 // it, so unless the disk failed or a retry may help, the error is `quarantined`.

@@ -42,6 +42,10 @@ struct NodeOptions {
   bool trusts_content = false;
   // Set by DbNode::open(), see ContentReport::copied_at.
   Index copied_at = 0;
+  // Every member runs in this process, and so the same release.
+  bool hosts_all_members = false;
+  // See ClusterConfig::keeps_format.
+  bool keeps_format = false;
   std::string engine_name;
   // See ReplicatedEngine::version().
   std::string engine_version = {};
@@ -156,7 +160,7 @@ class NodeContext {
 
   // What operators should know about this node, by what it is about. An empty text withdraws the
   // previous one. While the node is not up, only the text about its state is shown.
-  enum class Topic : std::uint8_t { state, copies, indexes, snapshot, space };
+  enum class Topic : std::uint8_t { state, copies, indexes, snapshot, space, upgrade };
   void explain(Topic topic, std::string text);
 
   // Shows the current state to other threads. Must come before any response to a client, whose next

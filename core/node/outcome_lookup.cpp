@@ -8,6 +8,10 @@ OutcomeLookup::OutcomeLookup(const NodeContext& node, Index applied, Term opened
     : node_(node), opened_in_(opened_in), recent_(applied) {
   const auto restored = kept_under(std::string(kRestoredKey));
   if (restored && *restored) restored_at_ = (*restored)->receipt.index;
+  // Writes that have waited for the switch cannot have run in the meantime.
+  const auto switched = kept_under(std::string(kSwitchedKey));
+  if (switched && *switched && (*switched)->receipt.index == applied)
+    recent_ = RecentOutcomes((*switched)->request.low);
 }
 
 Result<std::optional<KeptOutcome>> OutcomeLookup::kept_under(const std::string& key) const {

@@ -80,6 +80,9 @@ class OutcomeLookup {
 
 // The key under which a restore records itself in the new content.
 inline constexpr std::string_view kRestoredKey = "_restored";
+// The key under which the switch to pages records itself. No client can send it. The lower half of
+// its `request` is RestoreEnd::last_write.
+inline constexpr std::string_view kSwitchedKey = "\nswitched";
 
 Error not_leader(const NodeId& id);
 

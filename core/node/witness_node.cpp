@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/version.hpp"
+
 namespace quorate {
 namespace {
 
@@ -48,17 +50,19 @@ void WitnessNode::sweep() {
   if (!outbox_->open || down_) return;
   const ConsensusDriver::View view = driver_->view();
   removal_->look(view);
-  report_space(view);
+  report(view);
   options_.consensus.post_at(options_.consensus.now_us() + kLookUs, [this] { sweep(); });
 }
 
-void WitnessNode::report_space(const ConsensusDriver::View& view) {
+void WitnessNode::report(const ConsensusDriver::View& view) {
   const NodeId& leader = view.leadership.leader;
-  if (options_.space == nullptr || leader.empty() || leader == id()) return;
-  AppliedReport report;
-  report.is_short_of_space = options_.space->is_short() || view.refuses_entries;
-  report.free_bytes = options_.space->free_bytes();
-  if (view.refuses_entries) report.detail = kNoRoomForEntries;
+  if (leader.empty() || leader == id()) return;
+  AppliedReport report{.version = kVersion};
+  if (options_.space != nullptr) {
+    report.is_short_of_space = options_.space->is_short() || view.refuses_entries;
+    report.free_bytes = options_.space->free_bytes();
+    if (view.refuses_entries) report.detail = kNoRoomForEntries;
+  }
   options_.transport.send(
       {.from = id(), .to = leader, .body = std::move(report), .instance = outbox_->instance});
 }

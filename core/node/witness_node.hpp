@@ -68,7 +68,7 @@ class WitnessNode final : public MessageReceiver, public Node, private Consensus
   void on_log_failure(Error error) override;
   void on_snapshot_wanted(NodeId leader, SnapshotOffer offer) override;
   void sweep();
-  void report_space(const ConsensusDriver::View& view);
+  void report(const ConsensusDriver::View& view);
   void compact_below(const NodeId& leader, Index index);
   void answer(const NodeId& from, Call& call);
   void go_down(NodeState state, Error why);

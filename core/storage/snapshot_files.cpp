@@ -24,11 +24,16 @@ class SnapshotFiles final : public SnapshotStore {
         incoming_info_(with_suffix(database, ".incoming-info")),
         complete_(with_suffix(database, ".snapshot")),
         replacement_(with_suffix(database, ".replacement")),
-        prepared_(with_suffix(database, ".replacement-snapshot")) {
+        prepared_(with_suffix(database, ".replacement-snapshot")),
+        base_(with_suffix(database, ".base")) {
     forget();
     drop_prepared();
+    drop_base();
   }
-  ~SnapshotFiles() override { forget(); }
+  ~SnapshotFiles() override {
+    forget();
+    drop_base();
+  }
 
   Result<SnapshotInfo> make(ReplicatedEngine& engine) override {
     forget();
@@ -43,11 +48,7 @@ class SnapshotFiles final : public SnapshotStore {
   }
 
   Result<std::string> read(std::uint64_t offset, std::size_t max_bytes) override {
-    const auto file = disk_.open(lent_, Disk::Access::read);
-    if (!file) return fail(file);
-    std::string bytes;
-    if (auto done = (*file)->read(offset, max_bytes, bytes); !done) return fail(done);
-    return bytes;
+    return read_from(lent_, offset, max_bytes);
   }
 
   void forget() override { drop(lent_); }
@@ -134,13 +135,13 @@ class SnapshotFiles final : public SnapshotStore {
     return digest->digest() == end.digest;
   }
 
-  Result<void> prepare_replacement(ReplicatedEngine& engine) override {
+  Result<void> prepare_replacement() override {
     if (is_prepared_) return {};
-    Result<void> accepted = copy(replacement_, prepared_);
-    if (accepted) accepted = engine.accept(prepared_);
-    is_prepared_ = accepted.has_value();
-    if (!accepted) drop_prepared();
-    return accepted;
+    drop_prepared();
+    Result<void> copied = copy(replacement_, prepared_);
+    is_prepared_ = copied.has_value();
+    if (!copied) drop_prepared();
+    return copied;
   }
 
   bool has_part_of_replacement() override { return disk_.size_of(replacement_).has_value(); }
@@ -151,12 +152,29 @@ class SnapshotFiles final : public SnapshotStore {
   }
 
   Result<void> complete_replacement(ReplicatedEngine& engine, const ClusterMeta& meta,
-                                    const std::vector<KeyedOutcome>& outcomes) override {
+                                    const std::vector<KeyedOutcome>& outcomes,
+                                    ContentFormat format) override {
     is_prepared_ = false;
-    if (auto made = engine.make_snapshot_of(prepared_, meta, outcomes, ContentFormat::pages); !made)
-      return made;
+    if (auto made = engine.make_snapshot_of(prepared_, meta, outcomes, format); !made) return made;
     if (auto renamed = disk_.rename(prepared_, complete_); !renamed) return renamed;
     return disk_.sync_directory(directory_of(complete_));
+  }
+
+  Result<void> make_base(ReplicatedEngine& engine) override {
+    drop_base();
+    const Result<Position> copied = engine.backup(base_);
+    Result<void> made = copied ? engine.accept(base_) : fail(copied);
+    if (!made) drop_base();
+    return made;
+  }
+
+  Result<std::string> read_base(std::uint64_t offset, std::size_t max_bytes) override {
+    return read_from(base_, offset, max_bytes);
+  }
+
+  void drop_base() override {
+    drop_database(base_);
+    drop_database(with_suffix(base_, ".partial"));
   }
 
   std::optional<fs::path> completed() override {
@@ -173,7 +191,19 @@ class SnapshotFiles final : public SnapshotStore {
  private:
   void drop_prepared() {
     is_prepared_ = false;
-    for (const char* suffix : {"", "-wal", "-shm"}) drop(with_suffix(prepared_, suffix));
+    drop_database(prepared_);
+  }
+
+  void drop_database(const fs::path& path) {
+    for (const char* suffix : {"", "-wal", "-shm", "-journal"}) drop(with_suffix(path, suffix));
+  }
+
+  Result<std::string> read_from(const fs::path& path, std::uint64_t offset, std::size_t max_bytes) {
+    const auto file = disk_.open(path, Disk::Access::read);
+    if (!file) return fail(file);
+    std::string bytes;
+    if (auto done = (*file)->read(offset, max_bytes, bytes); !done) return fail(done);
+    return bytes;
   }
 
   // A file that cannot be removed takes up space, but does no other harm.
@@ -244,7 +274,8 @@ class SnapshotFiles final : public SnapshotStore {
   const fs::path complete_;
   const fs::path replacement_;
   const fs::path prepared_;
-  // prepared_ is an accepted copy of replacement_.
+  const fs::path base_;
+  // prepared_ is a copy of replacement_.
   bool is_prepared_ = false;
   // Digest of incoming_, once something has been appended.
   RunningDigest received_;

@@ -1,6 +1,6 @@
 // A SnapshotStore in files beside a node's database: PATH.lent; PATH.incoming with
-// PATH.incoming-info; PATH.replacement with PATH.replacement-snapshot, which is made from it; and
-// PATH.snapshot, the complete one.
+// PATH.incoming-info; PATH.replacement with PATH.replacement-snapshot, which is made from it;
+// PATH.base; and PATH.snapshot, the complete one.
 #pragma once
 
 #include <memory>

@@ -55,13 +55,20 @@ class SnapshotStore {
   virtual bool has_part_of_replacement() = 0;
   // Deletes the file, because it is no longer wanted.
   virtual void drop_replacement() = 0;
-  // Prepares a copy of the file with ReplicatedEngine::accept(), unless that has been done. Only a
-  // prepared copy can be completed.
-  virtual Result<void> prepare_replacement(ReplicatedEngine& engine) = 0;
-  // Turns the copy into a complete snapshot with ReplicatedEngine::make_snapshot_of(). The file is
-  // kept until that snapshot is removed, so that all of this can be repeated.
+  // Copies the file, unless that has been done. The file itself stays as it is until the snapshot
+  // that is made of the copy is removed, so that all of this can be repeated after a crash.
+  virtual Result<void> prepare_replacement() = 0;
+  // Turns the copy into a complete snapshot with ReplicatedEngine::make_snapshot_of().
   virtual Result<void> complete_replacement(ReplicatedEngine& engine, const ClusterMeta& meta,
-                                            const std::vector<KeyedOutcome>& outcomes) = 0;
+                                            const std::vector<KeyedOutcome>& outcomes,
+                                            ContentFormat format) = 0;
+
+  // --- the content itself as a base; any one thread at a time; blocks ---
+  // Makes a base of the engine's current content. On failure, there is none.
+  virtual Result<void> make_base(ReplicatedEngine& engine) = 0;
+  // Returns up to `max_bytes` of it; none at its end.
+  virtual Result<std::string> read_base(std::uint64_t offset, std::size_t max_bytes) = 0;
+  virtual void drop_base() = 0;
 
   // --- when the node is opened ---
   // Returns the complete snapshot that is to be installed, if there is one.

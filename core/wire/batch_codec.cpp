@@ -7,6 +7,9 @@ namespace {
 
 // Up to version 3, batches contain SQL for every node to run.
 constexpr std::uint8_t kVersion = 4;
+// For batches of pages, and for the end of a base. All other entries keep the version that release
+// 0.2 reads, so that they can be written while it runs on some members.
+constexpr std::uint8_t kPagesVersion = 5;
 // Stored in place of is_last if is_cut is set.
 constexpr std::uint8_t kCut = 2;
 // Minimum encoded size of a transaction.
@@ -21,8 +24,13 @@ std::unexpected<Error> damaged() {
   return fail(ErrorCode::corrupt, "a log entry's payload is damaged");
 }
 
-bool is_known(std::uint8_t version) {
-  return version == kVersion;
+Result<std::uint8_t> get_version(Decoder& in, std::uint8_t newest) {
+  const auto version = in.get<std::uint8_t>();
+  if (version < kVersion) return damaged();
+  if (version <= newest) return version;
+  return fail(ErrorCode::corrupt, "a log entry has format " + std::to_string(version) +
+                                      ", which only a later release of Quorate can read. Upgrade "
+                                      "this node");
 }
 
 void put(Encoder& out, const Digest& digest) {
@@ -62,7 +70,7 @@ bool is_outdated(const Entry& entry) {
 
 std::string encode(const BatchRecord& record) {
   Encoder out;
-  out.put(kVersion);
+  out.put(record.has_rows ? kVersion : kPagesVersion);
   out.put(record.id.high);
   out.put(record.id.low);
   out.put(static_cast<std::uint8_t>(record.mode));
@@ -82,8 +90,10 @@ std::string encode(const BatchRecord& record) {
 
 Result<BatchRecord> decode_batch(std::string_view bytes) {
   Decoder in(bytes);
-  if (!is_known(in.get<std::uint8_t>())) return damaged();
+  const auto version = get_version(in, kPagesVersion);
+  if (!version) return fail(version);
   BatchRecord record;
+  record.has_rows = *version == kVersion;
   record.id = {in.get<std::uint64_t>(), in.get<std::uint64_t>()};
   const auto mode = to_mode(in.get<std::uint8_t>());
   if (!mode) return fail(mode);
@@ -114,7 +124,7 @@ std::string encode_mode(ConsistencyMode mode) {
 
 Result<ConsistencyMode> decode_mode(std::string_view bytes) {
   Decoder in(bytes);
-  if (!is_known(in.get<std::uint8_t>())) return damaged();
+  if (const auto version = get_version(in, kVersion); !version) return fail(version);
   const auto mode = in.get<std::uint8_t>();
   if (in.failed() || !in.at_end()) return damaged();
   return to_mode(mode);
@@ -130,7 +140,7 @@ std::string encode(const BarrierRecord& record) {
 
 Result<BarrierRecord> decode_barrier(std::string_view bytes) {
   Decoder in(bytes);
-  if (!is_known(in.get<std::uint8_t>())) return damaged();
+  if (const auto version = get_version(in, kVersion); !version) return fail(version);
   BarrierRecord record;
   record.token = in.get<std::uint64_t>();
   record.requester = in.get_string();
@@ -142,15 +152,16 @@ Result<BarrierRecord> decode_barrier(std::string_view bytes) {
 
 Result<std::int64_t> clock_of_restore(std::string_view bytes) {
   Decoder in(bytes);
-  if (!is_known(in.get<std::uint8_t>())) return damaged();
+  if (const auto version = get_version(in, kPagesVersion); !version) return fail(version);
   const auto clock_us = in.get<std::int64_t>();
   if (in.failed()) return damaged();
   return clock_us;
 }
 
 std::string encode(const RestoreRecord& record, std::int64_t clock_us) {
+  const bool ends_base = record.end && record.end->is_base;
   Encoder out;
-  out.put(kVersion);
+  out.put(ends_base ? kPagesVersion : kVersion);
   out.put(clock_us);
   out.put(record.offset);
   out.put(std::string_view(record.bytes));
@@ -160,12 +171,17 @@ std::string encode(const RestoreRecord& record, std::int64_t clock_us) {
     out.put(record.end->total_bytes);
     put(out, record.end->digest);
   }
+  if (ends_base) {
+    out.put(static_cast<std::uint8_t>(record.end->is_switch));
+    out.put(record.end->last_write);
+  }
   return out.take();
 }
 
 Result<RestoreRecord> decode_restore(std::string_view bytes) {
   Decoder in(bytes);
-  if (!is_known(in.get<std::uint8_t>())) return damaged();
+  const auto version = get_version(in, kPagesVersion);
+  if (!version) return fail(version);
   in.get<std::int64_t>();
   RestoreRecord record;
   record.offset = in.get<std::uint64_t>();
@@ -175,6 +191,11 @@ Result<RestoreRecord> decode_restore(std::string_view bytes) {
     end.token = get_digest(in);
     end.total_bytes = in.get<std::uint64_t>();
     end.digest = get_digest(in);
+    end.is_base = *version == kPagesVersion;
+    if (end.is_base) {
+      end.is_switch = in.get_bool();
+      end.last_write = in.get<Index>();
+    }
   }
   if (in.failed() || !in.at_end()) return damaged();
   return record;

@@ -37,6 +37,8 @@ struct BatchRecord {
   std::vector<KnownTransaction> transactions = {};
   // For ReplicatedEngine::apply(). After decoding, it points into the payload.
   std::string_view changes = {};
+  // Written by release 0.2: `changes` is in ContentFormat::rows.
+  bool has_rows = false;
 };
 
 // Returns true if the entry was written by an earlier version of Quorate, whose log contained SQL
@@ -44,7 +46,7 @@ struct BatchRecord {
 bool is_outdated(const Entry& entry);
 
 std::string encode(const BatchRecord& record);
-// Errors: corrupt.
+// Errors: corrupt, also for an entry of a later release.
 Result<BatchRecord> decode_batch(std::string_view bytes);
 
 // The payload of EntryKind::mode.
@@ -59,7 +61,8 @@ struct BarrierRecord {
 std::string encode(const BarrierRecord& record);
 Result<BarrierRecord> decode_barrier(std::string_view bytes);
 
-// The payload of EntryKind::restore, with the leader's clock.
+// The payload of EntryKind::restore, with the leader's clock. Release 0.2 can read every record but
+// the end of a base.
 std::string encode(const RestoreRecord& record, std::int64_t clock_us);
 Result<RestoreRecord> decode_restore(std::string_view bytes);
 Result<std::int64_t> clock_of_restore(std::string_view bytes);

@@ -70,7 +70,7 @@ struct AppliedReport {
   bool is_short_of_space = false;
   // Free space on its disk.
   std::uint64_t free_bytes = 0;
-  // It is connected to a majority of the voters, so it could lead.
+  // It could lead: it is connected to a majority of the voters, and can run transactions.
   bool reaches_majority = true;
   // Human-readable details, such as why the node is not running.
   std::string detail = {};
@@ -193,6 +193,13 @@ struct RestoreEnd {
   std::uint64_t total_bytes = 0;
   // Digest of the whole file.
   Digest digest;
+  // The file has passed ReplicatedEngine::accept(). Release 0.2 sends it as the client did.
+  bool is_base = false;
+  // The base is the content itself, in the format `pages` (core/node/format_switch.hpp). Only a
+  // leader makes such a record, so this and the next member are in the log, but in no call.
+  bool is_switch = false;
+  // For the switch: no entry after this index holds a transaction.
+  Index last_write = 0;
 };
 // A chunk of a database file that is to replace the data of every node. A record with `end` and
 // without bytes marks the end of the file and makes the replacement happen. Chunks arrive in order,

@@ -137,6 +137,7 @@ void fields(auto& visit, Like<OutcomeCall> auto& m) {
 }
 void fields(auto& visit, Like<RestoreEnd> auto& m) {
   visit(m.token, m.total_bytes, m.digest);
+  if (visit.version() >= 16) visit(m.is_base);
 }
 void fields(auto& visit, Like<RestoreRecord> auto& m) {
   visit(m.offset, m.bytes, m.end);

@@ -5,6 +5,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <filesystem>
 #include <memory>
+#include <thread>
 
 #include "core/random_number.hpp"
 #include "core/running_digest.hpp"
@@ -12,6 +13,7 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/handlers.hpp"
 #include "server/api/services.hpp"
+#include "server/backup/restore_upload.hpp"
 #include "server/http/await_result.hpp"
 #include "server/json/json_tree.hpp"
 
@@ -72,23 +74,42 @@ boost::asio::awaitable<Result<std::uint64_t>> send_record(const Services& servic
   co_return co_await await_result<std::uint64_t>(deadline, std::move(start));
 }
 
-// Sends the body to all nodes as it arrives, and returns the record that completes the restore.
-// `sent_bytes` is updated after each chunk.
+// Receives the request's body, and turns it into a base.
+boost::asio::awaitable<Result<std::shared_ptr<RestoreUpload>>> receive_base(
+    const Services& services, const HttpRequest& request) {
+  Result<std::shared_ptr<RestoreUpload>> upload = RestoreUpload::begin(services.cluster.config());
+  if (!upload) co_return upload;
+  while (true) {
+    const Result<std::string> bytes = co_await request.upload->next();
+    if (!bytes) co_return fail(bytes);
+    if (bytes->empty()) break;
+    if (auto written = (*upload)->append(*bytes); !written) co_return fail(written);
+  }
+  if ((*upload)->received() == 0)
+    co_return fail(ErrorCode::malformed_request, "The body must be a database file; it is empty.");
+  auto start = [&](Database::Callback<void> done) {
+    services.restore_check = std::jthread([file = *upload, done = std::move(done)]() mutable {
+      // The request alone decides when the file is removed.
+      Result<void> made = std::exchange(file, nullptr)->make_base();
+      done(std::move(made));
+    });
+  };
+  const Result<void> made = co_await await_result<void>(Deadline::max(), std::move(start));
+  if (!made) co_return fail(made);
+  co_return upload;
+}
+
+// Sends the base to all nodes, and returns the record that completes the restore.
 boost::asio::awaitable<Result<RestoreEnd>> send_chunks(const Services& services,
                                                        const HttpRequest& request,
-                                                       std::uint64_t& sent_bytes) {
+                                                       const RestoreUpload& base) {
   RunningDigest digest;
-  std::string gathered;
-  bool is_over = false;
-  while (!is_over) {
-    Result<std::string> bytes = co_await request.upload->next();
+  while (true) {
+    Result<std::string> bytes = base.read(digest.size(), kChunkBytes);
     if (!bytes) co_return fail(bytes);
-    is_over = bytes->empty();
-    gathered += *bytes;
-    if (gathered.empty() || (!is_over && gathered.size() < kChunkBytes)) continue;
-    RestoreRecord chunk{.offset = digest.size(), .bytes = std::exchange(gathered, {})};
+    if (bytes->empty()) break;
+    RestoreRecord chunk{.offset = digest.size(), .bytes = std::move(*bytes)};
     digest.add(chunk.bytes.data(), chunk.bytes.size());
-    sent_bytes = digest.size();
     const Deadline deadline = deadline_after(services.limits.default_timeout);
     Result<std::uint64_t> sent =
         co_await send_record(services, request, std::move(chunk), deadline);
@@ -99,18 +120,18 @@ boost::asio::awaitable<Result<RestoreEnd>> send_chunks(const Services& services,
   }
   co_return RestoreEnd{.token = {random_number(), random_number()},
                        .total_bytes = digest.size(),
-                       .digest = digest.digest()};
+                       .digest = digest.digest(),
+                       .is_base = true};
 }
 
-// Replaces the content of the database with the request body. Returns the log index at which that
-// happened.
-boost::asio::awaitable<Result<std::uint64_t>> send_file(const Services& services,
+// Replaces the content of the database with the base. Returns the log index at which that happened.
+boost::asio::awaitable<Result<std::uint64_t>> send_base(const Services& services,
                                                         const HttpRequest& request,
-                                                        std::uint64_t& sent_bytes) {
-  const Result<RestoreEnd> end = co_await send_chunks(services, request, sent_bytes);
+                                                        std::shared_ptr<RestoreUpload> base) {
+  const Result<RestoreEnd> end = co_await send_chunks(services, request, *base);
+  // The nodes may need its space next.
+  base.reset();
   if (!end) co_return fail(end);
-  if (end->total_bytes == 0)
-    co_return fail(ErrorCode::malformed_request, "The body must be a database file; it is empty.");
   if (auto permitted = co_await check_still_permitted(services, request); !permitted)
     co_return fail(permitted);
   const Deadline deadline = deadline_after(services.limits.max_timeout);
@@ -118,10 +139,10 @@ boost::asio::awaitable<Result<std::uint64_t>> send_file(const Services& services
 }
 
 // Tells the nodes to delete the chunks they have received. If this fails, the leader does so later.
-boost::asio::awaitable<void> drop_chunks(const Services& services, const HttpRequest& request) {
+boost::asio::awaitable<Result<std::uint64_t>> drop_chunks(const Services& services,
+                                                          const HttpRequest& request) {
   const Deadline deadline = deadline_after(services.limits.default_timeout);
-  [[maybe_unused]] const Result<std::uint64_t> dropped =
-      co_await send_record(services, request, RestoreRecord{}, deadline);
+  co_return co_await send_record(services, request, RestoreRecord{}, deadline);
 }
 
 // Returns the index that a read with these options sees.
@@ -205,11 +226,20 @@ HandlerResult post_restore(const Services& services, const HttpRequest& request)
   if (!parameters) co_return fail(parameters);
   const RequestSlot turn(services.restores, 1);
   if (!turn.is_acquired()) co_return busy("A restore");
-  std::uint64_t bytes = 0;
-  const Result<std::uint64_t> index = co_await send_file(services, request, bytes);
+  // A database that replicates itself has no log, and refuses every record.
+  if (services.cluster.config().nodes.front().log.empty()) {
+    const Result<std::uint64_t> taken = co_await drop_chunks(services, request);
+    if (!taken) co_return fail(taken);
+  }
+  Result<std::shared_ptr<RestoreUpload>> base = co_await receive_base(services, request);
+  if (!base) co_return fail(base);
+  const std::uint64_t bytes = (*base)->received();
+  const Result<std::uint64_t> index = co_await send_base(services, request, std::move(*base));
   if (!index) {
-    if (bytes != 0 && index.error().outcome == Outcome::not_applied)
-      co_await drop_chunks(services, request);
+    if (index.error().outcome == Outcome::not_applied) {
+      [[maybe_unused]] const Result<std::uint64_t> dropped =
+          co_await drop_chunks(services, request);
+    }
     co_return fail(index);
   }
   co_await wait_for_content(services, *index);

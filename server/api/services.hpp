@@ -4,6 +4,7 @@
 #include <atomic>
 #include <chrono>
 #include <set>
+#include <thread>
 
 #include "config/http_options.hpp"
 #include "core/cluster_config.hpp"
@@ -44,6 +45,8 @@ struct Services {
   // Number of requests in progress that hold a Turn.
   mutable std::atomic<std::size_t> backups = 0;
   mutable std::atomic<std::size_t> restores = 0;
+  // Checks the file of a restore. Only the request that counts in `restores` may use it.
+  mutable std::jthread restore_check;
   mutable SharedSlots ingests;
   mutable SharedSlots streams;
   // Set once, on shutdown. /readyz then reports it, and connections close after their current

@@ -180,7 +180,8 @@ int restore(const Flags& flags) {
                         .database = flags.database,
                         .log = flags.database + "-log"};
   if (!fs::path(node.database).has_filename()) return report("--db must name a file.");
-  for (const std::string& file : {node.database, node.database + "-wal", node.log}) {
+  for (const std::string& file : {node.database, node.database + "-wal", node.database + "-state",
+                                  node.database + "-state-wal", node.log}) {
     if (fs::exists(fs::symlink_status(file)))
       return report(file + " exists. Give a path where there is nothing yet.");
   }

@@ -12,7 +12,7 @@
 #include "core/storage/log_rescue.hpp"
 #include "core/unix_time.hpp"
 #include "core/wire/batch_codec.hpp"
-#include "engines/registry.hpp"
+#include "engines/sqlite/import/snapshot_file.hpp"
 
 namespace quorate {
 namespace {
@@ -292,15 +292,10 @@ Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop) {
 }
 
 Result<void> BackupKeeper::put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop) {
-  {
-    auto engine = open_engine("sqlite", {.uri = snapshot_file_});
-    if (!engine) return fail(engine);
-    const auto meta = (*engine)->read_meta();
-    if (!meta) return fail(meta);
-    if (!*meta) return fail(ErrorCode::corrupt, "The snapshot that was made is of no cluster.");
-    snapshot.index = (*meta)->applied.index;
-    snapshot.digest = (*meta)->digest;
-  }
+  const Result<ClusterMeta> meta = read_snapshot_meta(snapshot_file_);
+  if (!meta) return fail(meta);
+  snapshot.index = meta->applied.index;
+  snapshot.digest = meta->digest;
   std::ifstream input(snapshot_file_, std::ios::binary);
   std::string part(kPartBytes, '\0');
   while (input.read(part.data(), static_cast<std::streamsize>(part.size())), input.gcount() != 0) {

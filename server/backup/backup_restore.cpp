@@ -13,6 +13,7 @@
 #include "core/storage/space_reserve.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/registry.hpp"
+#include "server/cluster/database_files.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/recovery.hpp"
 
@@ -216,6 +217,7 @@ class Restoring {
 Result<void> apply_log(const NodeConfig& node, const RestoredNode& restored) {
   ClusterConfig config;
   config.nodes = {node};
+  config.keeps_format = true;
   auto cluster = EmbeddedCluster::open(config);
   if (!cluster) return fail(cluster);
   const auto latest = std::chrono::steady_clock::now() + kStartTime;
@@ -280,9 +282,10 @@ Result<RestoredNode> restore_in(const fs::path& folder, Restoring restoring,
 Result<void> move_files(const NodeConfig& from, const NodeConfig& to) {
   std::error_code error;
   fs::rename(from.log, to.log, error);
-  if (!error && fs::exists(from.database + "-wal"))
-    fs::rename(from.database + "-wal", to.database + "-wal", error);
-  if (!error) fs::rename(from.database, to.database, error);
+  for (const char* suffix : std::views::reverse(kDatabaseSuffixes)) {
+    if (!error && fs::exists(from.database + suffix))
+      fs::rename(from.database + suffix, to.database + suffix, error);
+  }
   if (!error) return sync_directory(directory_of(to.database));
   return fail(ErrorCode::io_error, "Cannot create " + to.database + ": " + error.message() + ".");
 }

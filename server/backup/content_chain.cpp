@@ -26,7 +26,7 @@ Result<void> ContentChain::take(const Entry& entry) {
     if (!record) return fail(record);
     // Whether the content was accepted is known only to the nodes.
     if (record->end) {
-      digest_.reset();
+      if (!record->end->is_switch) digest_.reset();
       was_replaced_ = true;
     }
   }

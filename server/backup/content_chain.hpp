@@ -20,7 +20,7 @@ class ContentChain {
 
   // Takes the next entries. Returns false if they do not lead to this digest.
   Result<bool> leads_to(const Digest& digest, const std::vector<Entry>& entries);
-  // Whether the content was replaced by one whose digest the log does not tell.
+  // Whether the content was replaced by a base, after which a backup needs a new snapshot.
   bool was_replaced() const { return was_replaced_; }
 
  private:

@@ -17,6 +17,7 @@
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "engines/registry.hpp"
+#include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"
 #include "server/cluster/recovery.hpp"
 
@@ -29,9 +30,9 @@ fs::path quarantine_marker(const NodeConfig& node) {
   return node.database + ".quarantined";
 }
 
-// Closing a database frees this much, and opening it takes it again: the index of SQLite's log.
+// Closing a database frees this much, and opening it takes it again: the indexes of SQLite's logs.
 // The record keeps that space in between.
-constexpr std::size_t kOpeningBytes = 32UL * 1024;
+constexpr std::size_t kOpeningBytes = 64UL * 1024;
 
 fs::path closed_record(const NodeConfig& node) {
   return node.database + ".closed";
@@ -156,7 +157,7 @@ Result<void> set_database_aside(const NodeConfig& node, const Error& damage) {
   spdlog::error("the database of node {} cannot be used, and is kept in {}: {}", node.id,
                 aside.string(), damage.message);
   // Move the database first: without it, SQLite ignores a leftover write-ahead log.
-  for (const char* suffix : {"", "-wal", "-shm"}) {
+  for (const char* suffix : kDatabaseSuffixes) {
     const fs::path file = node.database + suffix;
     if (!fs::exists(file)) continue;
     if (auto moved = system_disk().rename(file, with_suffix(aside, suffix)); !moved) return moved;

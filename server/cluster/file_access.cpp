@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/storage/file.hpp"
+#include "server/cluster/database_files.hpp"
 
 namespace quorate {
 namespace {
@@ -54,8 +55,8 @@ Result<void> check_writable(const fs::path& path) {
 Result<void> check_writable(const NodeConfig& node) {
   std::vector<fs::path> paths{node.log};
   if (!node.witness) {
-    paths.insert(paths.end(), {directory_of(node.database), node.database, node.database + "-wal",
-                               node.database + "-shm"});
+    paths.push_back(directory_of(node.database));
+    for (const char* suffix : kDatabaseSuffixes) paths.emplace_back(node.database + suffix);
   }
   std::error_code absent;
   for (const fs::directory_entry& file : fs::directory_iterator(node.log, absent))

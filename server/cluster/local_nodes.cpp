@@ -78,6 +78,8 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
                               .repair = repairs,
                               .is_altered = files.is_altered,
                               .trusts_content = trusting.erase(node.id) != 0,
+                              .hosts_all_members = has_whole_cluster(),
+                              .keeps_format = config.keeps_format,
                               .engine_name = config.engine,
                               .engine_version = files.engine->version(),
                               .engine = std::move(files.engine),

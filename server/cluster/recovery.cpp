@@ -4,11 +4,14 @@
 #include <array>
 #include <filesystem>
 #include <memory>
+#include <span>
 #include <utility>
 
+#include "core/node/log_replay.hpp"
 #include "core/storage/file.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/cluster_files.hpp"
+#include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"
 
 namespace quorate {
@@ -21,8 +24,7 @@ constexpr std::size_t kWriteBytes = 8UL * 1024 * 1024;
 // The only engine that keeps files.
 constexpr const char* kEngine = "sqlite";
 
-// Suffixes of a node's files, appended to the names of its database and its log.
-constexpr std::array kDatabaseFiles{"", "-wal", "-shm", ".quarantined"};
+// Suffixes of a node's files, appended to the name of its log.
 constexpr std::array kLogFiles{"",
                                ".damaged",
                                ".lent",
@@ -108,7 +110,8 @@ std::vector<fs::path> files_of(const NodeConfig& node) {
   // The database comes after the log's files but before its own write-ahead log: it must never be
   // in place without it.
   for (const char* suffix : kLogFiles) files.emplace_back(node.log + suffix);
-  for (const char* suffix : kDatabaseFiles) files.emplace_back(node.database + suffix);
+  for (const char* suffix : kDatabaseSuffixes) files.emplace_back(node.database + suffix);
+  files.emplace_back(node.database + ".quarantined");
   return files;
 }
 
@@ -126,6 +129,36 @@ Result<void> rename_database(const LocalCopy& kept, const LogIdentity& identity,
   next.role = membership.members.front().preferred ? "master" : "backup";
   next.membership = membership;
   return (*engine)->write_meta(next);
+}
+
+// Returns false if an entry does not fit. Those before it stay applied.
+Result<bool> apply_what_fits(std::span<const Entry> entries, ReplicatedEngine& engine) {
+  const Result<void> applied = replay_entries(entries, engine);
+  if (applied || applied.error().code == ErrorCode::quarantined) return applied.has_value();
+  return fail(applied);
+}
+
+// Goes on from the copy's position, whichever entries the other parts of the engine have.
+Result<void> level(ReplicatedEngine& engine) {
+  if (engine.missing_entries().empty()) return {};
+  const auto meta = engine.read_meta();
+  return meta ? engine.write_meta(meta->value()) : fail(meta);
+}
+
+// After a crash, the state may lack entries that the copy has. Only the former log has these.
+Result<void> catch_up_with_copy(ReplicatedEngine& engine, Index copy_index, const fs::path& log) {
+  const EntryRange missing = engine.missing_entries();
+  if (missing.empty() || missing.after >= copy_index) return {};
+  if (auto former = rescue_log(log, missing.after)) {
+    std::erase_if(former->entries, [&](const Entry& entry) { return entry.index > copy_index; });
+    if (auto applied = apply_what_fits(former->entries, engine); !applied) return fail(applied);
+  }
+  return engine.missing_entries().after < copy_index ? level(engine) : Result<void>();
+}
+
+Result<void> truncate_log(const fs::path& directory, Index from) {
+  auto log = FileLogStore::open(directory);
+  return log ? (*log)->write({.truncate_from = from}) : fail(log);
 }
 
 }  // namespace
@@ -153,6 +186,10 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
   {
     auto engine = open_engine(kEngine, {.uri = kept.node.database});
     if (!engine) return fail(engine);
+    // If its state is lost, the copy may be unusable. That must be known before anything is moved.
+    if (!(*engine)->check_health()) {
+      if (auto trusted = (*engine)->trust_content(); !trusted) return trusted;
+    }
     // The new log starts at the database's position, which must therefore survive a power failure.
     if (auto durable = (*engine)->flush(); !durable) return fail(durable);
   }
@@ -173,6 +210,34 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
   // It may have filled the disk.
   fs::remove_all(directory, ignored);
   return written;
+}
+
+// The entries come first, because none fits any more once a changed content is trusted.
+Result<Index> trust_recovered_copy(const NodeConfig& kept) {
+  const auto opened = open_engine(kEngine, {.uri = kept.database});
+  if (!opened) return fail(opened);
+  ReplicatedEngine& engine = **opened;
+  if (engine.format() == ContentFormat::rows) return 0;
+  const auto meta = engine.read_meta();
+  if (!meta) return fail(meta);
+  if (!*meta) return fail(ErrorCode::corrupt, kept.database + " has no _cluster_meta any more");
+  const Index copy_index = (*meta)->applied.index;
+  if (auto done = catch_up_with_copy(engine, copy_index, kept.log); !done) return fail(done);
+  const auto log = rescue_log(recovered_log(kept), copy_index);
+  if (!log) return fail(log);
+  // Only a running node can put a base together.
+  const auto base = std::ranges::find(log->entries, EntryKind::restore, &Entry::kind);
+  const Result<bool> fits = apply_what_fits({log->entries.begin(), base}, engine);
+  if (!fits) return fail(fits);
+  if (auto done = level(engine); !done) return fail(done);
+  const Digest before = engine.get_digest();
+  if (auto trusted = engine.trust_content(); !trusted) return fail(trusted);
+  if (auto durable = engine.flush(); !durable) return fail(durable);
+  const Index applied = engine.get_version().index;
+  const Index end = copy_index + log->entries.size();
+  if (applied == end || (*fits && engine.get_digest() == before)) return 0;
+  if (auto done = truncate_log(recovered_log(kept), applied + 1); !done) return fail(done);
+  return end - applied;
 }
 
 Result<Recovered> finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies) {

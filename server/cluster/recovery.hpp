@@ -22,8 +22,14 @@ bool is_being_recovered(const NodeConfig& node);
 Result<void> check_none_is_being_recovered(const std::vector<NodeConfig>& nodes);
 
 // Commits the recovery. Log entries that the database lacks are carried over, unless `without_log`
-// is set. On failure, everything is as before. Errors: io_error, disk_full.
+// is set. On failure, everything is as before. Errors: io_error, disk_full, corrupt.
 Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id, bool without_log);
+
+// Applies the entries that were carried over, and takes the resulting content for right. Returns
+// how many entries it has dropped, because they do not fit a copy that another program or the disk
+// has changed. Comes between the other two steps, and may be repeated. Errors: io_error, disk_full,
+// corrupt.
+Result<Index> trust_recovered_copy(const NodeConfig& kept);
 
 struct Recovered {
   std::string cluster_id;

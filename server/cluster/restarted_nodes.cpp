@@ -58,9 +58,11 @@ bool LocalNodes::Impl::is_stuck(const std::string& id, const std::string& why) {
 }
 
 void LocalNodes::Impl::give_up(const std::string& id, const std::string& why) {
-  const std::string detail = why +
-                             " It was repaired, and failed again in the same way. It stays down "
-                             "until this process is started again.";
+  const std::string detail =
+      why +
+      " It was repaired, and failed again in the same way. It stays down "
+      "until this process is started again. If no node can apply an entry, `quorate recover "
+      "--without-log` continues without it and those after it.";
   spdlog::error("node {} stops: {}", id, detail);
   write_quarantine_marker(node_config(id), why);
   stop_node(id, "failed", detail);

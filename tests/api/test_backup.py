@@ -160,7 +160,7 @@ def test_an_upload_that_is_broken_off_leaves_nothing_behind(own):
     with socket.create_connection((host, int(port))) as client:
         client.sendall(b"POST /v1/restore HTTP/1.1\r\nHost: x\r\nContent-Type: application/octet-stream\r\n"
                        b"Content-Length: 9000000\r\n\r\n" + b"x" * 3_000_000)
-        wait_for(lambda: len(pieces_left(own)) == 3)
+        wait_for(lambda: pieces_left(own))
     wait_for(lambda: not pieces_left(own))
     assert own.rows("SELECT count(*) FROM t") == [[0]]
 

@@ -219,6 +219,31 @@ def test_what_only_the_log_has_is_applied_or_counted(make_server, without_log):
     assert server.rows("SELECT value FROM item ORDER BY id") == ([[1]] if without_log else [[1], [2]])
 
 
+def test_entries_that_do_not_fit_a_changed_copy_are_dropped_and_counted(make_server):
+    server, database, earlier = one_node(make_server)
+    shutil.copy(earlier, database)
+    change_file(database, "UPDATE item SET value = 7")
+    assert "do not fit this copy" in must_recover(server.folder, *server.flags, "--keep", "n1", "--yes")
+    server.start()
+    server.must_write("INSERT INTO item VALUES (3, 3)")
+    assert server.rows("SELECT value FROM item ORDER BY id") == [[7], [3]]
+
+
+def test_keys_survive_the_recovery_of_a_node_whose_state_is_behind(make_server):
+    server, database, _ = one_node(make_server)
+    state = pathlib.Path(f"{database}-state")
+    former = state.read_bytes()
+    server.start()
+    request = ("/v1/transactions", {"statements": [{"sql": "INSERT INTO item (value) VALUES (3)"}]})
+    first = server.post(*request, headers={"Idempotency-Key": "once"}).json()
+    assert server.stop() == 0
+    state.write_bytes(former)  # as a power cut may leave it
+    must_recover(server.folder, *server.flags, "--keep", "n1", "--yes")
+    server.start()
+    assert server.post(*request, headers={"Idempotency-Key": "once"}).json()["index"] == first["index"]
+    assert server.rows("SELECT value FROM item ORDER BY id") == [[1], [2], [3]]
+
+
 def test_what_a_damaged_log_has_lost_is_counted(make_server):
     server, database, earlier = one_node(make_server)
     position = sqlite3.connect(earlier).execute("SELECT applied_index FROM _cluster_meta").fetchone()[0]

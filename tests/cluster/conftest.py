@@ -1,8 +1,13 @@
 """Clusters of processes as fixtures. A test that fails shows the end of each process's log."""
 
+import os
+
 import pytest
 
 import processes
+
+# These need the binary of another release, which `./dev upgrades` builds.
+collect_ignore = [] if "QUORATE_PREVIOUS" in os.environ else ["test_previous_release.py"]
 
 
 def clusters_of(request):

@@ -127,7 +127,7 @@ class Witness(Node):
     """A voter without content."""
 
     def command(self, *flags):
-        return [BINARY, "witness", "--node-id", self.id, "--listen", f"{self.address}:{self.http_port}",
+        return [self.binary, "witness", "--node-id", self.id, "--listen", f"{self.address}:{self.http_port}",
                 "--peer-listen", self.peer, "--data-dir", self.volume.path, *flags]
 
 

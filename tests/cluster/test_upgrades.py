@@ -1,15 +1,11 @@
-"""One node after the other gets another release, under load, and then the former one again. QUORATE_PREVIOUS names the
-binary of the previous release; otherwise the next one takes part, as next_release.cpp imagines it."""
-
-import os
-import pathlib
+"""One node after the other gets the next release, as next_release.cpp imagines it, under load, and then this one again."""
 
 import pytest
 
 from load import Load
 from processes import BINARY, PATIENCE_S, wait_until
 
-OTHER = pathlib.Path(os.environ.get("QUORATE_PREVIOUS", BINARY.parent / "quorate-next")).absolute()
+OTHER = BINARY.parent / "quorate-next"
 
 
 def versions(cluster):

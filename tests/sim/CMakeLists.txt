@@ -16,6 +16,7 @@ add_executable(quorate-sim
   sim_disk.cpp
   sim_log.cpp
   sim_engine.cpp
+  upgrade.cpp
   world.cpp
 )
 target_link_libraries(quorate-sim PRIVATE quorate_core quorate_engines quorate_allocator CLI11::CLI11)

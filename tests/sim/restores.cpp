@@ -108,7 +108,8 @@ void World::check_restore() {
 
   const RestoreEnd end{.token = {scheduler_.random.next(), scheduler_.random.next()},
                        .total_bytes = file.size(),
-                       .digest = digest_of(file)};
+                       .digest = digest_of(file),
+                       .is_base = true};
   Result<std::uint64_t> index = send_restore(file, end, true);
   // The new leader may not have received the whole file.
   for (int tries = 1; !index && tries < kMaxTries; ++tries) {

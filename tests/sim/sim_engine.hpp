@@ -25,13 +25,23 @@ class SimEngine final : public MemoryEngine {
             std::function<void(std::string_view)> on_changes,
             std::function<void(std::string_view)> before_apply,
             std::function<std::string(std::uint64_t, std::size_t)> guess)
-      : MemoryEngine(std::move(content)),
+      : MemoryEngine(content),
+        content_(std::move(content)),
         disk_(disk),
         before_prepare_(std::move(before_prepare)),
         may_extend_(std::move(may_extend)),
         on_changes_(std::move(on_changes)),
         before_apply_(std::move(before_apply)),
         guess_(std::move(guess)) {}
+
+  // Content with an outcome under this key pretends to be of release 0.2. No base has it.
+  static constexpr const char* kRowsMark = "rows";
+  static bool has_rows(const MemoryDisk& content) {
+    return content.current()->outcomes.find(kRowsMark) != nullptr;
+  }
+  ContentFormat format() const override {
+    return has_rows(*content_) ? ContentFormat::rows : ContentFormat::pages;
+  }
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override {
     before_prepare_(batch);
@@ -83,6 +93,7 @@ class SimEngine final : public MemoryEngine {
     return limits;
   }
 
+  std::shared_ptr<MemoryDisk> content_;
   SimDisk& disk_;
   // Number of transactions started.
   std::uint64_t begun_ = 0;

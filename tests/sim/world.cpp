@@ -334,8 +334,9 @@ MultiDbCoordinator& World::coordinator_for_client() {
 }
 
 Summary World::run() {
+  if (scheduler_.random.chance(100)) start_with_upgrade();
   for (auto& host : hosts_) {
-    if (!host->is_out) start(*host);
+    if (!host->is_out && !is_up(*host)) start(*host);
   }
   create_tables();
   reconcile();

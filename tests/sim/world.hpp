@@ -200,6 +200,9 @@ class World {
                                      bool may_strike);
   Result<std::uint64_t> send_restore(const RestoreRecord& record);
 
+  // upgrade.cpp
+  void start_with_upgrade();
+
   // members.cpp
   Membership first_membership() const;
   const Membership* committed_membership();

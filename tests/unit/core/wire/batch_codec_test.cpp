@@ -44,6 +44,26 @@ TEST_CASE("a batch comes back as it went") {
   CHECK(decoded->transactions[1].key == record.transactions[1].key);
 }
 
+TEST_CASE("only pages and the end of a base have a version that release 0.2 cannot read") {
+  const std::string rows = encode(BatchRecord{.has_rows = true});
+  CHECK(rows.front() == 4);
+  CHECK(decode_batch(rows)->has_rows);
+  std::string pages = encode(BatchRecord{});
+  CHECK(pages.front() == 5);
+  CHECK_FALSE(decode_batch(pages)->has_rows);
+  CHECK(encode_mode(ConsistencyMode::quorum).front() == 4);
+  CHECK(encode(BarrierRecord{}).front() == 4);
+  CHECK(encode(RestoreRecord{.bytes = "chunk"}, 0).front() == 4);
+  CHECK_FALSE(decode_restore(encode({.end = RestoreEnd{}}, 0))->end->is_base);
+  const std::string base =
+      encode({.end = RestoreEnd{.is_base = true, .is_switch = true, .last_write = 7}}, 0);
+  CHECK(base.front() == 5);
+  const RestoreEnd end = decode_restore(base)->end.value();
+  CHECK((end.is_base && end.is_switch && end.last_write == 7));
+  pages.front() = 6;
+  CHECK(decode_batch(pages).error().message.contains("later release"));
+}
+
 TEST_CASE("the pieces and the end of a restore come back as they went") {
   const RestoreRecord chunk{.offset = 7, .bytes = std::string("\0\xFF", 2)};
   auto decoded = decode_restore(encode(chunk, 8));

@@ -1,0 +1,84 @@
+#include "server/backup/restore_upload.hpp"
+
+#include <system_error>
+#include <utility>
+
+#include "core/storage/space_reserve.hpp"
+#include "engines/registry.hpp"
+
+namespace quorate {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path scratch_of(const ClusterConfig& config) {
+  return config.nodes.front().log + ".replacement-upload";
+}
+
+}  // namespace
+
+RestoreUpload::RestoreUpload(const ClusterConfig& config)
+    : directory_(scratch_of(config)), engine_name_(config.engine), node_(config.nodes.front().id) {}
+
+Result<std::shared_ptr<RestoreUpload>> RestoreUpload::begin(const ClusterConfig& config) {
+  remove_leftovers(config);
+  std::shared_ptr<RestoreUpload> upload(new RestoreUpload(config));
+  std::error_code error;
+  fs::create_directory(upload->directory_, error);
+  if (error) {
+    return fail(error == std::errc::no_space_on_device ? ErrorCode::disk_full : ErrorCode::io_error,
+                "Cannot create " + upload->directory_.string() + ": " + error.message() + ".");
+  }
+  auto file = system_disk().open(upload->path(), Disk::Access::start_over);
+  if (!file) return fail(file);
+  upload->file_ = std::move(*file);
+  return upload;
+}
+
+void RestoreUpload::remove_leftovers(const ClusterConfig& config) {
+  std::error_code ignored;
+  if (!config.nodes.front().log.empty()) fs::remove_all(scratch_of(config), ignored);
+}
+
+RestoreUpload::~RestoreUpload() {
+  std::error_code ignored;
+  fs::remove_all(directory_, ignored);
+}
+
+Result<void> RestoreUpload::append(std::string_view bytes) {
+  std::error_code unknown;
+  if (fs::space(directory_, unknown).available < bytes.size() + SpaceReserve::kPlentyBytes) {
+    return std::unexpected(
+        Error{.code = ErrorCode::disk_full,
+              .message = "The disk of node " + node_ +
+                         " has no room for the file. Nothing was restored. Free some disk space.",
+              .node = node_});
+  }
+  return file_->write(std::exchange(received_, received_ + bytes.size()), bytes);
+}
+
+// An engine of its own does the work, because a witness has none, and a node may be reopened
+// meanwhile.
+Result<void> RestoreUpload::make_base() {
+  file_.reset();
+  auto engine = open_engine(engine_name_, {.uri = directory_ / "engine"});
+  if (!engine) return fail(engine);
+  if (auto accepted = (*engine)->accept(path()); !accepted) {
+    const Error& why = accepted.error();
+    if (why.code == ErrorCode::io_error || why.code == ErrorCode::disk_full) return accepted;
+    return fail(ErrorCode::malformed_request,
+                "The file cannot be restored, and nothing was changed: " + why.message);
+  }
+  auto file = system_disk().open(path(), Disk::Access::read);
+  if (!file) return fail(file);
+  file_ = std::move(*file);
+  return {};
+}
+
+Result<std::string> RestoreUpload::read(std::uint64_t offset, std::size_t max_bytes) const {
+  std::string bytes;
+  if (auto done = file_->read(offset, max_bytes, bytes); !done) return fail(done);
+  return bytes;
+}
+
+}  // namespace quorate

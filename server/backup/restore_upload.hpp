@@ -1,0 +1,52 @@
+// Holds a database file that a client sends, until it has become a base and is in the log. The file
+// is in a scratch directory beside the log of this process's first node, which may be a witness.
+//
+// Threads: any one thread at a time. All members block.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/cluster_config.hpp"
+#include "core/storage/disk.hpp"
+
+namespace quorate {
+
+class RestoreUpload {
+ public:
+  // A process may have one at a time. Errors: io_error, disk_full.
+  static Result<std::shared_ptr<RestoreUpload>> begin(const ClusterConfig& config);
+  // Removes what a process has left that ended during a restore.
+  static void remove_leftovers(const ClusterConfig& config);
+
+  RestoreUpload(const RestoreUpload&) = delete;
+  RestoreUpload& operator=(const RestoreUpload&) = delete;
+  // Removes the directory.
+  ~RestoreUpload();
+
+  // Errors: io_error, disk_full (also if the nodes would run short of space).
+  Result<void> append(std::string_view bytes);
+  // Number of bytes that were appended.
+  std::uint64_t received() const { return received_; }
+
+  // Turns the file into a base, see ReplicatedEngine::accept(). Slow. Errors: malformed_request
+  // (the file cannot be used), io_error, disk_full.
+  Result<void> make_base();
+  // Returns up to `max_bytes` of the base; none at its end.
+  Result<std::string> read(std::uint64_t offset, std::size_t max_bytes) const;
+
+ private:
+  explicit RestoreUpload(const ClusterConfig& config);
+  std::filesystem::path path() const { return directory_ / "upload"; }
+
+  const std::filesystem::path directory_;
+  const std::string engine_name_;
+  const std::string node_;
+  std::unique_ptr<DiskFile> file_;
+  std::uint64_t received_ = 0;
+};
+
+}  // namespace quorate
