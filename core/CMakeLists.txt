@@ -34,6 +34,8 @@ add_library(quorate_core STATIC
   coordinator/write_sequences.cpp
   growing_pool.cpp
   node/base_sender.cpp
+  node/batch_decider.cpp
+  node/batch_runner.cpp
   node/call_handler.cpp
   node/checkpoints.cpp
   node/cluster_view.cpp
@@ -54,6 +56,8 @@ add_library(quorate_core STATIC
   node/last_copy.cpp
   node/node_context.cpp
   node/node.cpp
+  node/pending_writes.cpp
+  node/prepare_round.cpp
   node/query_stream.cpp
   node/read_service.cpp
   node/recent_outcomes.cpp
@@ -64,10 +68,9 @@ add_library(quorate_core STATIC
   node/waiting_writes.cpp
   node/witness_node.cpp
   node/write_admission.cpp
-  node/write_answers.cpp
-  node/write_decision.cpp
   node/write_limits.cpp
   node/write_pipeline.cpp
+  node/write_responder.cpp
   storage/file.cpp
   storage/file_log_store.cpp
   storage/directory_lock.cpp

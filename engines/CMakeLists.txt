@@ -18,6 +18,7 @@ add_library(quorate_engines STATIC
   memory/memory_disk.cpp
   memory/memory_engine.cpp
   memory/memory_file.cpp
+  memory/memory_parts.cpp
   memory/memory_reader.cpp
   memory/parser.cpp
   memory/selection.cpp

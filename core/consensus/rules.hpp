@@ -90,10 +90,18 @@ enum class Rule {
   last_part_decides,
   // Any other entry in place of the next part discards the earlier parts.
   discard_unfinished_series,
-  // A leader that gives up a batch in parts appends an entry that discards them.
-  end_series,
-  // It begins nothing else before that entry is in the log.
-  wait_for_end_of_series,
+  // A batch is proposed only after the log has accepted the one that it builds on.
+  propose_after_acceptance,
+  // A batch that will not be committed does not stay in the draft.
+  drop_draft_with_batch,
+  // After the draft is dropped, nothing runs until the batches in flight are applied.
+  drain_after_dropping,
+  // A refusal waits for the earlier batches that it rests on.
+  refuse_after_earlier_batches,
+  // A transaction that is already in a batch in flight is not run again.
+  look_among_undecided,
+  // After a crash, all parts of an engine are brought to one position before the node starts.
+  replay_missing_entries,
   // The log is kept back to the first part of an unfinished batch.
   keep_log_of_series,
   // A node whose copy differs from the majority's re-syncs, even if it is the leader.
@@ -179,8 +187,12 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::prepare_on_every_node, "prepare_on_every_node"},
     {Rule::last_part_decides, "last_part_decides"},
     {Rule::discard_unfinished_series, "discard_unfinished_series"},
-    {Rule::end_series, "end_series"},
-    {Rule::wait_for_end_of_series, "wait_for_end_of_series"},
+    {Rule::propose_after_acceptance, "propose_after_acceptance"},
+    {Rule::drop_draft_with_batch, "drop_draft_with_batch"},
+    {Rule::drain_after_dropping, "drain_after_dropping"},
+    {Rule::refuse_after_earlier_batches, "refuse_after_earlier_batches"},
+    {Rule::look_among_undecided, "look_among_undecided"},
+    {Rule::replay_missing_entries, "replay_missing_entries"},
     {Rule::keep_log_of_series, "keep_log_of_series"},
     {Rule::majority_of_copies_wins, "majority_of_copies_wins"},
     {Rule::not_applied_only_if_certain, "not_applied_only_if_certain"},

@@ -77,7 +77,7 @@ std::vector<Submission> CommitQueue::take_batch(ConsistencyMode cluster_mode,
     return begun->transactions < limits_.batch_transactions &&
            begun->bytes + submission.bytes <= limits_.batch_bytes &&
            submission.kind == EntryKind::batch && submission.next_run_limit_us == 0 &&
-           mode_of(submission) == begun->mode;
+           !submission.runs_alone && mode_of(submission) == begun->mode;
   };
   std::vector<Submission> batch;
   const std::lock_guard lock(mutex_);
@@ -104,10 +104,15 @@ std::vector<Submission> CommitQueue::take_batch(ConsistencyMode cluster_mode,
     ++begun->transactions;
     begun->bytes += front.bytes;
     batch.push_back(take());
-    if (batch.front().kind != EntryKind::batch) break;
+    if (batch.front().kind != EntryKind::batch || batch.front().runs_alone) break;
   }
   expected_ -= std::min(expected_, batch.size());
   return batch;
+}
+
+bool CommitQueue::has_slow_due(std::int64_t now_us) const {
+  const std::lock_guard lock(mutex_);
+  return prompt() < submissions_.size() && now_us >= next_slow_us_;
 }
 
 void CommitQueue::note(const Transaction& transaction, const Result<TransactionResult>& result,
@@ -131,10 +136,10 @@ std::optional<std::size_t> CommitQueue::place_during_loan() const {
   return static_cast<std::size_t>(found - submissions_.begin());
 }
 
-void CommitQueue::expect(std::size_t returning, std::int64_t until_us) {
+void CommitQueue::expect(std::size_t returning, std::int64_t until_us, std::size_t gathered) {
   const std::lock_guard lock(mutex_);
   const std::size_t waiting = submissions_.size();
-  const bool are_awaited = 2 * waiting < returning;
+  const bool are_awaited = 2 * (gathered + waiting) < returning;
   // With a single client there is nothing to wait for.
   expected_ =
       are_awaited && waiting + returning > 1

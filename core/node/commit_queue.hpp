@@ -51,6 +51,8 @@ struct Submission {
   bool reads_only = false;
   // Its current run was stopped; it goes back to the queue.
   bool is_put_back = false;
+  // It was in a batch that failed as a whole, and gets one of its own.
+  bool runs_alone = false;
   // See WriteOptions::lends_thread.
   bool lends_thread = false;
   // Called exactly once.
@@ -95,12 +97,16 @@ class CommitQueue {
   // Tells the queue that `returning` clients have just received their responses and will probably
   // send more. What is queued waits for them until `until_us`, unless it is at least half as many:
   // then it is a decent batch already, or part of a steady stream from other clients.
-  void expect(std::size_t returning, std::int64_t until_us);
+  // `gathered` more have been taken for the next batch already.
+  void expect(std::size_t returning, std::int64_t until_us, std::size_t gathered = 0);
   // Returns when to take what is queued, or nullopt to take it now, if only as part of a batch that
   // keeps gathering.
   std::optional<std::int64_t> gathers_until(std::int64_t now_us) const;
   // Returns whether a batch that has taken everything that fits should wait for more.
   bool expects_more(std::int64_t now_us) const;
+
+  // Returns whether a slow transaction has its turn as soon as no other batch is under way.
+  bool has_slow_due(std::int64_t now_us) const;
 
   // See QueueLoan. While the queue is lent, take_batch() returns only what its borrower has sent.
   void note(const Transaction& transaction, const Result<TransactionResult>& result,

@@ -23,7 +23,7 @@ struct Overloaded : Functions... {
 
 DbNode::~DbNode() {
   std::vector<Submission> untouched = writes_.take_untouched();
-  writes_.fail_deciding("stopped");
+  writes_.decider().fail_deciding("stopped");
   switch_.start_over();
   const Error stopped{.code = ErrorCode::shutting_down,
                       .message = "Node " + id() + " has stopped."};
@@ -115,7 +115,7 @@ void DbNode::on_committed(Committed committed) {
     node_.matches = std::move(committed.matches);
     if (!is_quiet) return turn();
     node_.post([this] { turn(); });
-    writes_.answer_before_applying(node_.to_apply.back());
+    writes_.decider().answer_before_applying(node_.to_apply.back());
   };
   is_quiet ? node_.post_brief(std::move(take)) : node_.post(std::move(take));
 }
@@ -179,7 +179,7 @@ void DbNode::take_leadership(Leadership leadership, Index leader_commit) {
     members_.on_leadership_change();
     verifier_.on_leadership_change();
     switch_.start_over();
-    if (led) writes_.on_leadership_lost();
+    if (led) writes_.decider().on_leadership_lost();
     // A held batch may still be committed, so it is not released here. The log tells when to
     // discard it, or sweep() does so after a while.
   }
@@ -210,7 +210,7 @@ void DbNode::sweep() {
   writes_.expire(now);
   const Timing& timing = node_.options.timing;
   const std::int64_t patience = 2 * (to_us(timing.prepare_timeout) + to_us(timing.commit_wait));
-  if (node_.held && !node_.held->is_in_log && !writes_.is_deciding() &&
+  if (node_.held && !node_.held->is_in_log && !writes_.decider().is_deciding() &&
       now - node_.held->since_us > patience)
     node_.held.reset();
   report_progress(node_.report_due);
@@ -272,8 +272,8 @@ void DbNode::go_down(NodeState state, Error why) {
   node_.driver->stop();
   node_.held.reset();
   node_.to_apply.clear();
-  writes_.on_leadership_lost();
-  writes_.fail_deciding("failed");
+  writes_.decider().on_leadership_lost();
+  writes_.decider().fail_deciding("failed");
   switch_.start_over();
   node_.publish();
   reads_.end_streams({.code = ErrorCode::node_unavailable,
@@ -305,7 +305,7 @@ void DbNode::take(const NodeId& from, MessageBody& body) {
                         [](ClusterAssignment&) {},
                         [&](PrepareRequest& request) { applier_.handle(from, request); },
                         [&](ReleaseBatch& release) { applier_.handle(release); },
-                        [&](PrepareReply& answer) { writes_.handle(from, answer); },
+                        [&](PrepareReply& answer) { writes_.decider().handle(from, answer); },
                         [&](AppliedReport& report) { take_report(from, report); },
                         [&](CompactBelow& compact) { checkpoints_.handle(from, compact); },
                         [&](RepairContent& order) { verifier_.handle(from, order); },
@@ -327,7 +327,7 @@ void DbNode::take_report(const NodeId& from, AppliedReport& report) {
                        report.version != known.version;
   if (is_news) known = report;
   node_.publish_reports();
-  if (has_come_up) writes_.on_report(from);
+  if (has_come_up) writes_.decider().on_report(from);
   turn();
   checkpoints_.compact_if_due();
 }
@@ -338,7 +338,7 @@ void DbNode::on_unreachable(const NodeId& node) {
   node_.post([this, node] {
     if (!node_.is_up()) return;
     gone_.insert(node);
-    writes_.check_prepares();
+    writes_.decider().check_prepares();
     turn();
   });
 }

@@ -16,6 +16,7 @@
 #include "core/node/call_handler.hpp"
 #include "core/node/format_switch.hpp"
 #include "core/node/log_applier.hpp"
+#include "core/node/write_pipeline.hpp"
 
 namespace quorate {
 

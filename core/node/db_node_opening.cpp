@@ -48,7 +48,7 @@ Result<std::unique_ptr<DbNode>> DbNode::open(Options options) {
     opened.repair_reason = "Its database is at index " + std::to_string(lowest) +
                            ", but its log holds " + std::to_string(opened.log.base.index + 1) +
                            " to " + std::to_string(opened.log.last_index) + ".";
-  } else if (!missing.empty()) {
+  } else if (!missing.empty() && options.broken != Rule::replay_missing_entries) {
     const auto replayed = replay_entries(missing, *options.log, *options.engine);
     if (!replayed && replayed.error().code != ErrorCode::quarantined) return fail(replayed);
     if (!replayed) opened.repair_reason = replayed.error().message;
@@ -73,7 +73,7 @@ DbNode::DbNode(Options options, Opened opened)
       space_(node_),
       checkpoints_(node_, snapshots_),
       writes_(node_, outcomes_, members_, restore_, space_),
-      applier_(node_, outcomes_, verifier_, restore_, space_, checkpoints_, writes_),
+      applier_(node_, outcomes_, verifier_, restore_, space_, checkpoints_, writes_.decider()),
       calls_(node_, outcomes_, verifier_, reads_, members_, writes_),
       switch_(
           node_, outcomes_, verifier_, members_,

@@ -1,7 +1,6 @@
 #include "core/node/log_applier.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
 #include "core/node/log_replay.hpp"
@@ -21,7 +20,7 @@ bool LogApplier::apply_decided() {
   while (!node_.to_apply.empty() && node_.is_running() && !node_.stopped && !rereads_parts_ &&
          node_.now_us() >= retry_us_) {
     const Entry entry = node_.to_apply.front();
-    if (writes_.waits_for_followers(entry)) return true;
+    if (decider_.waits_for_followers(entry)) return true;
     if (!node_.held || !space_.awaits_space()) tried_us_ = node_.now_us();
     Result<bool> is_replaced = apply(entry);
     if (!is_replaced) {
@@ -31,7 +30,7 @@ bool LogApplier::apply_decided() {
         return true;
       }
       // The entry remains committed. Every future leader has it; only this node does not.
-      if (writes_.is_own(entry.position())) writes_.complete_unapplied();
+      decider_.complete_unapplied(entry);
       node_.go_down(failure_to_apply(std::move(is_replaced.error()), entry.index));
       return false;
     }
@@ -45,7 +44,7 @@ bool LogApplier::apply_decided() {
     node_.applied_index = node_.applied.index;
     // Must come before any response, because the client's next request has to see this entry.
     node_.publish();
-    writes_.settle(entry);
+    decider_.settle(entry);
   }
   return true;
 }
@@ -60,7 +59,7 @@ bool LogApplier::waits_for_space(const Entry& entry, const Error& why) {
 // The new content is ready, and this node is reopened to install it. Until then, the entry does not
 // count as applied here: reads that wait for its index must not see the old content.
 void LogApplier::install_replacement(const Entry& entry) {
-  writes_.settle(entry);
+  decider_.settle(entry);
   node_.actions.go_down(NodeState::installing,
                         {.code = ErrorCode::node_unavailable,
                          .message = "Node " + node_.id() + " puts the new content, of index " +
@@ -69,8 +68,6 @@ void LogApplier::install_replacement(const Entry& entry) {
 }
 
 Result<bool> LogApplier::apply(const Entry& entry) {
-  // While a leader gathers a batch, no entry can be committed.
-  assert(!writes_.is_gathering() || !node_.keeps(Rule::end_series));
   checkpoints_.note(entry);
   if (entry.kind == EntryKind::restore) {
     const auto record = decode_restore(*entry.payload);
@@ -187,7 +184,7 @@ Result<void> LogApplier::commit_held(const Entry& entry) {
   }
   auto done = held.commit(entry.position());
   if (done) outcomes_.forget_refusals(held.transactions, entry.index);
-  if (done && !writes_.has_in_flight(held.id))
+  if (done && !decider_.has_in_flight(held.id))
     outcomes_.remember(std::move(held.transactions), held.mode, entry.position());
   node_.held.reset();
   return done;
@@ -212,7 +209,7 @@ void LogApplier::handle(const NodeId& from, PrepareRequest& request) {
 
 void LogApplier::handle(const ReleaseBatch& release) {
   if (waiting_prepare_ && waiting_prepare_->second.batch == release.batch) waiting_prepare_.reset();
-  if (node_.held && !writes_.is_deciding() && node_.held->id == release.batch) node_.held.reset();
+  if (node_.held && !decider_.is_deciding() && node_.held->id == release.batch) node_.held.reset();
 }
 
 void LogApplier::prepare_waiting() {
@@ -242,9 +239,9 @@ void LogApplier::prepare_for(const NodeId& leader, PrepareRequest request) {
   const bool is_repeated = has_parts_before && node_.held->parts > record->part;
   const auto held = is_repeated ? Result<void>() : node_.hold(std::move(*record));
   if (held) return node_.send(leader, std::move(answer));
-  refuse(held.error());
-  if (held.error().code != ErrorCode::disk_full)
-    node_.go_down(failure_to_apply(held.error(), request.base + 1));
+  const Error error = failure_to_apply(held.error(), request.base + 1);
+  refuse(error);
+  if (error.code != ErrorCode::disk_full) node_.go_down(error);
 }
 
 }  // namespace quorate

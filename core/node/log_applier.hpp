@@ -7,8 +7,9 @@
 #include <optional>
 #include <utility>
 
+#include "core/node/batch_decider.hpp"
 #include "core/node/checkpoints.hpp"
-#include "core/node/write_pipeline.hpp"
+#include "core/node/content_restore.hpp"
 
 namespace quorate {
 
@@ -16,14 +17,14 @@ class LogApplier {
  public:
   LogApplier(NodeContext& node, OutcomeLookup& outcomes, ContentVerifier& verifier,
              ContentRestore& restore, SpaceKeeper& space, Checkpoints& checkpoints,
-             WritePipeline& writes)
+             BatchDecider& decider)
       : node_(node),
         outcomes_(outcomes),
         verifier_(verifier),
         restore_(restore),
         space_(space),
         checkpoints_(checkpoints),
-        writes_(writes) {}
+        decider_(decider) {}
 
   // Applies as much of NodeContext::to_apply as possible now. Returns false if the node has gone
   // down.
@@ -54,7 +55,7 @@ class LogApplier {
   ContentRestore& restore_;
   SpaceKeeper& space_;
   Checkpoints& checkpoints_;
-  WritePipeline& writes_;
+  BatchDecider& decider_;
   // A request that waits until its base is applied, and its sender.
   std::optional<std::pair<NodeId, PrepareRequest>> waiting_prepare_;
   // The parts of a batch are being read back from the log. No other entry is applied meanwhile.

@@ -26,8 +26,8 @@ class OutcomeLookup {
   // Returns what is stored under the key, with the nodes that are known to have it by now.
   Result<std::optional<KeptOutcome>> kept_under(const std::string& key) const;
   // Returns the receipt of the transaction that was committed under that key, or nullopt if the
-  // transaction has to be run. This takes all committed transactions into account, because no other
-  // batch is in flight while one is being prepared. Error: idempotency_key_reused.
+  // transaction has to be run. This takes only applied transactions into account; WriteAdmission
+  // looks among the undecided ones. Error: idempotency_key_reused.
   Result<std::optional<WriteReceipt>> outcome_under(const IdempotencyKey& key) const;
   // Returns the outcome of a transaction that already has one, or nullopt if it has to be run. If
   // this leader cannot tell, it never will, so its error does not make the sender try again.

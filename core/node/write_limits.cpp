@@ -1,8 +1,7 @@
-// Limits for a client's transaction while it runs on the leader.
+#include "core/node/write_limits.hpp"
+
 #include <algorithm>
 #include <utility>
-
-#include "core/node/write_pipeline.hpp"
 
 namespace quorate {
 namespace {
@@ -12,6 +11,13 @@ constexpr std::int64_t kLongerTurn = 4;
 // How long a transaction that cannot write anything may keep others from writing.
 constexpr std::int64_t kReadOnlyUs = 50'000;
 
+// The batches in flight have not taken their room yet.
+std::uint64_t room_on_top(std::uint64_t bytes, std::size_t in_flight) {
+  return bytes == kAnyGrowth ? bytes : bytes >> (2 * in_flight);
+}
+
+}  // namespace
+
 Error too_long(std::int64_t took_us) {
   return {.code = ErrorCode::statement_timeout,
           .message = "The transaction took " + std::to_string(took_us / 1'000) +
@@ -19,15 +25,12 @@ Error too_long(std::int64_t took_us) {
                      "--busy-write-time-ms."};
 }
 
-}  // namespace
-
-// Returns the limits for running these submissions, which must stay in place meanwhile.
-PrepareLimits WritePipeline::prepare_limits(std::vector<Submission>& submissions,
-                                            ConsistencyMode mode) {
+PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, ConsistencyMode mode) {
   const auto stop = [this, &submissions](std::size_t place, std::chrono::microseconds ran) {
     node_.stall_watch.beat();
-    const bool others_wait =
-        submissions.size() > 1 || is_gathering() || !queue_.empty() || node_.has_arrivals();
+    const bool others_wait = submissions.size() > 1 || pending_.open ||
+                             !pending_.in_flight.empty() || !pending_.queue.empty() ||
+                             node_.has_arrivals();
     return reason_to_stop(submissions[place], others_wait, ran);
   };
   const SpaceKeeper::Room room = space_.room_for_batch(mode);
@@ -35,8 +38,8 @@ PrepareLimits WritePipeline::prepare_limits(std::vector<Submission>& submissions
           .max_rows = node_.options.limits.result_rows,
           .max_bytes = node_.options.limits.result_bytes,
           .max_kept_bytes = node_.options.limits.kept_result_bytes,
-          .growth_bytes = room.growth_bytes,
-          .write_bytes = room.write_bytes,
+          .growth_bytes = room_on_top(room.growth_bytes, pending_.in_flight.size()),
+          .write_bytes = room_on_top(room.write_bytes, pending_.in_flight.size()),
           .definitions = why_not_define(),
           // Only one transaction runs at a time.
           .memory_bytes = result_memory().limit() / 2,
@@ -45,7 +48,7 @@ PrepareLimits WritePipeline::prepare_limits(std::vector<Submission>& submissions
 
 // Returns why the schema must not be changed now, if there is a reason: a node with another version
 // of the engine may fail to apply the change.
-std::optional<Error> WritePipeline::why_not_define() const {
+std::optional<Error> WriteLimits::why_not_define() const {
   for (const auto& [node, report] : node_.reports) {
     const std::string& version = report.engine_version;
     if (version.empty() || version == node_.options.engine_version || !node_.reaches(node))
@@ -65,8 +68,8 @@ std::optional<Error> WritePipeline::why_not_define() const {
 // A transaction that runs for long while others wait is rolled back and moved behind them. It gets
 // more time with each turn, and those that have used the least go first. So transactions that never
 // end delay neither short ones nor those that take a little longer.
-std::optional<Error> WritePipeline::reason_to_stop(Submission& submission, bool others_wait,
-                                                   std::chrono::microseconds ran) {
+std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool others_wait,
+                                                 std::chrono::microseconds ran) {
   const std::int64_t now = node_.now_us();
   if (node_.stopped)
     return Error{.code = ErrorCode::shutting_down,
@@ -90,7 +93,7 @@ std::optional<Error> WritePipeline::reason_to_stop(Submission& submission, bool 
                      "The transaction kept others from writing for too long. Send queries "
                      "to POST /v1/query, where they are in nobody's way."};
   }
-  if (!submission.is_put_back && !order_.is_early(submission.place)) {
+  if (!submission.is_put_back && !pending_.order.is_early(submission.place)) {
     const std::int64_t most = to_us(node_.options.limits.busy_write_time);
     const std::int64_t turn = submission.next_run_limit_us != 0
                                   ? submission.next_run_limit_us
@@ -100,21 +103,10 @@ std::optional<Error> WritePipeline::reason_to_stop(Submission& submission, bool 
     if (submission.next_run_limit_us == 0) allowance_.cut(now);
     submission.next_run_limit_us = std::min(most, kLongerTurn * to_us(ran));
     submission.is_put_back = true;
-    order_.postpone(submission.place);
+    pending_.order.postpone(submission.place);
   }
   // No client sees this error.
   return Error{.code = ErrorCode::overloaded, .message = "Others go first."};
-}
-
-// Committing a transaction's changes may take much longer than its SQL, because every node writes
-// all of them several times.
-std::optional<Error> WritePipeline::reason_to_give_up() const {
-  const std::int64_t took = node_.now_us() - in_flight_->begun_us;
-  // In a larger batch, other transactions may be to blame.
-  const bool is_alone = in_flight_->submissions.size() == 1;
-  if (!is_alone || queue_.empty() || took <= to_us(node_.options.limits.busy_write_time))
-    return std::nullopt;
-  return too_long(took);
 }
 
 }  // namespace quorate

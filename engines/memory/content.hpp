@@ -57,12 +57,21 @@ struct MemoryOutcome {
   std::string bytes;
 };
 
+// Up to which entry each part of the content is durable, see memory_parts.hpp.
+struct PartIndexes {
+  std::uint64_t copy = 0;
+  std::uint64_t state = 0;
+  std::uint64_t checksums = 0;
+};
+
 struct MemoryContent {
   // Keyed by table name in lower case.
   PersistentMap<std::string, MemoryTable> tables;
   std::optional<ClusterMeta> meta;
   // Keyed by idempotency key.
   PersistentMap<std::string, MemoryOutcome> outcomes;
+  // Nullopt if all parts are as of `meta->applied`.
+  std::optional<PartIndexes> torn;
 };
 
 std::string to_lower(std::string_view text);

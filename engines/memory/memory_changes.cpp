@@ -8,6 +8,9 @@
 namespace quorate {
 namespace {
 
+// Of a digest as text.
+constexpr std::size_t kDigestBytes = 32;
+
 std::uint64_t hash_of(const Row& row) {
   std::string bytes;
   for (const Value& value : row) value_bytes::put(bytes, value);
@@ -57,6 +60,17 @@ void write_row(const MemoryTable::SharedRow* former, const MemoryTable::SharedRo
 }
 
 }  // namespace
+
+void ChangedContent::note(std::string_view part) {
+  if (part.empty()) return;
+  changes.add_blob(part);
+  has_changes = true;
+}
+
+MemoryContent ChangedContent::finish() {
+  if (has_changes) content.meta->digest = chain(content.meta->digest, changes.finish());
+  return std::move(content);
+}
 
 ChangesPart write_changes(const MemoryContent& before, const MemoryContent& after,
                           TouchedRows& touched, std::size_t max_bytes) {
@@ -116,13 +130,14 @@ bool is_as_expected(const MemoryTable::SharedRow* there, const Change& change) {
 
 }  // namespace
 
+Result<void> check_made_for(const MemoryContent& content, std::string_view changes) {
+  if (changes.empty() || changes.starts_with(to_string(content.meta->digest))) return {};
+  return fail(ErrorCode::corrupt, "The changes were made for other content.");
+}
+
 Result<void> apply_changes(const MemoryContent& before, MemoryContent& content,
                            std::string_view changes, bool& corrupt) {
-  if (changes.empty()) return {};
-  const std::string digest = to_string(content.meta->digest);
-  if (!changes.starts_with(digest))
-    return fail(ErrorCode::corrupt, "The changes were made for other content.");
-  ChangesReader reader(changes.substr(digest.size()));
+  ChangesReader reader(changes.substr(std::min(kDigestBytes, changes.size())));
   TouchedRows touched;
   while (reader.next()) {
     const Change& change = reader.change();

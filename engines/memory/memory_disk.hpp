@@ -35,10 +35,12 @@ class MemoryDisk {
   // Simulates a power failure: drops the newest `lose` commits, but none that are durable. Any
   // engine on the disk must be destroyed before the crash, and a new one opened after it.
   void crash(std::uint64_t lose);
+  // The same, but each part loses its own number of commits (memory_parts.hpp).
+  void crash(std::uint64_t copy, std::uint64_t state, std::uint64_t checksums);
   std::uint64_t unflushed() const;
 
-  // Test switches. The hook is called before "prepare", "commit", "flush", "write_meta", "snapshot"
-  // and "restore". If it returns an error, the operation fails with it.
+  // Test switches. The hook is called before "prepare", "changes", "commit", "flush", "write_meta",
+  // "snapshot" and "restore". If it returns an error, the operation fails with it.
   std::function<std::optional<Error>(std::string_view operation)> fault;
   // The engine stores a wrong value in the next inserted row that it applies, then clears the
   // switch.

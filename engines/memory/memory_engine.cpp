@@ -6,13 +6,12 @@
 #include <map>
 #include <mutex>
 
-#include "core/accounts.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
 #include "engines/memory/executor.hpp"
-#include "engines/memory/memory_changes.hpp"
 #include "engines/memory/memory_cursor.hpp"
 #include "engines/memory/memory_file.hpp"
+#include "engines/memory/memory_parts.hpp"
 #include "engines/memory/memory_reader.hpp"
 #include "engines/memory/parser.hpp"
 
@@ -62,20 +61,6 @@ Result<StatementResult> run_rows(const ParsedStatement& parsed, const ParameterR
   return all;
 }
 
-void keep(MemoryContent& content, const std::vector<KeyedOutcome>& outcomes) {
-  const std::int64_t now_us = content.meta->elapsed_us;
-  std::vector<std::string> over;
-  content.outcomes.for_each([&](const std::string& key, const MemoryOutcome& outcome) {
-    if (outcome.expires_us <= now_us) over.push_back(key);
-    return true;
-  });
-  for (const std::string& key : over) content.outcomes.erase(key);
-  for (const KeyedOutcome& outcome : outcomes) {
-    content.outcomes.set(outcome.key,
-                         {.expires_us = now_us + outcome.keep_us, .bytes = outcome.bytes});
-  }
-}
-
 }  // namespace
 
 Result<void> MemoryEngine::check_fault(std::string_view operation) const {
@@ -105,6 +90,7 @@ Result<void> MemoryEngine::write_meta(const ClusterMeta& meta) {
   if (auto fault = check_fault("write_meta"); !fault) return fault;
   MemoryContent content = *disk_->current();
   content.meta = meta;
+  content.torn.reset();
   drop_draft();
   disk_->commit(std::make_shared<const MemoryContent>(std::move(content)));
   disk_->flush();
@@ -204,17 +190,6 @@ BatchOutcome MemoryEngine::run_in_open_batch(const Batch& batch, const PrepareLi
   return outcome;
 }
 
-void MemoryEngine::ChangedContent::note(std::string_view part) {
-  if (part.empty()) return;
-  changes.add_blob(part);
-  has_changes = true;
-}
-
-MemoryContent MemoryEngine::ChangedContent::finish() {
-  if (has_changes) content.meta->digest = chain(content.meta->digest, changes.finish());
-  return std::move(content);
-}
-
 Result<ChangesPart> MemoryEngine::changes(std::size_t max_bytes) {
   if (!open_) return fail(ErrorCode::internal, "changes() needs an open batch.");
   if (auto fault = check_fault("changes"); !fault) {
@@ -240,18 +215,32 @@ void MemoryEngine::drop_draft() noexcept {
 }
 
 Result<void> MemoryEngine::apply(std::string_view changes) {
+  // Only the position tells which parts need them.
+  if (disk_->current()->torn) {
+    missing_changes_.emplace_back(changes);
+    return {};
+  }
   if (!held_) {
     if (auto fault = check_fault("prepare"); !fault) return fault;
     if (!disk_->current()->meta) return fail(ErrorCode::internal, "The engine has no meta.");
     held_.emplace(*disk_->current());
   }
-  auto applied =
-      apply_changes(*disk_->current(), held_->content, changes, disk_->corrupt_next_batch);
+  auto applied = check_made_for(held_->content, changes);
+  if (applied)
+    applied = apply_changes(*disk_->current(), held_->content, changes, disk_->corrupt_next_batch);
   applied ? held_->note(changes) : release();
   return applied;
 }
 
 Result<void> MemoryEngine::commit_at(Position position, const MetaChange& change) {
+  if (const MemoryDisk::Version torn = disk_->current(); torn->torn) {
+    const std::vector<std::string> changes = std::exchange(missing_changes_, {});
+    if (auto fault = check_fault("commit"); !fault) return fault;
+    auto mended = mend(*torn, position, changes, change, disk_->most_clock_step_us);
+    if (!mended) return fail(mended);
+    disk_->commit(std::make_shared<const MemoryContent>(std::move(*mended)));
+    return {};
+  }
   const bool has_changes = held_ && held_->has_changes;
   MemoryContent content = held_ ? held_->finish() : *disk_->current();
   release();
@@ -262,18 +251,19 @@ Result<void> MemoryEngine::commit_at(Position position, const MetaChange& change
     is_own ? sealed_.pop_front() : drop_draft();
   }
   content.meta->applied = position;
-  if (change.clock_us != 0) pass_time(*content.meta, change.clock_us, disk_->most_clock_step_us);
-  if (change.mode) content.meta->mode = *change.mode;
-  if (change.membership) content.meta->membership = *change.membership;
-  if (change.accounts) {
-    auto accounts = decode_accounts(content.meta->accounts);
-    if (accounts) accounts = decode_accounts(*change.accounts, std::move(*accounts));
-    if (!accounts) return fail(accounts);
-    content.meta->accounts = encode(*accounts);
-  }
-  if (!change.outcomes.empty()) keep(content, change.outcomes);
+  if (auto changed = change_state(content, change, disk_->most_clock_step_us); !changed)
+    return changed;
   disk_->commit(std::make_shared<const MemoryContent>(std::move(content)));
   return {};
+}
+
+void MemoryEngine::release() noexcept {
+  held_.reset();
+  missing_changes_.clear();
+}
+
+EntryRange MemoryEngine::missing_entries() const {
+  return missing_in(*disk_->current());
 }
 
 Result<std::optional<std::string>> MemoryEngine::find_outcome(const std::string& key) {

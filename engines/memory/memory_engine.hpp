@@ -9,7 +9,7 @@
 #include <random>
 
 #include "core/storage/replicated_engine.hpp"
-#include "engines/common/value_digest.hpp"
+#include "engines/memory/memory_changes.hpp"
 #include "engines/memory/memory_disk.hpp"
 #include "engines/memory/statement_cache.hpp"
 
@@ -34,7 +34,8 @@ class MemoryEngine : public ReplicatedEngine {
   void drop_draft() noexcept override;
   Result<void> apply(std::string_view changes) override;
   Result<void> commit_at(Position position, const MetaChange& change) override;
-  void release() noexcept override { held_.reset(); }
+  void release() noexcept override;
+  EntryRange missing_entries() const override;
   Result<std::optional<std::string>> find_outcome(const std::string& key) override;
   Position get_version() const override;
   Digest get_digest() const override;
@@ -60,18 +61,6 @@ class MemoryEngine : public ReplicatedEngine {
   virtual Result<MemoryContent> load(const std::filesystem::path& source);
 
  private:
-  // Content whose meta is still that from before some changes.
-  struct ChangedContent {
-    explicit ChangedContent(MemoryContent before) : content(std::move(before)) {}
-    void note(std::string_view part);
-    // Chains the changes to the digest in the meta.
-    MemoryContent finish();
-
-    MemoryContent content;
-    ValueDigest changes;
-    bool has_changes = false;
-  };
-
   Result<void> check_fault(std::string_view operation) const;
   BatchOutcome run_in_open_batch(const Batch& batch, const PrepareLimits& limits);
   Result<TransactionResult> run(MemoryContent& content, const Transaction& transaction,
@@ -89,6 +78,8 @@ class MemoryEngine : public ReplicatedEngine {
   std::deque<MemoryContent> sealed_;
   // The copy with the changes that are held; nullopt if there are none.
   std::optional<ChangedContent> held_;
+  // What is held instead while entries are missing.
+  std::vector<std::string> missing_changes_;
 };
 
 // Factory for the registry. Engines that are opened with the same URI in one process share a disk,

@@ -66,6 +66,10 @@ class Campaign {
     total_.unknown += one.unknown;
     total_.reads += one.reads;
     total_.extensions += one.extensions;
+    total_.drafts.run_on_top += one.drafts.run_on_top;
+    total_.drafts.sealed_on_top += one.drafts.sealed_on_top;
+    total_.drafts.dropped += one.drafts.dropped;
+    total_.replays += one.replays;
     total_.leaders += one.leaders;
     total_.crashes += one.crashes;
     total_.quarantines += one.quarantines;
@@ -92,7 +96,12 @@ class Campaign {
     std::printf("  clients:  %llu writes applied, %llu not applied, %llu unknown; %llu reads\n",
                 number(total_.applied), number(total_.not_applied), number(total_.unknown),
                 number(total_.reads));
-    std::printf("  batches:  %llu times extended\n", number(total_.extensions));
+    std::printf(
+        "  batches:  %llu times extended, %llu run and %llu sealed on top of undecided ones\n",
+        number(total_.extensions), number(total_.drafts.run_on_top),
+        number(total_.drafts.sealed_on_top));
+    std::printf("  engines:  %llu drafts dropped, %llu bases, %llu replays of missing entries\n",
+                number(total_.drafts.dropped), number(total_.restores), number(total_.replays));
     std::printf("  nodes:    %llu leaders, %llu crashes, %llu quarantines\n",
                 number(total_.leaders), number(total_.crashes), number(total_.quarantines));
     std::printf(

@@ -16,7 +16,7 @@ namespace {
 // Breaking these rules only costs messages or time, or matters only in a coincidence that random
 // runs hardly ever produce. Their controls drive the core directly, in
 // tests/unit/core: raft_test.cpp, raft_membership_test.cpp, snapshot_install_test.cpp,
-// early_answer_test.cpp and log_epoch_test.cpp.
+// early_answer_test.cpp, pipelining_test.cpp and log_epoch_test.cpp.
 constexpr std::array kControlledByHand{
     Rule::conflict_hint,
     Rule::speak_only_as_owner,
@@ -33,6 +33,7 @@ constexpr std::array kControlledByHand{
     Rule::change_rolls_back,
     Rule::keep_promises_on_install,
     Rule::read_what_was_answered,
+    Rule::propose_after_acceptance,
 };
 
 struct Noticed {

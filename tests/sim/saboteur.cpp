@@ -70,6 +70,8 @@ void World::fill_disk() {
   Host& host = any_host();
   host.disk->fault = [this,
                       id = host.config.id](std::string_view operation) -> std::optional<Error> {
+    if (operation == "changes" && scheduler_.random.chance(200))
+      return Error{.code = ErrorCode::limit_exceeded, .message = "simulated limit"};
     if (operation != "prepare" || !scheduler_.random.chance(200)) return std::nullopt;
     trace(id + " cannot prepare");
     if (scheduler_.random.chance(800))

@@ -13,13 +13,22 @@
 
 namespace quorate::sim {
 
+// How often drafts were used in ways that one batch at a time never needs.
+struct DraftCounts {
+  // Batches that began, and that were sealed, on top of one that was not applied yet.
+  std::uint64_t run_on_top = 0;
+  std::uint64_t sealed_on_top = 0;
+  // Drafts that were dropped with sealed batches in them.
+  std::uint64_t dropped = 0;
+};
+
 class SimEngine final : public MemoryEngine {
  public:
   // `before_prepare` gets every batch before it is prepared, and `may_extend` decides whether
   // transactions may be added to one. `on_changes` gets all changes of a prepared batch.
   // `before_apply` gets the changes for the copy, accumulated part by part. `guess` stands for
   // guess_snapshot().
-  SimEngine(std::shared_ptr<MemoryDisk> content, SimDisk& disk,
+  SimEngine(std::shared_ptr<MemoryDisk> content, SimDisk& disk, DraftCounts& counts,
             std::function<void(const Batch&)> before_prepare,
             std::function<bool(const Batch&)> may_extend,
             std::function<void(std::string_view)> on_changes,
@@ -28,6 +37,7 @@ class SimEngine final : public MemoryEngine {
       : MemoryEngine(content),
         content_(std::move(content)),
         disk_(disk),
+        counts_(counts),
         before_prepare_(std::move(before_prepare)),
         may_extend_(std::move(may_extend)),
         on_changes_(std::move(on_changes)),
@@ -46,15 +56,23 @@ class SimEngine final : public MemoryEngine {
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override {
     before_prepare_(batch);
     changes_.clear();
+    if (sealed_batches() != 0) ++counts_.run_on_top;
     return MemoryEngine::prepare(batch, with_slow_ones(limits));
   }
 
   Result<ChangesPart> changes(std::size_t max_bytes) override {
+    const bool is_on_top = sealed_batches() != 0;
     auto part = MemoryEngine::changes(max_bytes);
     if (!part) return part;
     changes_ += part->bytes;
     if (part->is_last) on_changes_(changes_);
+    if (part->is_last && is_on_top) ++counts_.sealed_on_top;
     return part;
+  }
+
+  void drop_draft() noexcept override {
+    if (sealed_batches() != 0) ++counts_.dropped;
+    MemoryEngine::drop_draft();
   }
 
   Result<void> apply(std::string_view changes) override {
@@ -95,6 +113,7 @@ class SimEngine final : public MemoryEngine {
 
   std::shared_ptr<MemoryDisk> content_;
   SimDisk& disk_;
+  DraftCounts& counts_;
   // Number of transactions started.
   std::uint64_t begun_ = 0;
   std::function<void(const Batch&)> before_prepare_;

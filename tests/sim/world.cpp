@@ -11,6 +11,12 @@ namespace {
 
 constexpr std::int64_t kSecond = 1'000'000;
 
+// No entry is ever stale, and a wrong row does not change the digest.
+void check_fit(const NodeId& id, const std::string& complaint) {
+  if (complaint.contains("made for other content"))
+    throw Violation(id + " got changes that do not fit: " + complaint);
+}
+
 }  // namespace
 
 World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
@@ -152,6 +158,7 @@ void World::start(Host& host) {
     ++summary_.snapshots;
     host.repairs = false;
   }
+  if (host.disk->current()->torn && !host.repairs && !snapshots->completed()) ++summary_.replays;
   auto node = DbNode::open(
       {.node = host.config,
        .limits = host.limits,
@@ -160,7 +167,7 @@ void World::start(Host& host) {
        .repair = host.repairs,
        .engine_name = "memory",
        .engine = std::make_unique<SimEngine>(
-           host.disk, host.files, [this, &host](const Batch& batch) { see_prepare(host, batch); },
+           host.disk, host.files, summary_.drafts, [this, &host](const Batch& batch) { see_prepare(host, batch); },
            [this, &host](const Batch& batch) { return see_extension(host, batch); },
            [this, &host](std::string_view changes) { see_changes(host, changes); },
            [this, &host](std::string_view changes) { see_apply(host, changes); },
@@ -178,6 +185,7 @@ void World::start(Host& host) {
        .broken = broken_});
   if (!node) throw Violation(host.config.id + " does not start: " + node.error().message);
   host.node = std::move(*node);
+  check_fit(host.config.id, host.node->view().detail);
   host.checked_applied = host.node->applied_index();
   network_.attach(host.config.id, *host.node);
   coordinator.attach(*host.node);
@@ -208,6 +216,7 @@ void World::on_down(const NodeId& id, NodeState state, const Error& why) {
     Host& host = *each;
     if (host.config.id != id || std::exchange(host.crash_scheduled, true)) continue;
     trace(id + " down: " + why.message);
+    check_fit(id, why.message);
     // A node takes a moment to report what has failed before.
     const bool is_calm = !disturbs_ && scheduler_.now_us() - calm_since_us_ > kSecond / 10;
     if (is_calm && state == NodeState::failed)
@@ -289,7 +298,10 @@ void World::crash(Host& host, bool restarts) {
   close(host);
   // A refusal may be under way that rests on a version which no database has after this.
   for (const auto& [id, known] : register_versions_) register_version(id);
-  host.disk->crash(scheduler_.random.next() % 200);
+  const auto lost = [&] { return scheduler_.random.next() % (2 * host.disk->unflushed() + 1); };
+  const std::uint64_t copy = lost();
+  const std::uint64_t state = lost();
+  host.disk->crash(copy, state, lost());
   host.files.cut_power();
   if (restarts) start_later(host);
 }

@@ -37,6 +37,9 @@ struct Summary {
   std::uint64_t reads = 0;
   // Number of times that a waiting batch was extended.
   std::uint64_t extensions = 0;
+  DraftCounts drafts;
+  // Number of starts with parts of the engine at different positions.
+  std::uint64_t replays = 0;
   std::uint64_t leaders = 0;
   std::uint64_t crashes = 0;
   std::uint64_t quarantines = 0;

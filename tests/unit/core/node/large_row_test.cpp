@@ -23,6 +23,20 @@ TEST_CASE("changes that are larger than a log entry should be go into several") 
   CHECK(node->applied_index() >= before + 4);
 }
 
+TEST_CASE("a transaction may take long for its changes while nobody waits") {
+  LoneNode surroundings;
+  const auto node = surroundings.start();
+  REQUIRE(surroundings.write(*node, kTable));
+  const Index before = node->applied_index();
+  std::optional<Result<WriteReceipt>> large;
+  surroundings.submit(*node, large_insert(), large);
+  while (node->applied_index() == before) REQUIRE(surroundings.executor.run_one());
+  surroundings.executor.time_us += 1'500'000;
+  surroundings.executor.run();
+  REQUIRE(large);
+  CHECK(*large);
+}
+
 TEST_CASE("a transaction whose changes take too long is given up once others wait") {
   LoneNode surroundings;
   const auto node = surroundings.start();
@@ -36,6 +50,7 @@ TEST_CASE("a transaction whose changes take too long is given up once others wai
   REQUIRE(large);
   REQUIRE_FALSE(*large);
   CHECK(large->error().code == ErrorCode::statement_timeout);
+  CHECK(surroundings.content->current()->tables.find("t")->rows.size() == 1);
 }
 
 }  // namespace

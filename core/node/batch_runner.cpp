@@ -1,0 +1,185 @@
+#include "core/node/batch_runner.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/node/write_admission.hpp"
+
+namespace quorate {
+namespace {
+
+// Reserves space in large steps, so that a batch that is gathered in many parts is not moved for
+// each.
+template <typename T>
+void make_room(std::vector<T>& elements, std::size_t more) {
+  const std::size_t needed = elements.size() + more;
+  if (needed > elements.capacity()) elements.reserve(std::max(needed, 2 * elements.capacity()));
+}
+
+Batch take_transactions(std::vector<Submission>& submissions) {
+  Batch batch;
+  batch.reserve(submissions.size());
+  for (Submission& submission : submissions) batch.push_back(std::move(submission.transaction));
+  return batch;
+}
+
+void return_transactions(Batch batch, std::vector<Submission>& submissions) {
+  for (std::size_t i = 0; i < batch.size(); ++i) submissions[i].transaction = std::move(batch[i]);
+}
+
+ConsistencyMode mode_of(const Submission& submission, ConsistencyMode cluster_mode) {
+  return stronger(cluster_mode, submission.transaction.mode.value_or(cluster_mode));
+}
+
+}  // namespace
+
+bool BatchRunner::is_short(const Transaction& transaction) const {
+  constexpr std::size_t kMostStatements = 4;
+  return transaction.statements.size() <= kMostStatements &&
+         std::ranges::all_of(transaction.statements, [this](const Statement& statement) {
+           return statement.rows.empty() && run_times_.is_short(statement.sql);
+         });
+}
+
+void BatchRunner::run(std::vector<Submission> submissions) {
+  if (submissions.empty()) return;
+  pending_.open ? extend(std::move(submissions)) : begin(std::move(submissions));
+}
+
+void BatchRunner::extend(std::vector<Submission> submissions) {
+  const std::int64_t now = node_.now_us();
+  Batch batch = take_transactions(submissions);
+  auto extended = node_.options.engine->extend(batch, limits_.of(submissions, pending_.open->mode));
+  if (extended && *extended)
+    return add_results(std::move(submissions), std::move(batch), **extended, now);
+  return_transactions(std::move(batch), submissions);
+  submissions = take_open_before(std::move(submissions));
+  if (!extended) return fail_all(std::move(submissions), std::move(extended.error()));
+  begin(std::move(submissions));
+  // Each transaction that is added could cause another run of all these.
+  if (pending_.open) pending_.open->is_full = true;
+}
+
+void BatchRunner::begin(std::vector<Submission> submissions) {
+  const std::int64_t now = node_.now_us();
+  const ConsistencyMode mode = mode_of(submissions.front(), node_.mode);
+  Batch batch = take_transactions(submissions);
+  auto outcome = node_.options.engine->prepare(batch, limits_.of(submissions, mode));
+  if (!outcome) {
+    return_transactions(std::move(batch), submissions);
+    return fail_all(std::move(submissions), std::move(outcome.error()));
+  }
+  pending_.open = WriteBatch{
+      .term = node_.leadership.term,
+      .mode = mode,
+      .id = {node_.options.writer.random(), node_.options.writer.random()},
+      .is_full = outcome->transactions.size() < batch.size() || submissions.front().runs_alone};
+  add_results(std::move(submissions), std::move(batch), *outcome, now);
+}
+
+// Returns the transactions of the open batch, which the engine has discarded, followed by these.
+std::vector<Submission> BatchRunner::take_open_before(std::vector<Submission> submissions) {
+  std::vector<Submission> all = std::exchange(pending_.open, std::nullopt)->take_submissions();
+  std::ranges::move(submissions, std::back_inserter(all));
+  return all;
+}
+
+void BatchRunner::fail_all(std::vector<Submission> submissions, Error error) {
+  if (error.code == ErrorCode::disk_full) {
+    // Most of them may fit, and the batches in flight may leave more room than was set aside.
+    if (submissions.size() > 1 || !pending_.in_flight.empty()) {
+      space_.take_one_at_a_time();
+      return pending_.requeue(std::move(submissions));
+    }
+    error = space_.no_room(mode_of(submissions.front(), node_.mode));
+  } else if (is_database_failure(error.code)) {
+    node_.options.observer.on_returned(std::move(submissions));
+    return node_.go_down(std::move(error));
+  }
+  // Other nodes would hardly do better.
+  for (Submission& submission : submissions) responder_.refuse(submission, error);
+}
+
+void BatchRunner::add_results(std::vector<Submission> submissions, Batch batch,
+                              BatchOutcome& outcome, std::int64_t since_us) {
+  auto& results = outcome.transactions;
+  WriteBatch& open = *pending_.open;
+  make_room(open.transactions, results.size());
+  make_room(open.results, results.size());
+  make_room(open.submissions, results.size());
+  const std::int64_t now = node_.now_us();
+  if (batch.size() == 1) {
+    for (const Statement& statement : batch.front().statements)
+      run_times_.record(statement.sql, now - since_us);
+  }
+  for (std::size_t i = submissions.size(); i-- > results.size();) {
+    submissions[i].transaction = std::move(batch[i]);
+    pending_.queue.put_in_front(std::move(submissions[i]));
+  }
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    Submission& submission = submissions[i];
+    pending_.queue.note(batch[i], results[i], now);
+    if (!results[i]) {
+      submission.transaction = std::move(batch[i]);
+      add_failure(std::move(submission), std::move(results[i].error()), now);
+    } else if (is_only_tried(batch[i])) {
+      submission.transaction = std::move(batch[i]);
+      WriteReceipt tried{.transaction_id = submission.transaction.id,
+                         .term = node_.applied.term,
+                         .mode = open.mode,
+                         .result = std::move(*results[i])};
+      open.refused.push_back({.submission = std::move(submission),
+                              .answer = std::move(tried),
+                              .after = open.submissions.size()});
+    } else {
+      // A slow transaction runs alone. If it was fast this time, it does not count as slow any
+      // more.
+      if (submission.next_run_limit_us != 0 && now - since_us < WriteAllowance::kLeastUs)
+        slow_.remember(batch[i], submission.bytes, 0, now);
+      open.note(batch[i], submission.place);
+      open.bytes += submission.bytes;
+      open.transactions.push_back(std::move(batch[i]));
+      open.results.push_back(std::move(*results[i]));
+      open.submissions.push_back(std::move(submission));
+    }
+  }
+  open.prepared_us += now - since_us;
+  open.begun_us = now - open.prepared_us;
+}
+
+void BatchRunner::add_failure(Submission submission, Error error, std::int64_t now_us) {
+  if (std::exchange(submission.is_put_back, false)) {
+    slow_.remember(submission.transaction, submission.bytes, submission.next_run_limit_us, now_us);
+    return pending_.queue.put_back(std::move(submission));
+  }
+  if (pending_.order.is_early(submission.place)) return return_early(node_, std::move(submission));
+  outcomes_.note_failure(submission.transaction);
+  WriteBatch& open = *pending_.open;
+  if (!open.submissions.empty() && !node_.keeps(Rule::refuse_once_decided))
+    return responder_.refuse(submission, std::move(error));
+  open.refused.push_back({.submission = std::move(submission),
+                          .answer = std::unexpected(std::move(error)),
+                          .after = open.submissions.size()});
+}
+
+void BatchRunner::end_without_changes() {
+  node_.options.engine->discard_batch();
+  std::vector<PendingAnswer> answers = std::move(pending_.open->refused);
+  pending_.open.reset();
+  for (PendingAnswer& tried : answers) {
+    if (tried.answer) tried.answer->index = node_.applied.index;
+  }
+  responder_.confirm(std::move(answers));
+}
+
+void BatchRunner::expire(std::int64_t now_us) {
+  if (!pending_.open) return;
+  const auto is_late = [now_us](const Submission& each) { return each.deadline_us <= now_us; };
+  if (std::ranges::none_of(pending_.open->submissions, is_late) &&
+      std::ranges::none_of(pending_.open->refused, is_late, &PendingAnswer::submission))
+    return;
+  node_.options.engine->discard_batch();
+  pending_.requeue(take_open_before({}));
+}
+
+}  // namespace quorate
