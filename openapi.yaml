@@ -2597,11 +2597,11 @@ paths:
       summary: Make a file the content of all nodes
       description: |
         Puts a database file of the storage engine, such as GET /v1/backup gives, in the place of everything that the
-        database holds, on every node at the same index. The file goes to all nodes through the replicated log as it arrives;
-        until its last byte has, nothing changes, and writes go on. What was written before the index of the answer and is
-        not in the file is gone then. All nodes put the new content in place at the same time, for
-        which they stop serving for about a second, or for as long as their disks take to copy the file. Nodes that are away
-        do so when they are back. Requests that are under way at that moment may fail with `node_unavailable`.
+        database holds, on every node at the same index. The server stores and checks the file, and then sends it to all
+        nodes through the replicated log. Until its last byte is there, nothing changes, and writes go on. What was written
+        before the index of the answer and is not in the file is gone then. All nodes put the new content in place at the same
+        time, for which they stop serving for about a second, or for as long as their disks take to copy the file. Nodes that
+        are away do so when they are back. Requests that are under way at that moment may fail with `node_unavailable`.
 
         All Idempotency-Keys are forgotten, also those from before the backup. A request that is sent again runs again.
 

@@ -1,20 +1,15 @@
 #include "server/backup/backup_history.hpp"
 
-#include <map>
-
 #include "core/changes.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/wire/batch_codec.hpp"
+#include "engines/sqlite/pages/page_changes.hpp"
 #include "server/shell/text_table.hpp"
 
 namespace quorate {
 namespace {
 
-struct Rows {
-  std::uint64_t inserted = 0;
-  std::uint64_t changed = 0;
-  std::uint64_t deleted = 0;
-};
+using Rows = BatchSummary::Rows;
 
 std::string without_end(std::string_view sql) {
   return std::string(sql.substr(0, sql.find_last_not_of(" \t\r\n;") + 1));
@@ -38,20 +33,24 @@ std::string text_of(const std::string& table, const Rows& rows) {
   return text;
 }
 
-// Returns what the changes did, or an empty string if that was nothing to this table.
-std::string describe(const std::string& changes, const std::string& only) {
-  std::map<std::string, Rows> tables;
-  std::string definitions;
+// For the entries of release 0.2, which have the rows themselves.
+BatchSummary summary_of_rows(const std::string& changes) {
+  BatchSummary summary;
   std::string table;
   for (ChangesReader reader(changes); reader.next();) {
     const Change& change = reader.change();
     if (change.kind == ChangeKind::table) table = change.text;
-    if (change.kind == ChangeKind::definition && only.empty())
-      definitions += (definitions.empty() ? "" : "; ") + without_end(change.text);
-    count(tables[table], change.kind);
+    if (change.kind == ChangeKind::definition)
+      summary.definitions += (summary.definitions.empty() ? "" : "; ") + without_end(change.text);
+    count(summary.tables[table], change.kind);
   }
-  std::string text = definitions;
-  for (const auto& [name, rows] : tables) {
+  return summary;
+}
+
+// Returns what the batch did, or an empty string if that was nothing to this table.
+std::string describe(const BatchSummary& summary, const std::string& only) {
+  std::string text = only.empty() ? summary.definitions : "";
+  for (const auto& [name, rows] : summary.tables) {
     const std::string line = only.empty() || only == name ? text_of(name, rows) : "";
     if (!line.empty()) text += (text.empty() ? "" : "; ") + line;
   }
@@ -78,9 +77,15 @@ Result<Done> done_by(const Entry& entry, std::string& changes, const std::string
   const auto batch = decode_batch(*entry.payload);
   if (!batch) return fail(batch);
   if (batch->part == 0) changes.clear();
-  changes += batch->changes;
   Done done{.time_ms = batch->clock_us / 1'000};
-  if (batch->is_last) done.text = describe(std::exchange(changes, {}), table);
+  if (batch->has_rows) {
+    changes += batch->changes;
+    if (batch->is_last) done.text = describe(summary_of_rows(std::exchange(changes, {})), table);
+  } else if (batch->is_last && !batch->changes.empty()) {
+    const Result<BatchSummary> summary = summary_in(batch->changes);
+    if (!summary) return fail(summary);
+    done.text = describe(*summary, table);
+  }
   return done;
 }
 

@@ -29,16 +29,7 @@ def test_everything_is_there_and_the_cluster_continues(unpack, fixture):
     cluster.stop()
 
 
-ROW_REPLICATION = pytest.mark.xfail(
-    strict=True, reason="With row replication, each node computes generated columns and indexes for itself.")
-
-
-def is_computed_by_two_versions(fixture):
-    return fixture.startswith("661975b/") or fixture.endswith("_killed")
-
-
-@pytest.mark.parametrize("fixture", [
-    pytest.param(name, marks=ROW_REPLICATION if is_computed_by_two_versions(name) else ()) for name in FIXTURES])
+@pytest.mark.parametrize("fixture", FIXTURES)
 def test_values_that_another_sqlite_has_computed_leave_copies_equal_and_indexes_whole(unpack, fixture):
     cluster = unpack(fixture)
     cluster.start()
@@ -50,7 +41,6 @@ def test_values_that_another_sqlite_has_computed_leave_copies_equal_and_indexes_
     assert cluster.verify()["equal"] is True
 
 
-@ROW_REPLICATION
 @pytest.mark.parametrize("fixture", [name for name in FIXTURES if name.endswith("/embedded_stopped")])
 def test_a_downloaded_backup_can_be_restored(unpack, fixture):
     cluster = unpack(fixture)

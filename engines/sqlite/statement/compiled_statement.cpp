@@ -53,6 +53,12 @@ Error client_error(Connection& connection) {
   }
   if (error.code == ErrorCode::sql_error && error.message.contains("may not be modified"))
     error.code = ErrorCode::forbidden_sql;
+  // Other engines have further tables of that name.
+  if (error.code == ErrorCode::sql_error && error.message.starts_with("no such ") &&
+      error.message.contains(": _cluster_") && !error.message.starts_with("no such column")) {
+    error = {.code = ErrorCode::forbidden_sql,
+             .message = "Names that begin with _cluster_ belong to the cluster."};
+  }
   if (error.message.starts_with("cannot VACUUM")) {
     error = {.code = ErrorCode::forbidden_sql,
              .message =
