@@ -58,21 +58,21 @@ Expression ExpressionParser::expression() {
 
 Expression ExpressionParser::primary() {
   if (cursor_.take_symbol("-")) {
-    if (cursor_.current().kind != Token::Kind::integer &&
-        cursor_.current().kind != Token::Kind::real)
+    if (cursor_.current().kind != MemoryToken::Kind::integer &&
+        cursor_.current().kind != MemoryToken::Kind::real)
       cursor_.syntax_error();
     return number("-");
   }
-  const Token& token = cursor_.current();
+  const MemoryToken& token = cursor_.current();
   switch (token.kind) {
-    case Token::Kind::integer:
-    case Token::Kind::real: return number("");
-    case Token::Kind::text: return {.literal = cursor_.take().text};
-    case Token::Kind::blob: return blob();
-    case Token::Kind::placeholder: return placeholder(cursor_.take().text);
+    case MemoryToken::Kind::integer:
+    case MemoryToken::Kind::real: return number("");
+    case MemoryToken::Kind::text: return {.literal = cursor_.take().text};
+    case MemoryToken::Kind::blob: return blob();
+    case MemoryToken::Kind::placeholder: return placeholder(cursor_.take().text);
     default: break;
   }
-  if (token.kind == Token::Kind::word && cursor_.take_word("NULL")) return {};
+  if (token.kind == MemoryToken::Kind::word && cursor_.take_word("NULL")) return {};
   const std::string name = cursor_.expect_name();
   if (!cursor_.take_symbol("(")) return {.kind = Expression::Kind::column, .column = name};
   cursor_.expect_symbol(")");

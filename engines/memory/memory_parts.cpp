@@ -34,7 +34,8 @@ void keep(MemoryContent& content, const std::vector<KeyedOutcome>& outcomes) {
   }
 }
 
-Result<void> change_state(MemoryContent& content, const MetaChange& change, std::int64_t most_step_us) {
+Result<void> change_state(MemoryContent& content, const MetaChange& change,
+                          std::int64_t most_step_us) {
   if (change.clock_us != 0) pass_time(*content.meta, change.clock_us, most_step_us);
   if (change.mode) content.meta->mode = *change.mode;
   if (change.membership) content.meta->membership = *change.membership;

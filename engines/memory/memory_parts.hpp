@@ -12,7 +12,8 @@ namespace quorate {
 // Stores the outcomes, and removes those that have expired.
 void keep(MemoryContent& content, const std::vector<KeyedOutcome>& outcomes);
 // Commits what an entry changes in the state. Errors: corrupt.
-Result<void> change_state(MemoryContent& content, const MetaChange& change, std::int64_t most_step_us);
+Result<void> change_state(MemoryContent& content, const MetaChange& change,
+                          std::int64_t most_step_us);
 
 // Returns what a power failure leaves if it finds each part as in one of these versions.
 MemoryContent tear(const MemoryContent& copy, const MemoryContent& state,

@@ -11,7 +11,8 @@ namespace {
 
 class Parser {
  public:
-  Parser(std::string_view sql, std::vector<Token> tokens) : sql_(sql), cursor_(std::move(tokens)) {}
+  Parser(std::string_view sql, std::vector<MemoryToken> tokens)
+      : sql_(sql), cursor_(std::move(tokens)) {}
 
   ParsedStatement run() {
     while (cursor_.take_symbol(";")) continue;
@@ -64,7 +65,7 @@ class Parser {
   ColumnDefinition column_definition() {
     ColumnDefinition column;
     column.name = cursor_.expect_name();
-    while (cursor_.current().kind == Token::Kind::word) {
+    while (cursor_.current().kind == MemoryToken::Kind::word) {
       if (cursor_.take_word("PRIMARY")) {
         cursor_.expect_word("KEY");
         column.primary_key = true;
@@ -185,7 +186,7 @@ class Parser {
 }  // namespace
 
 Result<ParsedStatement> parse_statement(std::string_view sql) {
-  Result<std::vector<Token>> tokens = tokenize(sql);
+  Result<std::vector<MemoryToken>> tokens = tokenize(sql);
   if (!tokens) return fail(tokens);
   try {
     return Parser(sql, std::move(*tokens)).run();

@@ -14,14 +14,14 @@ std::string to_upper(std::string text) {
 }
 
 bool TokenCursor::take_word(std::string_view upper_case_word) {
-  if (current().kind != Token::Kind::word || to_upper(current().text) != upper_case_word)
+  if (current().kind != MemoryToken::Kind::word || to_upper(current().text) != upper_case_word)
     return false;
   ++position_;
   return true;
 }
 
 bool TokenCursor::take_symbol(std::string_view symbol) {
-  if (current().kind != Token::Kind::symbol || current().text != symbol) return false;
+  if (current().kind != MemoryToken::Kind::symbol || current().text != symbol) return false;
   ++position_;
   return true;
 }
@@ -35,7 +35,7 @@ void TokenCursor::expect_symbol(std::string_view symbol) {
 }
 
 std::string TokenCursor::expect_name() {
-  if (current().kind != Token::Kind::word && current().kind != Token::Kind::quoted_name)
+  if (current().kind != MemoryToken::Kind::word && current().kind != MemoryToken::Kind::quoted_name)
     syntax_error();
   return take().text;
 }

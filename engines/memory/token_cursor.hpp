@@ -25,13 +25,13 @@ std::string to_upper(std::string text);
 // expect_...() functions throw SyntaxError if it does not.
 class TokenCursor {
  public:
-  explicit TokenCursor(std::vector<Token> tokens) : tokens_(std::move(tokens)) {}
+  explicit TokenCursor(std::vector<MemoryToken> tokens) : tokens_(std::move(tokens)) {}
 
-  const Token& current() const { return tokens_[position_]; }
-  bool at_end() const { return current().kind == Token::Kind::end; }
+  const MemoryToken& current() const { return tokens_[position_]; }
+  bool at_end() const { return current().kind == MemoryToken::Kind::end; }
 
   // Must not be called at the end.
-  const Token& take() { return tokens_[position_++]; }
+  const MemoryToken& take() { return tokens_[position_++]; }
   bool take_word(std::string_view upper_case_word);
   bool take_symbol(std::string_view symbol);
 
@@ -43,7 +43,7 @@ class TokenCursor {
 
  private:
   // Ends with a token of kind `end`.
-  std::vector<Token> tokens_;
+  std::vector<MemoryToken> tokens_;
   std::size_t position_ = 0;
 };
 

@@ -18,7 +18,7 @@ class Tokenizer {
  public:
   explicit Tokenizer(std::string_view sql) : sql_(sql) {}
 
-  Result<std::vector<Token>> run() {
+  Result<std::vector<MemoryToken>> run() {
     for (skip_blanks(); position_ < sql_.size(); skip_blanks()) {
       if (auto done = next(); !done) return fail(done);
     }
@@ -66,7 +66,7 @@ class Tokenizer {
     return fail(ErrorCode::sql_error, "The SQL text ends within a quotation.");
   }
 
-  Result<void> add_quoted(Token::Kind kind, char quote) {
+  Result<void> add_quoted(MemoryToken::Kind kind, char quote) {
     Result<std::string> text = take_quoted(quote);
     if (!text) return fail(text);
     tokens_.push_back({kind, std::move(*text)});
@@ -75,20 +75,20 @@ class Tokenizer {
 
   Result<void> next() {
     const char c = peek();
-    if (c == '\'') return add_quoted(Token::Kind::text, '\'');
-    if (c == '"') return add_quoted(Token::Kind::quoted_name, '"');
+    if (c == '\'') return add_quoted(MemoryToken::Kind::text, '\'');
+    if (c == '"') return add_quoted(MemoryToken::Kind::quoted_name, '"');
     if ((c == 'x' || c == 'X') && peek(1) == '\'') {
       ++position_;
-      return add_quoted(Token::Kind::blob, '\'');
+      return add_quoted(MemoryToken::Kind::blob, '\'');
     }
     if (is_digit(c) || (c == '.' && is_digit(peek(1)))) return add_number();
     if (is_word(c)) {
-      tokens_.push_back({Token::Kind::word, take_word()});
+      tokens_.push_back({MemoryToken::Kind::word, take_word()});
       return {};
     }
     if (c == '?' || c == ':' || c == '@' || c == '$') {
       ++position_;
-      tokens_.push_back({Token::Kind::placeholder, c == '?' ? std::string() : take_word()});
+      tokens_.push_back({MemoryToken::Kind::placeholder, c == '?' ? std::string() : take_word()});
       return {};
     }
     return add_symbol();
@@ -104,7 +104,7 @@ class Tokenizer {
       if (!is_digit(c) && c != '.' && (c | 0x20) != 'e' && !(position_ > start && exponent_sign))
         break;
     }
-    tokens_.push_back({real ? Token::Kind::real : Token::Kind::integer,
+    tokens_.push_back({real ? MemoryToken::Kind::real : MemoryToken::Kind::integer,
                        std::string(sql_.substr(start, position_ - start))});
     return {};
   }
@@ -114,7 +114,7 @@ class Tokenizer {
     static constexpr std::string_view kShort = "(),;*=<>+-.";
     for (const std::string_view symbol : kLong) {
       if (sql_.substr(position_).starts_with(symbol)) {
-        tokens_.push_back({Token::Kind::symbol, std::string(symbol)});
+        tokens_.push_back({MemoryToken::Kind::symbol, std::string(symbol)});
         position_ += symbol.size();
         return {};
       }
@@ -122,19 +122,19 @@ class Tokenizer {
     if (kShort.find(peek()) == std::string_view::npos) {
       return fail(ErrorCode::sql_error, "unrecognized token: \"" + std::string(1, peek()) + "\"");
     }
-    tokens_.push_back({Token::Kind::symbol, std::string(1, peek())});
+    tokens_.push_back({MemoryToken::Kind::symbol, std::string(1, peek())});
     ++position_;
     return {};
   }
 
   std::string_view sql_;
   std::size_t position_ = 0;
-  std::vector<Token> tokens_;
+  std::vector<MemoryToken> tokens_;
 };
 
 }  // namespace
 
-Result<std::vector<Token>> tokenize(std::string_view sql) {
+Result<std::vector<MemoryToken>> tokenize(std::string_view sql) {
   return Tokenizer(sql).run();
 }
 

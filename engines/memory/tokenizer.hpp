@@ -9,7 +9,7 @@
 
 namespace quorate {
 
-struct Token {
+struct MemoryToken {
   enum class Kind { word, quoted_name, integer, real, text, blob, placeholder, symbol, end };
   Kind kind = Kind::end;
   // Names and literals have no quotes, placeholders no prefix; symbols are unchanged.
@@ -17,6 +17,6 @@ struct Token {
 };
 
 // Returns the tokens without comments, followed by one of kind `end`. Errors: sql_error.
-Result<std::vector<Token>> tokenize(std::string_view sql);
+Result<std::vector<MemoryToken>> tokenize(std::string_view sql);
 
 }  // namespace quorate

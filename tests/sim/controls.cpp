@@ -34,6 +34,7 @@ constexpr std::array kControlledByHand{
     Rule::keep_promises_on_install,
     Rule::read_what_was_answered,
     Rule::propose_after_acceptance,
+    Rule::drain_after_dropping,
 };
 
 struct Noticed {

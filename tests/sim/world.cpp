@@ -159,30 +159,31 @@ void World::start(Host& host) {
     host.repairs = false;
   }
   if (host.disk->current()->torn && !host.repairs && !snapshots->completed()) ++summary_.replays;
-  auto node = DbNode::open(
-      {.node = host.config,
-       .limits = host.limits,
-       .timing = host.timing,
-       .dual_write_degrade = degrades_,
-       .repair = host.repairs,
-       .engine_name = "memory",
-       .engine = std::make_unique<SimEngine>(
-           host.disk, host.files, summary_.drafts, [this, &host](const Batch& batch) { see_prepare(host, batch); },
-           [this, &host](const Batch& batch) { return see_extension(host, batch); },
-           [this, &host](std::string_view changes) { see_changes(host, changes); },
-           [this, &host](std::string_view changes) { see_apply(host, changes); },
-           [this](std::uint64_t offset, std::size_t bytes) {
-             return guess_snapshot(offset, bytes);
-           }),
-       .log = std::move(log),
-       .snapshots = std::move(snapshots),
-       .consensus = *host.consensus,
-       .writer = *host.writer,
-       .readers = *host.readers,
-       .transport = network_,
-       .observer = coordinator.observer(),
-       .part_bytes = part_bytes_,
-       .broken = broken_});
+  auto node =
+      DbNode::open({.node = host.config,
+                    .limits = host.limits,
+                    .timing = host.timing,
+                    .dual_write_degrade = degrades_,
+                    .repair = host.repairs,
+                    .engine_name = "memory",
+                    .engine = std::make_unique<SimEngine>(
+                        host.disk, host.files, summary_.drafts,
+                        [this, &host](const Batch& batch) { see_prepare(host, batch); },
+                        [this, &host](const Batch& batch) { return see_extension(host, batch); },
+                        [this, &host](std::string_view changes) { see_changes(host, changes); },
+                        [this, &host](std::string_view changes) { see_apply(host, changes); },
+                        [this](std::uint64_t offset, std::size_t bytes) {
+                          return guess_snapshot(offset, bytes);
+                        }),
+                    .log = std::move(log),
+                    .snapshots = std::move(snapshots),
+                    .consensus = *host.consensus,
+                    .writer = *host.writer,
+                    .readers = *host.readers,
+                    .transport = network_,
+                    .observer = coordinator.observer(),
+                    .part_bytes = part_bytes_,
+                    .broken = broken_});
   if (!node) throw Violation(host.config.id + " does not start: " + node.error().message);
   host.node = std::move(*node);
   check_fit(host.config.id, host.node->view().detail);

@@ -87,6 +87,27 @@ TEST_CASE("a batch whose changes fail is run one transaction at a time") {
   CHECK_FALSE(pair.observer.down);
 }
 
+// A batch fails on top of an undecided one, which drops the draft, and another one follows. Returns
+// whether all copies can take what is committed.
+bool survives_dropped_draft(std::optional<Rule> broken) {
+  NodePair pair(broken);
+  send_alone(pair, 1);
+  pair.content->fault = [](std::string_view operation) -> std::optional<Error> {
+    if (operation != "changes") return std::nullopt;
+    return Error{.code = ErrorCode::not_supported, .message = "no changes"};
+  };
+  REQUIRE(send_alone(pair, 2));
+  pair.content->fault = nullptr;
+  send_alone(pair, 3);
+  pair.settle();
+  return !pair.observer.down && pair.rows() == 2;
+}
+
+TEST_CASE("after the draft is dropped, nothing runs until the batches in flight are applied") {
+  CHECK(survives_dropped_draft(std::nullopt));
+  CHECK_FALSE(survives_dropped_draft(Rule::drain_after_dropping));
+}
+
 // The log refuses a batch during a leadership transfer, which then fails. The next batch is ready
 // before the writer hears of the refusal. Returns whether all copies can take what is committed.
 bool survives_refused_batch(std::optional<Rule> broken) {
@@ -102,6 +123,7 @@ bool survives_refused_batch(std::optional<Rule> broken) {
   pair.executor.run();
   pair.consensus.run();
   pair.wait(timeout_us / 2 + 10'000);
+  pair.consensus.run_later();
   pair.insert(2);
   pair.executor.run_newest();
   pair.settle();
