@@ -151,7 +151,7 @@ paths:
         and RETURNING return rows. With `params_batch` instead of `params`, a statement runs once for each of many
         parameter lists, which is much faster than repeating the statement. Transaction control, ATTACH, temporary
         objects, and writes to tables whose name starts with `_cluster_` are not allowed. The SQL runs once; every
-        node gets the rows that changed.
+        node gets the pages that changed.
 
         With an `Idempotency-Key` header, the transaction takes effect once, however often you send it. A retry with
         the same key and the same content, to any node, after any failure, gets the original response for as long as

@@ -5,6 +5,7 @@ import contextlib
 import re
 import shutil
 import sqlite3
+import zlib
 
 from .cluster import Finding
 
@@ -29,6 +30,7 @@ def compare_files(files, folder):
                 shutil.copyfile(path.with_name(path.name + suffix), f"{copy}{suffix}")
         with contextlib.closing(sqlite3.connect(copy, isolation_level=None)) as database:
             database.text_factory = bytes
+            pages = read_pages(database)
             damage = [
                 text
                 for text, in database.execute("PRAGMA integrity_check(1000)")
@@ -36,12 +38,25 @@ def compare_files(files, folder):
             ]
             if damage:
                 return Finding("damage", f"{node}: {damage[:MAX_SHOWN]}")
-            contents[node] = read_content(database)
+            contents[node] = read_content(database) | pages
     first, *others = contents
     for other in others:
         if difference := find_difference(contents[first], contents[other]):
             return Finding("files", f"{first} and {other}: {difference}")
     return None
+
+
+def read_pages(database):
+    """The pages of a node's database, without what each node writes for itself."""
+    columns = {row[1] for row in database.execute("PRAGMA table_info(_cluster_meta)")}
+    if b"pages_digest" not in columns:
+        return {}
+    pages = database.execute(
+        "SELECT pgno, data FROM sqlite_dbpage WHERE pgno != "
+        "(SELECT rootpage FROM sqlite_schema WHERE name = '_cluster_meta')"
+    )
+    common = ((n, data[:24] + data[28:92] + data[100:] if n == 1 else data) for n, data in pages)
+    return {"(pages)": [f"page {n}: {zlib.crc32(data)}" for n, data in common]}
 
 
 def read_content(database):

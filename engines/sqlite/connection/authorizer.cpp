@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "engines/sqlite/request_limits.hpp"
+#include "engines/sqlite/base/request_limits.hpp"
 
 namespace quorate {
 namespace {
