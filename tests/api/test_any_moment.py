@@ -69,7 +69,7 @@ def test_of_several_restores_to_one_place_only_one_succeeds(make_server, tmp_pat
     with concurrent.futures.ThreadPoolExecutor() as pool:
         codes = list(pool.map(lambda to: run("restore", "--from", target, "--db", database, "--to", to).returncode, indexes))
     assert sorted(codes) == [0, 1, 1, 1]
-    assert sorted(file.name for file in database.parent.iterdir()) == ["a.db", "a.db-log"]
+    assert sorted(file.name for file in database.parent.iterdir()) == ["a.db", "a.db-log", "a.db-state"]
     with contextlib.closing(sqlite3.connect(database)) as restored:
         assert restored.execute("SELECT max(a) FROM t").fetchone() == (codes.index(0),)
     (tmp_path / "link.db").symlink_to("absent.db")

@@ -238,17 +238,18 @@ def test_what_was_answered_under_a_key_before_is_not_known_after(own, tmp_path):
 
 
 @pytest.mark.parametrize("options, delete", [("WITHOUT ROWID", "DELETE FROM t"), ("", "DELETE FROM t INDEXED BY i")])
-def test_an_index_that_needs_another_programs_function_keeps_its_table_from_changing(make_server, tmp_path, options, delete):
-    """A statement that scans the index need not compute it, but a follower must."""
+def test_an_index_that_needs_another_programs_function_works_as_in_sqlite(make_server, tmp_path, options, delete):
+    """A statement that scans the index need not compute it, and no follower does."""
     with contextlib.closing(sqlite3.connect(tmp_path / "app.db")) as database:
         database.create_function("app", 1, lambda value: value, deterministic=True)
         database.executescript(f"CREATE TABLE t (a INTEGER PRIMARY KEY, b) {options}; INSERT INTO t VALUES (1, 1); "
                                "CREATE INDEX i ON t (app(b))")
     server = make_server()
     assert restore(server, (tmp_path / "app.db").read_bytes()).status_code == 200
-    assert "Drop that index" in assert_problem(server.write(delete), 422, "sql_error")["detail"]
-    assert server.rows("SELECT a FROM t") == [[1]]
-    server.must_write("DROP INDEX i", "DELETE FROM t")
+    assert "app" in assert_problem(server.write("INSERT INTO t VALUES (2, 2)"), 422, "sql_error")["detail"]
+    server.must_write(delete)
+    assert server.rows("SELECT a FROM t") == []
+    server.must_write("DROP INDEX i", "INSERT INTO t VALUES (2, 2)")
     server.wait_caught_up()
     assert server.verify()["equal"]
     assert "quarantined" not in server.log()

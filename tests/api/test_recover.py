@@ -24,14 +24,14 @@ def change_file(path, *statements):
     database.close()
 
 
-def start_with_three_contents(server):
+def stop_with_three_contents(server):
     """Row 1 has another value on every node."""
     server.must_write("CREATE TABLE item (id INTEGER PRIMARY KEY, value)", "INSERT INTO item VALUES (1, 0)")
     server.wait_caught_up()
     assert server.stop() == 0
     for number, node in enumerate(NODES, 1):
         change_file(server.database(node), f"UPDATE item SET value = {number}")
-    return server.start()
+    return server
 
 
 def wait_for(found):
@@ -43,34 +43,14 @@ def wait_for(found):
     raise AssertionError("it did not come in time")
 
 
-def detail_of(server, leader):
-    """What this node says of itself while it leads; None while another one does."""
-    status = server.get("/v1/cluster").json()
-    details = {node["id"]: node.get("detail", "") for node in status["nodes"]}
-    return details.get(leader) if status["leader"] == leader else None
-
-
-def test_nodes_whose_copies_all_differ_go_on_and_say_so(make_server):
-    server = start_with_three_contents(make_server())
-    report = server.verify()
-    assert report["differences"] == ["table item: n2 differs from n1", "table item: n3 differs from n1"]
-    leader = server.get("/v1/cluster").json()["leader"]
-    found = wait_for(lambda: detail_of(server, leader))
-    for part in (f"index {report['index']}", *report["differences"], "quorate recover"):
-        assert part in found
-    # All go on, each with its own copy.
+def test_nodes_whose_copies_were_all_changed_go_on_with_one_and_say_so(make_server):
+    server = stop_with_three_contents(make_server()).start()
+    wait_for(lambda: "No node has a copy that is trusted" in server.log())
+    wait_for(lambda: server.post("/v1/cluster/verify", {}).json().get("equal"))
     index = server.must_write("INSERT INTO item VALUES (2, 0)")["index"]
-    for number, node in enumerate(NODES, 1):
-        rows = server.rows("SELECT value FROM item ORDER BY id", consistency="local", node=node, min_index=index)
-        assert rows == [[number], [0]]
-    # The next leader finds out by itself.
-    next_leader = "n2" if leader != "n2" else "n3"
-    assert server.post("/v1/cluster/leader", {"node": next_leader}).status_code == 200
-    assert "table item" in wait_for(lambda: detail_of(server, next_leader))
-    # Once the rows are the same everywhere, there is nothing to tell.
-    server.must_write("DELETE FROM item")
-    assert server.verify()["equal"] is True
-    wait_for(lambda: detail_of(server, server.get("/v1/cluster").json()["leader"]) == "")
+    [one, *others] = [server.rows("SELECT value FROM item ORDER BY id", consistency="local", node=node, min_index=index)
+                      for node in NODES]
+    assert one in ([[1], [0]], [[2], [0]], [[3], [0]]) and others == [one, one]
 
 
 def recover(folder, *arguments, environment=None):
@@ -102,11 +82,10 @@ def test_an_operator_chooses_between_copies_that_differ(make_server):
     server = make_server()
     body = {"statements": [{"sql": "CREATE TABLE other (id INTEGER PRIMARY KEY)"}]}
     first = server.post("/v1/transactions", body, headers={"Idempotency-Key": "once"}).json()
-    server = start_with_three_contents(server)
     former = server.get("/v1/cluster").json()["cluster_id"]
     refused = recover(server.folder)
     assert refused.returncode == 1 and "Another process uses" in refused.stderr, "while the server runs"
-    assert server.stop() == 0
+    stop_with_three_contents(server)
 
     before = files_below(server.folder)
     listed = must_recover(server.folder)
@@ -139,8 +118,7 @@ def test_a_recovery_can_be_killed_at_any_moment_and_repeated(make_server, tmp_pa
     compiler = shutil.which("clang-19") or shutil.which("cc")
     subprocess.run([compiler, "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("die_at_call.c"), "-ldl"],
                    check=True, timeout=WAIT_S)
-    origin = start_with_three_contents(make_server(folder="origin"))
-    assert origin.stop() == 0
+    origin = stop_with_three_contents(make_server(folder="origin"))
     decided = 0
     for call in range(1, 200):
         server = make_server(folder=f"killed{call}", start=False)
