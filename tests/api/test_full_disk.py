@@ -211,6 +211,7 @@ def test_a_node_that_cannot_begin_to_lead_blames_its_disk(small_disk, tmp_path):
 
 
 def test_a_backup_that_has_no_room_says_how_much_it_needs(small_disk, make_server, tmp_path):
+    (small_disk / "filler").write_bytes(bytes(4 * 1024 * 1024))
     server = make_server("--backup-to", tmp_path / "backups", "--backup-every-ms", "200")
     wait_for(lambda: "must leave 32 MiB for the node" in server.log(), server)
 

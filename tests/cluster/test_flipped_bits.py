@@ -1,4 +1,4 @@
-"""A flipped bit in any page of any node, or a bad state file, stays on that node and is repaired without an operator."""
+"""A flipped bit in any page of any node, or a bad state file, stays there and is repaired without an operator."""
 
 import contextlib
 import re
