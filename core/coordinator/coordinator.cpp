@@ -232,6 +232,8 @@ std::uint64_t MultiDbCoordinator::applied_index() const {
   return impl_->applied_index();
 }
 
+// The error is not_supported if a node has caught up, and only the upgrade keeps it from being
+// ready.
 Result<void> MultiDbCoordinator::check_ready() const {
   if (impl_->draining) return fail(ErrorCode::shutting_down, "The server is stopping.");
   ErrorCode code = ErrorCode::node_unavailable;
@@ -245,11 +247,13 @@ Result<void> MultiDbCoordinator::check_ready() const {
     if (slot.node == nullptr) {
       lacks += "Node " + id + " is down (" + slot.state + "). " + slot.detail;
     } else if (slot.node->has_caught_up()) {
-      return {};
+      if (is_witness || !slot.data->stops_writes()) return {};
+      code = ErrorCode::not_supported;
+      lacks += "Node " + id + " cannot take writes yet.";
     } else if (slot.node->is_stalled()) {
       lacks += "The database of node " + id + " does not respond. Its disk may hang.";
     } else if (const NodeId leader = slot.node->leadership().leader; leader.empty()) {
-      code = ErrorCode::no_leader;
+      if (code != ErrorCode::not_supported) code = ErrorCode::no_leader;
       lacks += "Node " + id + " knows no leader.";
     } else if (leader == id) {
       lacks += "Node " + id + " has just become the leader.";

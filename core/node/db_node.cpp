@@ -82,7 +82,6 @@ NodeCounts DbNode::counts() const {
 bool DbNode::has_caught_up() const {
   const ConsensusDriver::View consensus = node_.driver->view();
   if (!serves() || node_.fetches_snapshot || consensus.leadership.leader.empty()) return false;
-  if (switch_.stops_writes()) return false;
   const bool leads = consensus.leadership.role == Role::leader;
   const Index goal = leads ? consensus.leadership.term_start : consensus.leader_commit;
   return leads ? node_.applied_index >= goal

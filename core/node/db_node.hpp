@@ -80,6 +80,8 @@ class DbNode final : public MessageReceiver,
   std::uint64_t accounts_version() const { return node_.accounts_version(); }
   // Whether this node has content that may be read.
   bool serves() const { return node_.serves && !is_stalled(); }
+  // [any] Whether writes wait for the switch to pages, as far as this node knows.
+  bool stops_writes() const { return switch_.stops_writes(); }
   NodeCounts counts() const;
   NodeView view() const { return node_.view(); }
   ConsensusDriver::View consensus_view() const { return node_.driver->view(); }

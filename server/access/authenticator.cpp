@@ -137,7 +137,12 @@ Authenticator::Authenticator(Database& database, const AuditLog& audit, AccessOp
 // a leader. If there is none, it goes on with the users that it knows; but that there are none must
 // be certain, because then everybody may do everything. Returns null if it has to wait.
 Authenticator::KnownAccounts Authenticator::certain_accounts() {
-  if (!is_settled_ && database_.check_ready()) is_settled_ = database_.known_accounts() != nullptr;
+  if (!is_settled_) {
+    // While only writes wait for an upgrade, the users are known.
+    const Result<void> ready = database_.check_ready();
+    if (ready || ready.error().code == ErrorCode::not_supported)
+      is_settled_ = database_.known_accounts() != nullptr;
+  }
   KnownAccounts known = database_.known_accounts();
   if (is_settled_) return known;
   const bool is_cut_off = std::chrono::steady_clock::now() - started_ >= kPatience;

@@ -10,7 +10,12 @@ HandlerResult get_healthz(const Services&, const HttpRequest&) {
 
 HandlerResult get_readyz(const Services& services, const HttpRequest&) {
   if (services.stopping) co_return fail(ErrorCode::shutting_down, "This server is shutting down.");
-  if (Result<void> ready = services.database.check_ready(); !ready) co_return fail(ready);
+  if (Result<void> ready = services.database.check_ready(); !ready) {
+    // Writes wait for an upgrade, which will end.
+    if (ready.error().code == ErrorCode::not_supported)
+      ready.error().code = ErrorCode::node_unavailable;
+    co_return fail(ready);
+  }
   co_return HttpResponse{.body = R"({"status":"ready"})"};
 }
 

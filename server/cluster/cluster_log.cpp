@@ -5,6 +5,16 @@
 #include <algorithm>
 
 namespace quorate {
+namespace {
+
+// Leaves out a failure of the backup, which logs it at a pace of its own.
+std::string finding_of(const NodeStatus& node) {
+  std::string text = node.detail.substr(0, node.detail.find("The backup is not up to date"));
+  if (text.ends_with(' ')) text.pop_back();
+  return text;
+}
+
+}  // namespace
 
 void ClusterLog::note(const ClusterStatus& status) {
   if (status.leader.empty()) {
@@ -31,8 +41,9 @@ void ClusterLog::note_troubles(const std::vector<NodeStatus>& nodes) {
         before == last_.nodes.end() || before->detail != node.detail || before->state != node.state;
     if (is_new && node.state == "catching_up" && !node.detail.empty())
       spdlog::warn("node {} is behind: {}", node.id, node.detail);
-    else if (is_new && node.role == "leader" && !node.detail.empty())
-      spdlog::warn("the leader, node {}, reports: {}", node.id, node.detail);
+    else if (node.role == "leader" && !finding_of(node).empty() &&
+             (before == last_.nodes.end() || finding_of(*before) != finding_of(node)))
+      spdlog::warn("the leader, node {}, reports: {}", node.id, finding_of(node));
   }
 }
 
