@@ -43,14 +43,15 @@ def wait_for(found):
     raise AssertionError("it did not come in time")
 
 
-def test_nodes_whose_copies_were_all_changed_go_on_with_one_and_say_so(make_server):
+def test_nodes_whose_copies_were_all_changed_leave_the_choice_to_the_operator(make_server):
     server = stop_with_three_contents(make_server()).start()
-    wait_for(lambda: "No node has a copy that is trusted" in server.log())
-    wait_for(lambda: server.post("/v1/cluster/verify", {}).json().get("equal"))
-    index = server.must_write("INSERT INTO item VALUES (2, 0)")["index"]
-    [one, *others] = [server.rows("SELECT value FROM item ORDER BY id", consistency="local", node=node, min_index=index)
-                      for node in NODES]
-    assert one in ([[1], [0]], [[2], [0]], [[3], [0]]) and others == [one, one]
+    wait_for(lambda: "run `quorate recover` to choose a copy" in server.log())
+    assert server.stop() == 0
+    assert [value_in(server.database(node)) for node in NODES] == [1, 2, 3]
+    must_recover(server.folder, "--keep", "n3", "--yes")
+    server.start()
+    server.wait_caught_up()
+    assert server.rows("SELECT value FROM item") == [[3]] and server.verify()["equal"] is True
 
 
 def recover(folder, *arguments, environment=None):

@@ -1,5 +1,6 @@
 """The switch from the format of release 0.2 to pages, while something goes wrong."""
 
+import concurrent.futures
 import contextlib
 import sqlite3
 import time
@@ -30,8 +31,15 @@ def test_an_absent_member_holds_it_back_until_it_is_removed(unpack):
         assert process.rows("SELECT count(*) > 0 FROM stock") == [[1]]
         assert not has_pages(cluster, process.name)
 
-    cluster["n1"].call("DELETE", "/v1/cluster/nodes/n3")
-    cluster["n2"].write("DELETE FROM stock")
+    leader = cluster[cluster["n1"].call("GET", "/v1/cluster")["leader"]]
+    unready = leader.request("GET", "/readyz")
+    assert unready.status_code == 503 and reason in unready.json()["detail"]
+    [follower] = [process for process in present if process is not leader]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(follower.write, "DELETE FROM stock")
+        time.sleep(0.3)
+        leader.call("DELETE", "/v1/cluster/nodes/n3")
+        assert waiting.result()["index"] > cluster.manifest["index"], "it runs once the switch is done"
     assert cluster["n2"].rows("SELECT count(*) FROM stock") == [[0]]
 
 
