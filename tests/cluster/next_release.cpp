@@ -1,10 +1,18 @@
 // What the next release could look like to this one: it replaces core/version.cpp and
 // core/wire/wire_codec.cpp in a server that is otherwise the same. It also knows another format of
 // messages, which nobody else can read.
+#include "core/accounts.hpp"
 #include "core/consensus/message_bounds.hpp"
 #include "core/version.hpp"
 #include "core/wire/wire_codec.hpp"
 #include "core/wire/wire_fields.hpp"
+
+namespace quorate {
+// The macro below also renames this call.
+static std::string encode_present(const Accounts& accounts) {
+  return encode(accounts);
+}
+}  // namespace quorate
 
 #define kWireVersions kPresentVersions
 #define encode encode_present
