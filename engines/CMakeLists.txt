@@ -91,6 +91,7 @@ add_library(quorate_engines STATIC
   sqlite/statement/statement_program.cpp
   sqlite/write/definition_checks.cpp
   sqlite/write/draft_session.cpp
+  sqlite/write/draft_space.cpp
   sqlite/write/row_watch.cpp
   sqlite/write/transaction_runner.cpp
   sqlite/write/writer.cpp

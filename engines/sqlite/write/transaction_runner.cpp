@@ -7,7 +7,6 @@
 #include <chrono>
 #include <ctime>
 #include <functional>
-#include <limits>
 #include <string>
 
 #include "engines/common/repetition.hpp"
@@ -17,6 +16,7 @@
 #include "engines/sqlite/schema/references.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/write/definition_checks.hpp"
+#include "engines/sqlite/write/draft_space.hpp"
 
 namespace quorate {
 namespace {
@@ -44,21 +44,6 @@ std::chrono::microseconds processor_time() {
   timespec time{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
   return std::chrono::seconds(time.tv_sec) + std::chrono::microseconds(time.tv_nsec / 1'000);
-}
-
-// SQLite also reports a full disk if an AUTOINCREMENT table has no rowid left. Returns true if it
-// is certain that neither the disk nor the limit on growth is the reason. Precondition: errno was 0
-// before the statement.
-bool has_room(sqlite3* database, const PrepareLimits& limits) {
-  constexpr std::uint64_t kLargestPageBytes = 65'536;
-  // Twice the size of the cache, whose new pages have not been written.
-  constexpr std::uint64_t kCachedBytes = 128UL * 1024 * 1024;
-  if (errno == ENOSPC) return false;
-  int written = 0;
-  int highest = 0;
-  sqlite3_db_status(database, SQLITE_DBSTATUS_CACHE_WRITE, &written, &highest, 0);
-  return kCachedBytes + kLargestPageBytes * static_cast<unsigned>(written) <
-         limits.growth_bytes / 2;
 }
 
 }  // namespace
@@ -388,18 +373,7 @@ Result<StatementResult> TransactionRunner::vacuum(const SharedValue<Rights>& rig
   sqlite3* const database = connection_.handle();
   const std::int64_t inserted_before = sqlite3_last_insert_rowid(database);
   has_committed_ = are_statements_stale_ = true;
-  // After a failure, the connection is closed. So there is no need for a journal of the whole file.
-  sqlite3_limit(database, SQLITE_LIMIT_ATTACHED, 1);
-  sqlite3_db_config(database, SQLITE_DBCONFIG_DEFENSIVE, 0, nullptr);
-  const int longest = sqlite3_limit(database, SQLITE_LIMIT_LENGTH, std::numeric_limits<int>::max());
-  const int code = connection_.database().tryExec(
-      "COMMIT; PRAGMA journal_mode = OFF; VACUUM; PRAGMA journal_mode = TRUNCATE; BEGIN IMMEDIATE");
-  const std::optional<Error> failure =
-      code == SQLITE_OK ? std::nullopt : std::optional(last_error(database));
-  sqlite3_limit(database, SQLITE_LIMIT_LENGTH, longest);
-  sqlite3_db_config(database, SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
-  sqlite3_limit(database, SQLITE_LIMIT_ATTACHED, 0);
-  if (failure) return std::unexpected(*failure);
+  if (auto done = vacuum_draft(connection_); !done) return fail(done);
   sqlite3_set_last_insert_rowid(database, inserted_before);
   rows_.note_definition("VACUUM");
   return StatementResult{.last_insert_id = inserted_before};
