@@ -94,7 +94,7 @@ def has_byte(node, number, offset, byte):
 
 
 def repairs_of(node):
-    return node.log_path.read_text().count("installs a snapshot")
+    return node.log_path.read_text().count(f"info Node {node.name} installs a snapshot")
 
 
 def choose(cluster, role):

@@ -1,7 +1,9 @@
 """Streamed results in a cluster of processes: who can serve them, and what becomes of them when their node changes."""
 
+import base64
 import contextlib
 import json
+import os
 import time
 
 import requests
@@ -62,7 +64,7 @@ def test_a_stream_is_ended_before_a_snapshot_is_installed(make_cluster):
     cluster["n1"].must_write(TABLE)
     cluster.wait_settled()
     assert behind.terminate() == 0
-    body = {"base64": "QUJD" * 1024 * 1024}
+    body = {"base64": base64.b64encode(os.urandom(3 * 1024 * 1024)).decode()}  # the log compresses what it can
     for _ in range(12):  # together more than the 32 MiB after which a database is made durable
         cluster["n1"].must_write(("INSERT INTO item (value) VALUES (?)", [body]))
     last = cluster["n1"].must_write("INSERT INTO item (value) VALUES (1)")["index"]
