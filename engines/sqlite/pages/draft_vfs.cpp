@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
@@ -59,6 +60,8 @@ template <typename Work>
 int DraftVfs::attempt(sqlite3_file* file, Work work) {
   const File& opened = *reinterpret_cast<File*>(file);
   DraftVfs& self = *opened.owner;
+  // Reading the copy is not the request's work, and must not fail when the request is over.
+  const RequestGuard::Scope uncounted;
   const Result<int> code = guarded([&]() -> Result<int> { return work(self, opened.is_journal); });
   if (code) return *code;
   if (!self.failure_) self.failure_ = code.error();

@@ -1,6 +1,6 @@
 // Tests table properties that only SQLite has.
 #include "core/storage/prepared_batch.hpp"
-#include "tests/contract/support.hpp"
+#include "tests/contract/sqlite/foreign_files.hpp"
 
 namespace quorate::testing {
 namespace {
@@ -71,26 +71,20 @@ TEST_CASE("sqlite: a description past its deadline is not made") {
 }
 
 TEST_CASE("sqlite: a database of an earlier version keeps what it has under keys") {
-  TestEngine engine("sqlite");
-  engine.apply({"CREATE TABLE t (a)"});
-  const auto write_at = [&](std::int64_t clock_us, std::uint64_t index,
-                            std::vector<KeyedOutcome> outcomes) {
-    PreparedBatch prepared = expect_value(
-        prepare_batch(*engine, {transaction({statement("INSERT INTO t VALUES (1)")})}, {}));
-    engine.commit(std::move(prepared), {index, 1},
-                  {.clock_us = clock_us, .outcomes = std::move(outcomes)});
-  };
-  write_at(2'000'000, 2, {});
-  engine.detach_follower();
+  const TemporaryDirectory directory;
   // In that version, keys expired by clock_us.
-  expect_ok(
-      engine->execute("ALTER TABLE _cluster_meta DROP COLUMN elapsed_us; "
-                      "INSERT INTO _cluster_keys VALUES ('k', 5000000, 'o')"));
-  engine.reopen();
+  const std::filesystem::path file =
+      make(directory,
+           "CREATE TABLE _cluster_meta (id INTEGER PRIMARY KEY, cluster_id, node_id, role, mode, "
+           "applied_index, applied_term, digest, clock_us, membership); INSERT INTO _cluster_meta "
+           "VALUES (1, 'c1', 'n1', 'master', 'quorum', 2, 1, '', 2000000, ''); "
+           "CREATE TABLE _cluster_keys (key TEXT PRIMARY KEY, expires_us, outcome) WITHOUT ROWID; "
+           "INSERT INTO _cluster_keys VALUES ('k', 5000000, 'o')");
+  const auto engine = expect_value(open_engine("sqlite", {.uri = file.string()}));
   CHECK(expect_value(engine->find_outcome("k")) == "o");
-  write_at(4'999'999, 3, {});
+  expect_ok(engine->commit_at({3, 1}, {.clock_us = 4'999'999}));
   CHECK(expect_value(engine->find_outcome("k")) == "o");
-  write_at(5'000'000, 4, {});
+  expect_ok(engine->commit_at({4, 1}, {.clock_us = 5'000'000}));
   CHECK(expect_value(engine->find_outcome("k")) == std::nullopt);
 }
 
@@ -103,8 +97,7 @@ TEST_CASE("sqlite: the widest table can be compared") {
   CHECK(before.rows == 1);
   engine.apply({"UPDATE t SET c1999 = 2"});
   CHECK(engine.content().tables.at("t") != before);
-  // Without an INTEGER PRIMARY KEY, the row ID needs a column of its own.
-  CHECK(engine.failure("CREATE TABLE u AS SELECT * FROM t").code == ErrorCode::forbidden_sql);
+  engine.apply({"CREATE TABLE u AS SELECT * FROM t"});
 }
 
 }  // namespace

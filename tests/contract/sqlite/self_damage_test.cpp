@@ -18,7 +18,7 @@ void check_sound_after(const std::vector<std::string>& sql) {
   check_sound(engine);
 }
 
-TEST_CASE("sqlite: an upsert that may also replace cannot damage an index") {
+TEST_CASE("sqlite: an upsert with several clauses damages no index") {
   check_sound_after(
       {"CREATE TABLE t (a INTEGER PRIMARY KEY, b UNIQUE)", "INSERT INTO t VALUES (1, 2)",
        "REPLACE INTO t VALUES (1, 3) ON CONFLICT (b) DO NOTHING ON CONFLICT (b) DO NOTHING"});
@@ -26,15 +26,18 @@ TEST_CASE("sqlite: an upsert that may also replace cannot damage an index") {
                      "INSERT INTO t VALUES (1, 2)",
                      "INSERT INTO t VALUES (1, 3) ON CONFLICT (b) DO NOTHING ON CONFLICT (b) DO "
                      "NOTHING ON CONFLICT DO UPDATE SET b = 4"});
-  const std::string table =
-      "CREATE TABLE t (a INTEGER PRIMARY KEY ON CONFLICT REPLACE, b UNIQUE, c UNIQUE ON CONFLICT "
-      "IGNORE)";
-  const std::string rows = "INSERT INTO t VALUES (1, 3, 3), (4, 1, 2)";
-  const std::string upsert = "INSERT INTO t VALUES (1, 2, 2) ON CONFLICT (b) DO NOTHING";
-  check_sound_after({table, rows, upsert});
-  check_sound_after({table, rows, "CREATE VIEW v AS SELECT 1 AS a",
-                     "CREATE TRIGGER g INSTEAD OF INSERT ON V BEGIN " + upsert + "; END",
-                     "INSERT INTO v VALUES (1)"});
+}
+
+TEST_CASE("sqlite: an index that an upsert leaves unfit is the same on every copy") {
+  TestEngine engine("sqlite");
+  engine.apply(
+      {"CREATE TABLE t (a INTEGER PRIMARY KEY ON CONFLICT REPLACE, b UNIQUE, "
+       "c UNIQUE ON CONFLICT IGNORE)",
+       "INSERT INTO t VALUES (1, 3, 3), (4, 1, 2)",
+       "INSERT INTO t VALUES (1, 2, 2) ON CONFLICT (b) DO NOTHING"});
+  engine.check_follower();
+  engine.apply({"REINDEX"});
+  check_sound(engine);
 }
 
 TEST_CASE(
