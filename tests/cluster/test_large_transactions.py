@@ -15,7 +15,8 @@ FILL = (f"INSERT INTO item WITH RECURSIVE r(n) AS (SELECT 1 UNION ALL SELECT n +
 UPDATE = "UPDATE item SET n = n + 1, text = text || 'x'"
 TIMEOUT_S = 110
 FLAGS = [*PATIENT, "--statement-time-ms", "100000"]
-MOST_MEBIBYTES = 230
+# A leader has the caches of its draft and of its copy.
+MOST_MEBIBYTES = 360
 
 
 def write(leader, sql, mode):

@@ -69,7 +69,9 @@ TEST_CASE("a batch whose changes fail is run one transaction at a time") {
   // Fails the batch of three, and then the second transaction.
   int calls = 0;
   pair.content->fault = [&calls](std::string_view operation) -> std::optional<Error> {
-    if (operation != "changes" || (++calls != 1 && calls != 3)) return std::nullopt;
+    if (operation != "changes") return std::nullopt;
+    ++calls;
+    if (calls != 1 && calls != 3) return std::nullopt;
     return Error{.code = ErrorCode::not_supported, .message = "no changes"};
   };
   pair.wait();
