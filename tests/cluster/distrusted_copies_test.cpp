@@ -106,13 +106,14 @@ TEST_CASE("a copy that cannot take an entry is replaced") {
   const TemporaryDirectory directory;
   const ClusterConfig config = config_in(directory);
   auto cluster = open_cluster(config);
-  REQUIRE(write(*cluster, {"CREATE TABLE t (id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)"}));
+  REQUIRE(write(*cluster, {"CREATE TABLE t (id INTEGER PRIMARY KEY)",
+                           "INSERT INTO t VALUES (1), (2), (3), (4), (5)"}));
   wait_until_caught_up(*cluster);
   cluster->stop();
   run_sql_unnoticed(config.nodes[1], "DROP TABLE t");
   cluster = open_cluster(config);
-  REQUIRE(write(*cluster, {"INSERT INTO t VALUES (2)"}));
-  CHECK(has_rows(*cluster, "n2", 2));
+  REQUIRE(write(*cluster, {"INSERT INTO t VALUES (6)"}));
+  CHECK(has_rows(*cluster, "n2", 6));
   wait_until_caught_up(*cluster);
   require_equal(*cluster);
 }

@@ -273,8 +273,7 @@ TEST_CASE(
   auto cluster = open_cluster(config);
   REQUIRE(write(*cluster, {"CREATE TABLE big (id INTEGER PRIMARY KEY, value BLOB)"}));
   for (int i = 0; i < 24; ++i) {
-    REQUIRE(write(*cluster,
-                  {"INSERT INTO big (value) VALUES ('" + std::string(3'000'000, 'x') + "')"}));
+    REQUIRE(write(*cluster, {"INSERT INTO big (value) VALUES (randomblob(3000000))"}));
   }
   std::this_thread::sleep_for(std::chrono::milliseconds(500));
   REQUIRE(cluster->stop());

@@ -1,5 +1,8 @@
 """Nodes that lose their files, move, leave and come."""
 
+import base64
+import os
+
 import requests
 from chaos.hosts import wait_until
 from load import Load
@@ -223,7 +226,7 @@ def test_who_misses_more_than_the_retained_log_gets_a_snapshot(make_cluster):
     cluster.wait_settled()
     away = cluster["n2"]
     away.kill()
-    body = {"base64": "QUJD" * (LARGE_BYTES // 3)}
+    body = {"base64": base64.b64encode(os.urandom(LARGE_BYTES // 3 * 3)).decode()}  # the log compresses what it can
     for number in range(LARGE_ROWS):
         cluster.wait_writable(cluster["n1"], ("INSERT INTO large VALUES (?, ?) ON CONFLICT DO NOTHING", [number, body]))
     instance = cluster.instance("n2")

@@ -12,10 +12,13 @@ namespace quorate {
 namespace {
 
 PageLayout read_layout(PageFile& file, PageNumber own_page) {
-  std::string first_page;
-  file.read(1, first_page);
+  std::string page;
+  file.read(1, page);
+  const PageLayout layout = layout_of(page, own_page);
+  // Fails if the file has been cut short.
+  file.read(layout.pages, page);
   file.commit();
-  return layout_of(first_page, own_page);
+  return layout;
 }
 
 Progress progress_after(const Progress& before, Position position, const MetaChange& change) {
