@@ -145,7 +145,7 @@ TEST_CASE("damaged databases are kept, and replaced from the other nodes, or fro
 TEST_CASE("a damaged database stays where it is if no other node has a copy") {
   const TemporaryDirectory directory;
   const ClusterConfig config = config_in(directory, 1);
-  open_cluster(config)->stop();
+  REQUIRE(write(*open_cluster(config), {"CREATE TABLE t (id INTEGER PRIMARY KEY)"}));
   cut_short(config.nodes[0].database);
   const std::uintmax_t size = fs::file_size(config.nodes[0].database);
   const auto refused = EmbeddedCluster::open(config);
