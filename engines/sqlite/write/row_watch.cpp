@@ -65,7 +65,8 @@ void RowWatch::begin_transaction() {
 
 Result<void> RowWatch::end_statement() {
   if (!std::exchange(has_suspects_, false)) return {};
-  for (const auto& table : written_) {
+  // REINDEX makes virtual tables write what they hold back, which adds to the list.
+  for (const auto& table : std::vector(written_)) {
     if (!std::exchange(table->second.is_suspect, false)) continue;
     if (database_.tryExec("REINDEX main." + quorate::quoted(table->first)) != SQLITE_OK)
       return std::unexpected(last_error(database_.getHandle()));

@@ -49,6 +49,17 @@ TEST_CASE(
        "UPDATE OR REPLACE t SET name = 'a' WHERE id = 2"});
 }
 
+TEST_CASE("sqlite: indexes are rebuilt while a full-text table holds back its writes") {
+  TestEngine engine("sqlite");
+  engine.apply(
+      {"CREATE TABLE t (id INTEGER PRIMARY KEY, name UNIQUE, parent REFERENCES t ON "
+       "DELETE SET NULL)",
+       "INSERT INTO t VALUES (1, 'a', NULL), (2, 'b', 1)", "CREATE VIRTUAL TABLE f USING fts5 (a)",
+       "CREATE TRIGGER g AFTER UPDATE ON t BEGIN INSERT INTO f VALUES (new.name); END",
+       "UPDATE OR REPLACE t SET name = 'a' WHERE id = 2"});
+  check_sound(engine);
+}
+
 TEST_CASE("sqlite: a row whose VIRTUAL column fails harms no copy") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE ev (id INTEGER PRIMARY KEY, body TEXT)",
