@@ -11,6 +11,8 @@
 namespace quorate {
 namespace {
 
+constexpr std::uint64_t kNotableBytes = 1024UL * 1024;
+
 PageLayout read_layout(PageFile& file, PageNumber own_page) {
   std::string page;
   file.read(1, page);
@@ -246,6 +248,7 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   Progress next = progress_after(progress_, position, change);
   if (held_) next.digest = chain(next.digest, held_digest_.finish());
   const bool was_ahead = file_is_ahead();
+  const std::uint64_t bytes_before = layout().file_bytes();
   {
     const std::lock_guard lock(committed_->mutex);
     if (!was_ahead) {
@@ -261,7 +264,9 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
     progress_ = next;
     committed_->is_level = missing_entries().empty();
   }
-  return was_ahead ? Result<void>() : log_.maintain();
+  if (was_ahead) return {};
+  // Only a checkpoint makes the file itself shorter.
+  return layout().file_bytes() + kNotableBytes < bytes_before ? log_.shrink() : log_.maintain();
 }
 
 Result<void> PageCopy::commit_in_place() {

@@ -34,7 +34,7 @@ void PageFile::skip_new_schema() {
       RawStatement(handle, "COMMIT"),
       RawStatement(handle, "SELECT data FROM sqlite_dbpage WHERE pgno = ?"),
       RawStatement(handle, "INSERT INTO sqlite_dbpage(pgno, data) VALUES (?, ?)"),
-      RawStatement(handle, "INSERT INTO sqlite_dbpage(pgno, data) VALUES (1, ?), (?, NULL)"));
+      RawStatement(handle, "INSERT INTO sqlite_dbpage(pgno, data) VALUES (?, NULL)"));
 }
 
 bool PageFile::is_in_transaction() const {
@@ -74,10 +74,12 @@ void PageFile::write(PageNumber page, std::string_view bytes) {
 }
 
 void PageFile::write_first_page(std::string_view bytes, std::optional<PageNumber> truncate_to) {
-  if (!truncate_to) return write(1, bytes);
-  statements_->write_and_truncate.bind(1, BlobView{bytes});
-  statements_->write_and_truncate.bind(2, std::int64_t{*truncate_to} + 1);
-  statements_->write_and_truncate.run();
+  write(1, bytes);
+  if (!truncate_to) return;
+  // One statement for both would make SQLite take the new size from page 1, and see nothing to cut.
+  skip_new_schema();
+  statements_->truncate.bind(1, std::int64_t{*truncate_to} + 1);
+  statements_->truncate.run();
 }
 
 void PageFile::commit() {

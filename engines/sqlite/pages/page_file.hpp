@@ -42,7 +42,7 @@ class PageFile {
   // Ends a read transaction.
   void end_reading() noexcept;
 
-  // Must be called outside a transaction, after the schema cookie has changed.
+  // Must be called after the schema cookie has changed.
   void skip_new_schema();
 
  private:
@@ -52,7 +52,7 @@ class PageFile {
     RawStatement commit;
     RawStatement read;
     RawStatement write;
-    RawStatement write_and_truncate;
+    RawStatement truncate;
   };
 
   SQLite::Database database_;

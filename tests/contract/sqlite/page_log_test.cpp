@@ -113,6 +113,16 @@ TEST_CASE("sqlite: VACUUM shrinks the database while a reader goes on, and is al
   CHECK(expect_value(reader->content_digest()) == engine.content());
 }
 
+TEST_CASE("sqlite: VACUUM gives the space back to the file system") {
+  TestEngine engine("sqlite");
+  engine.apply(
+      {"CREATE TABLE t (b)", "INSERT INTO t VALUES (randomblob(9000000))", "DELETE FROM t"});
+  engine.reopen();
+  REQUIRE(fs::file_size(engine.file()) > 9'000'000);
+  engine.apply({"VACUUM"});
+  CHECK(fs::file_size(engine.file()) < 2'000'000);
+}
+
 TEST_CASE("sqlite: the file, the state and the checksums meet again after a power cut") {
   TestEngine engine("sqlite");
   engine.detach_follower();
