@@ -12,7 +12,8 @@ ROW_BYTES = 1_000
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, n INTEGER NOT NULL CHECK (n >= 0), text TEXT NOT NULL)"
 FILL = (f"INSERT INTO item WITH RECURSIVE r(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r LIMIT {ROWS}) "
         f"SELECT n, 0, printf('%0{ROW_BYTES}d', n) FROM r")
-UPDATE = "UPDATE item SET n = n + 1, text = text || 'x'"
+# Changes most bytes of each row, because the log carries only those that change.
+UPDATE = f"UPDATE item SET n = n + 1, text = printf('%.{ROW_BYTES}c', 'x')"
 TIMEOUT_S = 110
 FLAGS = [*PATIENT, "--statement-time-ms", "100000"]
 # A leader has the caches of its draft and of its copy.
