@@ -139,23 +139,6 @@ bool is_vacuum(std::string_view sql) {
   return word.empty();
 }
 
-Resolutions resolutions_of(std::string_view sql) {
-  Scanner scanner(sql);
-  Resolutions found;
-  int clauses = 0;
-  std::string_view before;
-  for (std::string_view word = scanner.next(); !word.empty();
-       before = word, word = scanner.next()) {
-    if (word == ";") clauses = 0;
-    if (equals(before, "DO") && (equals(word, "NOTHING") || equals(word, "UPDATE"))) ++clauses;
-    found.upserts |= clauses > 0;
-    found.repeats |= clauses > 1;
-    // There is also a function of this name.
-    found.replaces |= equals(before, "REPLACE") && word != "(";
-  }
-  return found;
-}
-
 StatementKind kind_of(std::string_view sql) {
   Scanner scanner(sql);
   std::string_view word = first_word(scanner);

@@ -29,25 +29,6 @@ bool is_alter_table(std::string_view sql);
 // VACUUM of the main database, but not VACUUM INTO.
 bool is_vacuum(std::string_view sql);
 
-// How SQL resolves conflicts between rows.
-struct Resolutions {
-  // ON CONFLICT ... DO
-  bool upserts = false;
-  // One INSERT has several such clauses.
-  bool repeats = false;
-  bool replaces = false;
-
-  bool are_mixed() const { return repeats || (upserts && replaces); }
-  Resolutions& operator|=(const Resolutions& more) {
-    upserts |= more.upserts;
-    repeats |= more.repeats;
-    replaces |= more.replaces;
-    return *this;
-  }
-};
-// Takes a statement, or the definition of a table or trigger.
-Resolutions resolutions_of(std::string_view sql);
-
 // Estimates how many pairs of words SQLite compares when it compiles the statement, in addition to
 // linear work: it compares each term of GROUP BY, ORDER BY and DISTINCT, and each aggregate, with
 // all the others.
