@@ -11,6 +11,7 @@
 
 #include "tests/bench/benchmarks.hpp"
 #include "tests/bench/goals.hpp"
+#include "tests/bench/process_usage.hpp"
 #include "tests/bench/quantile.hpp"
 #include "tests/bench/quorate_target.hpp"
 #include "tests/bench/report.hpp"
@@ -24,6 +25,8 @@ struct Burst {
   double per_second = 0;
   // Processor time per operation, summed over all nodes.
   double processor_us = 0;
+  // The same, of the followers alone.
+  double followers_us = 0;
 };
 
 struct Load {
@@ -51,12 +54,20 @@ class Side {
 
   void run_burst(std::size_t number, bool counts) {
     Load& load = loads_[number];
+    std::vector<pid_t> followers = target_.nodes();
+    followers.erase(followers.begin());
+    const auto began = std::chrono::steady_clock::now();
+    const ProcessUsage before = usage_of(followers);
     const RunResult run = run_target(
         target_,
         {.port = target_.port(), .connections = bench_.connections, .duration = bench_.run_time},
         *load.workload);
     if (run.errors > 0) throw std::runtime_error(name_ + ": " + run.first_error);
-    if (counts) load.bursts.push_back({run.per_second(), run.node_cores * 1e6 / run.per_second()});
+    if (!counts) return;
+    const double follower_cores = (usage_of(followers).processor - before.processor) /
+                                  (std::chrono::steady_clock::now() - began);
+    load.bursts.push_back({run.per_second(), run.node_cores * 1e6 / run.per_second(),
+                           follower_cores * 1e6 / run.per_second()});
   }
 
   bool stop() { return target_.stop(); }
@@ -88,7 +99,15 @@ nlohmann::json compared(const Side& side, const Load& ours, const Load& theirs) 
   const auto cost = [](const Burst& burst) { return burst.processor_us; };
   const std::vector<double> rates = ratios(values(ours.bursts, rate), values(theirs.bursts, rate));
   const std::vector<double> costs = ratios(values(ours.bursts, cost), values(theirs.bursts, cost));
+  // The clock is too coarse for ratios of single bursts.
+  const auto of_followers = [](const Load& load) {
+    double sum = 0;
+    for (const Burst& burst : load.bursts) sum += burst.followers_us;
+    return sum / static_cast<double>(load.bursts.size());
+  };
   return {{"load", ours.name},
+          {"followers_us", of_followers(ours)},
+          {"earlier_followers_us", of_followers(theirs)},
           {"of", side.name()},
           {"per_second", quantile(values(ours.bursts, rate), 0.5)},
           {"ratio", quantile(rates, 0.5)},
@@ -101,10 +120,13 @@ nlohmann::json compared(const Side& side, const Load& ours, const Load& theirs) 
 
 void print_row(const nlohmann::json& row, int rounds) {
   const auto number = [&](const char* name) { return row.at(name).get<double>(); };
-  fmt::print("| {} | {} | {:.0f} | {:.3f} | {:.3f}–{:.3f} | {:.0f} of {} | {:.2f} | {:.3f} |\n",
-             row.at("load").get<std::string>(), row.at("of").get<std::string>(),
-             number("per_second"), number("ratio"), number("ratio_low"), number("ratio_high"),
-             number("faster_in"), rounds, number("processor_us"), number("processor_ratio"));
+  fmt::print(
+      "| {} | {} | {:.0f} | {:.3f} | {:.3f}–{:.3f} | {:.0f} of {} | {:.2f} | {:.3f} | {:.2f} | "
+      "{:.2f} |\n",
+      row.at("load").get<std::string>(), row.at("of").get<std::string>(), number("per_second"),
+      number("ratio"), number("ratio_low"), number("ratio_high"), number("faster_in"), rounds,
+      number("processor_us"), number("processor_ratio"), number("followers_us"),
+      number("earlier_followers_us"));
 }
 
 }  // namespace
@@ -132,8 +154,9 @@ bool compare(const BenchOptions& options) {
 
   fmt::print(
       "| {} connections | of | per second (median of {}) | ratio to the earlier | middle half of "
-      "the ratios | faster in | processor time of all nodes (µs) | ratio to the earlier |\n"
-      "|---|---|---:|---:|---:|---:|---:|---:|\n",
+      "the ratios | faster in | processor time of all nodes (µs) | ratio to the earlier | of the "
+      "followers (µs) | of the earlier's followers (µs) |\n"
+      "|---|---|---:|---:|---:|---:|---:|---:|---:|---:|\n",
       options.connections, options.rounds);
   nlohmann::json rows = nlohmann::json::array();
   for (std::size_t load = 0; load < base.loads().size(); ++load) {
