@@ -436,8 +436,9 @@ paths:
       description: |
         The body is SQL text with any number of statements, such as a migration or what `.dump` prints:
         `curl --data-binary @schema.sql -H 'Content-Type: application/sql' http://127.0.0.1:8080/v1/scripts`. BEGIN and
-        COMMIT are skipped. If the script says `PRAGMA foreign_keys = OFF` anywhere, no foreign key acts while it runs, and all
-        are checked at its end, as tools need it that rebuild tables. An UPDATE or DELETE may match no row. An error names the line, and nothing is changed. A dump with full-text tables writes to `sqlite_schema`, which is
+        COMMIT are skipped. After `PRAGMA foreign_keys = OFF`, no foreign key acts until they are switched on again, and all
+        are checked at the end, as tools need it that rebuild tables. Temporary tables, savepoints and other PRAGMAs last
+        until the end of the script. An UPDATE or DELETE may match no row. An error names the line, and nothing is changed. A dump with full-text tables writes to `sqlite_schema`, which is
         refused: restore the database as a file instead.
       parameters:
         - name: dry_run
@@ -2530,6 +2531,97 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/vacuum:
+    get:
+      tags: [Cluster]
+      operationId: getVacuum
+      x-permission: admin
+      summary: Show how far VACUUM has come
+      description: Reports on a `POST /v1/vacuum` that this server is working on.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The progress.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/VacuumProgress'
+              example:
+                running: true
+                percent: 42
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        default:
+          $ref: '#/components/responses/HttpError'
+    post:
+      tags: [Cluster]
+      operationId: postVacuum
+      x-permission: admin
+      summary: Rebuild the database without its free pages
+      description: |
+        Runs `VACUUM` on all nodes, for up to six hours. Reads go on meanwhile. Other writes wait, and fail if their timeout
+        ends first. If the client closes the connection before the new pages are being sent, nothing is changed.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/VacuumRequest'
+            example:
+              auto_vacuum: incremental
+      responses:
+        '200':
+          description: The rebuilt database is committed.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/VacuumResult'
+              example:
+                index: 4712
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/backup:
     get:
       tags: [Backup]
@@ -4307,6 +4399,42 @@ components:
           description: The node's id.
         index:
           $ref: '#/components/schemas/Index'
+    VacuumRequest:
+      type: object
+      description: What else to change while the database is rebuilt.
+      additionalProperties: false
+      properties:
+        auto_vacuum:
+          description: The new value of SQLite's `PRAGMA auto_vacuum`. Without it, the database keeps its own.
+          type: string
+          enum: [none, full, incremental]
+
+    VacuumResult:
+      type: object
+      description: A VACUUM that is committed.
+      required: [index]
+      properties:
+        index:
+          description: Its place in the log.
+          type: integer
+          format: int64
+          minimum: 0
+
+    VacuumProgress:
+      type: object
+      description: Whether this server is working on a VACUUM.
+      required: [running]
+      properties:
+        running:
+          description: Whether a `POST /v1/vacuum` waits for its response here.
+          type: boolean
+        percent:
+          description: An estimate of how much is done. Only the leader's server has one.
+          type: integer
+          format: int32
+          minimum: 0
+          maximum: 99
+
     VerifyRequest:
       type: object
       description: How long the comparison may take.

@@ -4,6 +4,7 @@ add_library(quorate_core STATIC
   consistency_mode.cpp
   digest.cpp
   error.cpp
+  maintenance.cpp
   membership.cpp
   parameter_rows.cpp
   repeated_events.cpp

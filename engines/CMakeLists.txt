@@ -86,6 +86,7 @@ add_library(quorate_engines STATIC
   sqlite/schema/table_list.cpp
   sqlite/sqlite_engine.cpp
   sqlite/statement/compiled_statement.cpp
+  sqlite/statement/fixed_settings.cpp
   sqlite/statement/point_read.cpp
   sqlite/statement/statement_cache.cpp
   sqlite/statement/statement_program.cpp
@@ -93,6 +94,7 @@ add_library(quorate_engines STATIC
   sqlite/write/draft_session.cpp
   sqlite/write/draft_space.cpp
   sqlite/write/row_watch.cpp
+  sqlite/write/session_state.cpp
   sqlite/write/transaction_runner.cpp
   sqlite/write/writer.cpp
 )

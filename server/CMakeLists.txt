@@ -44,6 +44,7 @@ add_library(quorate_server STATIC
   demo_command.cpp
   health_command.cpp
   migrate_command.cpp
+  vacuum_command.cpp
   migration_markers.cpp
   migration_names.cpp
   migration_sections.cpp
@@ -90,6 +91,7 @@ add_library(quorate_server STATIC
   api/router.cpp
   api/routes.cpp
   api/handle_script.cpp
+  api/handle_vacuum.cpp
   api/sql_words.cpp
   api/trace_exporter.cpp
   api/transaction_json.cpp

@@ -130,6 +130,7 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
                     .method = request.method,
                     .body = request.body,
                     .authorities = options.authorities,
+                    .time = options.time,
                     .is_repeatable = is_safe,
                     .is_cancelled = &is_cancelled};
   if (!options.authorization.empty())

@@ -18,6 +18,8 @@ struct ClientOptions {
   std::string authorization = {};
   // The authority that certifies the server. Empty: those that the system trusts.
   std::string authorities = {};
+  // How long a response may take.
+  std::chrono::seconds time{60};
 };
 
 // Sends one request at a time, and blocks. If a node does not answer, it goes on with another one,

@@ -27,6 +27,7 @@
 #include "server/shell/cluster_table.hpp"
 #include "server/shell/help_files.hpp"
 #include "server/shell/sql_command.hpp"
+#include "server/vacuum_command.hpp"
 
 namespace quorate {
 
@@ -328,6 +329,7 @@ int run_command_line(int argc, char** argv) {
   add_sql_command(app, client_command);
   add_status_command(app, client_command);
   add_backup_commands(app, client_command);
+  add_vacuum_command(app, client_command);
   add_help_commands(app, client_command);
   const CLI::App& demo = *app.add_subcommand(
       "demo",

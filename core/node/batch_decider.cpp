@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "core/maintenance.hpp"
 #include "core/node/log_replay.hpp"
 #include "core/node/write_limits.hpp"
 #include "core/thread_executor.hpp"
@@ -62,7 +63,7 @@ void BatchDecider::send_part() {
   const std::int64_t took_us = node_.now_us() - batch.begun_us;
   if (batch.parts != 0 && took_us > to_us(node_.options.limits.busy_write_time) &&
       batch.transactions.size() == 1 && !batch.transactions.front().statements.empty() &&
-      !pending_.queue.empty())
+      !pending_.queue.empty() && !is_maintenance(batch.transactions.front()))
     return abandon(too_long(took_us));
   const std::size_t part_bytes = node_.options.part_bytes;
   const auto changes = batch.is_sealed ? ChangesPart{.bytes = {}, .is_last = true}

@@ -49,7 +49,8 @@ void BatchRunner::run(std::vector<Submission> submissions) {
 void BatchRunner::extend(std::vector<Submission> submissions) {
   const std::int64_t now = node_.now_us();
   Batch batch = take_transactions(submissions);
-  auto extended = node_.options.engine->extend(batch, limits_.of(submissions, pending_.open->mode));
+  auto extended =
+      node_.options.engine->extend(batch, limits_.of(submissions, batch, pending_.open->mode));
   if (extended && *extended)
     return add_results(std::move(submissions), std::move(batch), **extended, now);
   return_transactions(std::move(batch), submissions);
@@ -64,7 +65,7 @@ void BatchRunner::begin(std::vector<Submission> submissions) {
   const std::int64_t now = node_.now_us();
   const ConsistencyMode mode = mode_of(submissions.front(), node_.mode);
   Batch batch = take_transactions(submissions);
-  auto outcome = node_.options.engine->prepare(batch, limits_.of(submissions, mode));
+  auto outcome = node_.options.engine->prepare(batch, limits_.of(submissions, batch, mode));
   if (!outcome) {
     return_transactions(std::move(batch), submissions);
     return fail_all(std::move(submissions), std::move(outcome.error()));

@@ -6,7 +6,7 @@
 namespace quorate {
 namespace {
 
-// How long the transaction may wait and run. The time limit for statements applies as well.
+// How long the transaction may wait and run.
 constexpr std::int64_t kRebuildUs = 3'600'000'000;
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/maintenance.hpp"
+
 namespace quorate {
 namespace {
 
@@ -25,16 +27,21 @@ Error too_long(std::int64_t took_us) {
                      "--busy-write-time-ms."};
 }
 
-PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, ConsistencyMode mode) {
-  const auto stop = [this, &submissions](std::size_t place, std::chrono::microseconds ran) {
+PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch& batch,
+                              ConsistencyMode mode) {
+  const bool is_patient = batch.size() == 1 && is_maintenance(batch.front());
+  const auto stop = [this, &submissions, is_patient](std::size_t place,
+                                                     std::chrono::microseconds ran) {
     node_.stall_watch.beat();
     const bool others_wait = submissions.size() > 1 || pending_.open ||
                              !pending_.in_flight.empty() || !pending_.queue.empty() ||
                              node_.has_arrivals();
-    return reason_to_stop(submissions[place], others_wait, ran);
+    return reason_to_stop(submissions[place], others_wait && !is_patient, ran);
   };
   const SpaceKeeper::Room room = space_.room_for_batch(mode);
-  return {.statement_time = node_.options.limits.statement_time,
+  return {.statement_time = is_patient
+                                ? std::chrono::microseconds::max()
+                                : std::chrono::microseconds(node_.options.limits.statement_time),
           .max_rows = node_.options.limits.result_rows,
           .max_bytes = node_.options.limits.result_bytes,
           .max_kept_bytes = node_.options.limits.kept_result_bytes,

@@ -17,8 +17,9 @@ class WriteLimits {
   WriteLimits(NodeContext& node, const SpaceKeeper& space, PendingWrites& pending)
       : node_(node), space_(space), pending_(pending) {}
 
-  // Returns the limits for running these submissions, which must stay in place meanwhile.
-  PrepareLimits of(std::vector<Submission>& submissions, ConsistencyMode mode);
+  // Returns the limits for running the batch of these submissions, which must stay in place
+  // meanwhile.
+  PrepareLimits of(std::vector<Submission>& submissions, const Batch& batch, ConsistencyMode mode);
 
  private:
   std::optional<Error> reason_to_stop(Submission& submission, bool others_wait,

@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "core/maintenance.hpp"
+
 namespace quorate {
 namespace {
 
@@ -24,6 +26,7 @@ void WritePipeline::submit(Submission&& submission) {
   const std::int64_t now = node_.now_us();
   // Within a sequence, a wrong guess would make every transaction run alone.
   const bool may_go_behind = submission.kind == EntryKind::batch && submission.place.follows == 0;
+  submission.runs_alone |= is_maintenance(submission.transaction);
   if (may_go_behind && submission.next_run_limit_us == 0) {
     submission.next_run_limit_us = runner_.next_run_limit_us(submission, now);
   }

@@ -1,5 +1,7 @@
 // POST /v1/scripts
 #include <algorithm>
+#include <ranges>
+#include <utility>
 
 #include "core/random_number.hpp"
 #include "core/unix_time.hpp"
@@ -23,6 +25,10 @@ struct Script {
   Transaction transaction;
   // The line on which each statement begins, from 1.
   std::vector<std::size_t> lines;
+  // The places of statements that are not the script's, and so have no result.
+  std::vector<std::size_t> added;
+  // Whether foreign keys act after the last statement.
+  bool has_references = true;
 };
 
 struct ScriptOptions {
@@ -58,15 +64,9 @@ Result<ScriptOptions> decode_options(const HttpRequest& request, const CoreLimit
   return options;
 }
 
-// Tools write scripts for a connection of their own: they begin and end the transaction, and switch
-// foreign keys off while tables are rebuilt. Returns true for such a statement.
-bool is_about_connection(const SqlScan& scan, Transaction& transaction) {
+// Tools write scripts for a connection of their own, on which they begin and end transactions.
+bool begins_or_ends(const SqlScan& scan) {
   const std::vector<std::string>& words = scan.words;
-  const bool defers = words.size() > 2 && words[1] == "DEFER_FOREIGN_KEYS";
-  if (words[0] == "PRAGMA" && words.size() > 2 && (defers || words[1] == "FOREIGN_KEYS")) {
-    if (std::ranges::any_of(words, is_off) != defers) transaction.checks_references_at_end = true;
-    return true;
-  }
   const bool ends_at_once = words.size() == 1 || words[1] == "TRANSACTION" ||
                             words[1] == "IMMEDIATE" || words[1] == "DEFERRED" ||
                             words[1] == "EXCLUSIVE";
@@ -74,33 +74,79 @@ bool is_about_connection(const SqlScan& scan, Transaction& transaction) {
          (words[0] == "BEGIN" || words[0] == "START" || words[0] == "COMMIT" || words[0] == "END");
 }
 
+// Returns the value that the statement gives to PRAGMA foreign_keys, if it does.
+std::optional<bool> wanted_references(const SqlScan& scan, SqlDialect dialect) {
+  const std::vector<std::string>& words = scan.words;
+  if (words.size() < 3 || words[0] != "PRAGMA") return std::nullopt;
+  const bool is_on = std::ranges::none_of(words, is_off);
+  if (words[1] == "FOREIGN_KEYS") return is_on;
+  if (words[1] == "DEFER_FOREIGN_KEYS" && dialect == SqlDialect::postgres) return !is_on;
+  return std::nullopt;
+}
+
+Result<void> add_statement(Script& script, std::string_view sql, std::size_t line) {
+  std::vector<Statement>& statements = script.transaction.statements;
+  if (statements.size() >= kMaxStatements) {
+    return fail(ErrorCode::limit_exceeded,
+                "The script has more than " + std::to_string(kMaxStatements) +
+                    " statements. Split it, or insert many rows with each.");
+  }
+  script.lines.push_back(line);
+  statements.push_back({.sql = std::string(sql), .allow_no_rows = true});
+  return {};
+}
+
+// Switches foreign keys on or off for the next statement, unless they are so already.
+void switch_references(Script& script, bool is_on, std::size_t line) {
+  if (std::exchange(script.has_references, is_on) == is_on) return;
+  if (script.lines.empty()) {
+    script.transaction.checks_references_at_end = true;
+    return;
+  }
+  script.added.push_back(script.lines.size());
+  script.lines.push_back(line);
+  script.transaction.statements.push_back(
+      {.sql = is_on ? "PRAGMA foreign_keys = ON" : "PRAGMA foreign_keys = OFF"});
+}
+
 Result<Script> read_script(std::string_view text, SqlDialect dialect) {
   if (!is_utf8(text)) return fail(ErrorCode::malformed_request, "The script is not UTF-8.");
   if (text.contains('\0'))
     return fail(ErrorCode::malformed_request, "The script contains a zero byte.");
+  if (text.empty())
+    return fail(ErrorCode::malformed_request, "The script has no statement to run.");
   Script script;
   std::size_t line = 1;
+  bool wants_references = true;
+  bool needs_company = true;
   while (true) {
     const SqlScan scan = scan_sql(text, dialect);
     if (!scan.has_statement) break;
     const std::string_view statement = text.substr(0, scan.end);
-    if (!is_about_connection(scan, script.transaction)) {
-      std::vector<Statement>& statements = script.transaction.statements;
-      if (statements.size() == kMaxStatements) {
-        return fail(ErrorCode::limit_exceeded,
-                    "The script has more than " + std::to_string(kMaxStatements) +
-                        " statements. Split it, or insert many rows with each.");
+    if (const std::optional<bool> wanted = wanted_references(scan, dialect)) {
+      wants_references = *wanted;
+      // It cannot switch them within a transaction.
+      if (dialect == SqlDialect::postgres) {
+        script.transaction.checks_references_at_end |= !*wanted;
+        wants_references = true;
       }
+    } else if (!begins_or_ends(scan)) {
       const std::string_view blank = statement.substr(0, scan.begin);
-      script.lines.push_back(line + static_cast<std::size_t>(std::ranges::count(blank, '\n')));
-      statements.push_back(
-          {.sql = std::string(statement.substr(scan.begin)), .allow_no_rows = true});
+      const std::size_t first = line + static_cast<std::size_t>(std::ranges::count(blank, '\n'));
+      needs_company = script.lines.empty() && scan.verb == "PRAGMA" && scan.words.size() > 2;
+      switch_references(script, wants_references, first);
+      if (auto added = add_statement(script, statement.substr(scan.begin), first); !added)
+        return fail(added);
     }
     line += static_cast<std::size_t>(std::ranges::count(statement, '\n'));
     text.remove_prefix(scan.end);
   }
-  if (script.lines.empty())
-    return fail(ErrorCode::malformed_request, "The script has no statement to run.");
+  // A transaction has a statement, and more than one if it sets something for its duration.
+  if (needs_company) {
+    script.added.push_back(script.lines.size());
+    script.lines.push_back(line);
+    script.transaction.statements.push_back({.sql = "SELECT 1"});
+  }
   return script;
 }
 
@@ -132,6 +178,10 @@ HandlerResult post_script(const Services& services, const HttpRequest& request) 
       error.message =
           "Line " + std::to_string(script->lines[*error.statement]) + ": " + error.message;
     co_return fail(receipt);
+  }
+  std::vector<StatementResult>& results = receipt->result.statements;
+  for (const std::size_t place : script->added | std::views::reverse) {
+    if (place < results.size()) results.erase(results.begin() + static_cast<std::ptrdiff_t>(place));
   }
   HttpResponse response{.index = receipt->index};
   append_receipt(response.body, *receipt, *integers);

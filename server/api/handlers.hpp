@@ -67,6 +67,10 @@ HandlerResult delete_cluster_node(const Services& services, const HttpRequest& r
 HandlerResult get_backup(const Services& services, const HttpRequest& request);
 HandlerResult post_restore(const Services& services, const HttpRequest& request);
 
+// handle_vacuum.cpp
+HandlerResult get_vacuum(const Services& services, const HttpRequest& request);
+HandlerResult post_vacuum(const Services& services, const HttpRequest& request);
+
 // handle_health.cpp
 HandlerResult get_healthz(const Services& services, const HttpRequest& request);
 HandlerResult get_readyz(const Services& services, const HttpRequest& request);

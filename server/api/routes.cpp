@@ -77,6 +77,8 @@ std::span<const Route> api_routes() {
        Permission::admin},
       {HttpMethod::get, "/v1/backup", get_backup, RouteBody::none, Permission::all_tables},
       {HttpMethod::post, "/v1/restore", post_restore, RouteBody::file, Permission::admin},
+      {HttpMethod::get, "/v1/vacuum", get_vacuum, RouteBody::none, Permission::admin},
+      {HttpMethod::post, "/v1/vacuum", post_vacuum, RouteBody::optional_json, Permission::admin},
       {HttpMethod::get, "/healthz", get_healthz, RouteBody::none, Permission::none},
       {HttpMethod::get, "/readyz", get_readyz, RouteBody::none, Permission::none},
       {HttpMethod::get, "/metrics", get_metrics, RouteBody::none, Permission::status},

@@ -45,6 +45,7 @@ struct Services {
   // Number of requests in progress that hold a Turn.
   mutable std::atomic<std::size_t> backups = 0;
   mutable std::atomic<std::size_t> restores = 0;
+  mutable std::atomic<std::size_t> vacuums = 0;
   // Checks the file of a restore. Only the request that counts in `restores` may use it.
   mutable std::jthread restore_check;
   mutable SharedSlots ingests;

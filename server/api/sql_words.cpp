@@ -74,6 +74,9 @@ SqlScan scan_sql(std::string_view text, SqlDialect dialect) {
     if (is_placeholder && (first == '?' || token.size() > 1)) scan.placeholders.emplace_back(token);
     if (scan.words.size() < kFirstWords && token != ";") {
       scan.words.push_back(upper(token));
+      if (scan.words.size() == 4 && scan.words[0] == "PRAGMA" && scan.words[2] == "." &&
+          unquoted(scan.words[1]) == "MAIN")
+        scan.words.erase(scan.words.begin() + 1, scan.words.begin() + 3);
       const std::string& word = scan.words.back();
       may_have_body =
           may_have_body || (scan.words.front() == "CREATE" &&

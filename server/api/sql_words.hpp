@@ -13,7 +13,7 @@ namespace quorate {
 
 struct SqlScan {
   // The first words, in upper case, such as BEGIN IMMEDIATE or PRAGMA FOREIGN_KEYS = OFF. Signs and
-  // numbers count as words.
+  // numbers count as words, but not "main." before the name of a PRAGMA.
   std::vector<std::string> words;
   // What the statement does, such as SELECT or INSERT, also after WITH.
   std::string verb;

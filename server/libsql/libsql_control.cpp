@@ -15,10 +15,9 @@ bool is_about_references(const SqlScan& scan) {
 }
 
 const Value* connection_setting(const SqlScan& scan) {
-  static const std::array<std::pair<std::string_view, Value>, 7> kSettings{
+  static const std::array<std::pair<std::string_view, Value>, 6> kSettings{
       {{"READ_UNCOMMITTED", std::int64_t{0}},
        {"BUSY_TIMEOUT", std::int64_t{0}},
-       {"DEFER_FOREIGN_KEYS", std::int64_t{0}},
        {"SYNCHRONOUS", std::int64_t{2}},
        {"CACHE_SIZE", std::int64_t{-2000}},
        {"TEMP_STORE", std::int64_t{0}},

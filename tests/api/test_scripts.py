@@ -53,7 +53,7 @@ def test_a_dump_of_another_database(clean, tmp_path):
 def test_an_error_names_the_line_and_nothing_is_changed(clean):
     problem = assert_problem(post(clean, TABLES + "\n/* here:\n */ INSERT INTO nowhere VALUES (1);"), 422, "sql_error")
     assert problem["detail"].startswith("Line 8: no such table") and tables(clean) == []
-    for script in ("", "-- nothing\n;", "SELECT ?"):
+    for script in ("", "SELECT ?"):
         assert post(clean, script).status_code in (400, 422)
     assert clean.session.post(clean.url + "/v1/scripts", json={}).status_code == 415
     assert_problem(post(clean, "CREATE TABLE a (b);\0 CREATE TABLE c (d)"), 400, "malformed_request")

@@ -74,9 +74,9 @@ def test_deferred_foreign_keys_fail_the_transaction_and_not_its_commit(server):
 
 
 @pytest.mark.parametrize("sql", [
-    "BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT s", "RELEASE s", "ATTACH ':memory:' AS other", "DETACH other",
-    "CREATE TEMP TABLE x (a)", "CREATE TEMPORARY VIEW x AS SELECT 1", "SELECT load_extension('x')",
-    "PRAGMA journal_mode = DELETE", "PRAGMA foreign_keys = OFF", "PRAGMA writable_schema = ON", "VACUUM INTO 'x'",
+    "BEGIN", "COMMIT", "ROLLBACK", "RELEASE s", "ATTACH ':memory:' AS other", "DETACH other",
+    "SELECT load_extension('x')",
+    "PRAGMA writable_schema = ON", "VACUUM INTO 'x'",
     "DELETE FROM _cluster_meta", "UPDATE _cluster_meta SET value = 1", "DROP TABLE _cluster_meta",
     "CREATE TABLE _cluster_x (a)",
 ])

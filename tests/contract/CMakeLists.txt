@@ -39,6 +39,8 @@ add_executable(contract_tests
   sqlite/rollback_test.cpp
   sqlite/schema_test.cpp
   sqlite/self_damage_test.cpp
+  sqlite/session_test.cpp
+  sqlite/cost_test.cpp
   sqlite/page_log_test.cpp
   sqlite/page_damage_test.cpp
   sqlite/statement_test.cpp

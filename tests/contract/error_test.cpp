@@ -94,7 +94,7 @@ TEST_CASE("constraints and nonsense are told apart") {
 
 TEST_CASE("what belongs to the cluster is out of reach") {
   for_every_engine([](TestDatabase& engine) {
-    for (const char* sql : {"BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT a",
+    for (const char* sql : {"BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT _cluster_a",
                             "UPDATE _cluster_meta SET node_id = 'x'", "DELETE FROM _cluster_meta",
                             "DROP TABLE _CLUSTER_META", "CREATE TABLE _cluster_x (a INTEGER)",
                             "SELECT * FROM _cluster_meta", "VACUUM INTO 'copy'"}) {

@@ -139,6 +139,29 @@ bool is_vacuum(std::string_view sql) {
   return word.empty();
 }
 
+std::optional<Pragma> pragma_of(std::string_view sql) {
+  Scanner scanner(sql);
+  if (!equals(first_word(scanner), "PRAGMA")) return std::nullopt;
+  Pragma pragma{.name = lower_name(scanner.next()), .value = {}};
+  std::string_view word = scanner.next();
+  if (word == "." && pragma.name == "main") {
+    pragma.name = lower_name(scanner.next());
+    word = scanner.next();
+  }
+  if (const bool is_call = word == "("; is_call || word == "=") {
+    word = scanner.next();
+    if (word == "=") word = scanner.next();
+    pragma.value = word == "-" ? "-" : "";
+    if (word == "-" || word == "+") word = scanner.next();
+    if (word.empty() || (word.size() == 1 && !is_word(word[0]))) return std::nullopt;
+    *pragma.value += lower_name(word);
+    if (is_call && scanner.next() != ")") return std::nullopt;
+    word = scanner.next();
+  }
+  while (word == ";") word = scanner.next();
+  return word.empty() ? std::optional(std::move(pragma)) : std::nullopt;
+}
+
 StatementKind kind_of(std::string_view sql) {
   Scanner scanner(sql);
   std::string_view word = first_word(scanner);
@@ -214,6 +237,16 @@ std::string module_of(std::string_view definition) {
   Scanner scanner(definition);
   for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
     if (equals(word, "USING")) return lower_name(scanner.next());
+  }
+  return {};
+}
+
+std::string content_of(std::string_view definition) {
+  Scanner scanner(definition);
+  std::string_view before;
+  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
+    if (word == "=" && equals(before, "CONTENT")) return lower_name(scanner.next());
+    before = word;
   }
   return {};
 }

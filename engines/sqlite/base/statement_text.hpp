@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,14 @@ bool is_alter_table(std::string_view sql);
 // VACUUM of the main database, but not VACUUM INTO.
 bool is_vacuum(std::string_view sql);
 
+// Both are in lower case, and without quotes.
+struct Pragma {
+  std::string name;
+  std::optional<std::string> value;
+};
+// Returns nullopt unless the text is one well-formed PRAGMA about the main database.
+std::optional<Pragma> pragma_of(std::string_view sql);
+
 // Estimates how many pairs of words SQLite compares when it compiles the statement, in addition to
 // linear work: it compares each term of GROUP BY, ORDER BY and DISTINCT, and each aggregate, with
 // all the others.
@@ -49,6 +58,8 @@ TableOptions options_of(std::string_view definition);
 
 // Returns the module that the definition of a virtual table names, in lower case.
 std::string module_of(std::string_view definition);
+// Returns the table that a full-text table takes its content from, in lower case, or "".
+std::string content_of(std::string_view definition);
 
 // Counts words, quoted strings and other characters, apart from blanks and comments.
 std::size_t count_tokens(std::string_view sql);

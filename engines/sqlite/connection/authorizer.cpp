@@ -39,12 +39,15 @@ constexpr std::array<const char*, 1> kSchemaFunctions{"dbstat"};
 constexpr std::array<const char*, 2> kPatternFunctions{"like", "glob"};
 
 // PRAGMAs that clients may read.
-constexpr std::array<const char*, 23> kPragmas{
-    "table_info",    "table_xinfo",      "table_list",        "index_list",      "index_info",
-    "index_xinfo",   "foreign_key_list", "foreign_key_check", "integrity_check", "quick_check",
-    "user_version",  "application_id",   "encoding",          "foreign_keys",    "collation_list",
-    "database_list", "page_count",       "page_size",         "freelist_count",  "schema_version",
-    "function_list", "module_list",      "compile_options"};
+constexpr std::array<const char*, 29> kPragmas{
+    "table_info",         "table_xinfo",        "table_list",         "index_list",
+    "index_info",         "index_xinfo",        "foreign_key_list",   "foreign_key_check",
+    "integrity_check",    "quick_check",        "user_version",       "application_id",
+    "encoding",           "foreign_keys",       "collation_list",     "database_list",
+    "page_count",         "page_size",          "freelist_count",     "schema_version",
+    "function_list",      "module_list",        "compile_options",    "auto_vacuum",
+    "defer_foreign_keys", "legacy_alter_table", "recursive_triggers", "pragma_list",
+    "shrink_memory"};
 
 // Those PRAGMAs whose argument does not set anything.
 constexpr std::array<const char*, 10> kPragmasWithArgument{
@@ -62,11 +65,6 @@ constexpr std::array<const char*, 8> kModules{"fts3",    "fts4",  "fts5",      "
 
 void add(std::vector<std::string>& tables, const char* table) {
   if (std::ranges::find(tables, table) == tables.end()) tables.emplace_back(table);
-}
-
-bool creates(int code) {
-  return code == SQLITE_CREATE_TABLE || code == SQLITE_CREATE_INDEX || code == SQLITE_CREATE_VIEW ||
-         code == SQLITE_CREATE_TRIGGER || code == SQLITE_CREATE_VTABLE;
 }
 
 }  // namespace
@@ -103,9 +101,10 @@ int Authorizer::refuse(std::string reason) {
   return SQLITE_DENY;
 }
 
-int Authorizer::refuse_temporary() {
-  return refuse(
-      "Temporary objects are not allowed: they would exist on one connection of one node only.");
+int Authorizer::change_session() {
+  if (role_ == Role::reader) return refuse("A query only reads; send this in a transaction.");
+  has_changed_session_ = true;
+  return SQLITE_OK;
 }
 
 int Authorizer::decide(const Action& action) {
@@ -120,18 +119,16 @@ int Authorizer::decide(const Action& action) {
       return refuse(std::string("The function ") + action.second + "() is not allowed.");
     case SQLITE_PRAGMA: return decide_pragma(action);
     case SQLITE_TRANSACTION:
-    case SQLITE_SAVEPOINT:
       return refuse(
-          "BEGIN, COMMIT, ROLLBACK and SAVEPOINT are not allowed: a transaction is one request "
-          "with its statements.");
+          "BEGIN, COMMIT and ROLLBACK are not allowed: a transaction is one request with its "
+          "statements.");
+    case SQLITE_SAVEPOINT:
+      if (!is_cluster_object(action.second)) return change_session();
+      return refuse("Names that begin with _cluster_ belong to the cluster.");
     case SQLITE_ATTACH:
     case SQLITE_DETACH:
       return refuse(
           "ATTACH and DETACH are not allowed: they reach outside the replicated database.");
-    case SQLITE_CREATE_TEMP_INDEX:
-    case SQLITE_CREATE_TEMP_TABLE:
-    case SQLITE_CREATE_TEMP_TRIGGER:
-    case SQLITE_CREATE_TEMP_VIEW: return refuse_temporary();
     default: return decide_definition(action);
   }
 }
@@ -178,16 +175,17 @@ int Authorizer::decide_definition(const Action& action) {
     return refuse(
         "Objects named _cluster_... belong to the cluster; no statement may change them.");
   }
-  if (action.code == SQLITE_DROP_TABLE && sqlite3_strnicmp(action.first, "sqlite_", 7) == 0)
-    return refuse(std::string("The table ") + action.first + " belongs to SQLite and stays.");
-  // CREATE TABLE temp.x is reported as an ordinary CREATE TABLE in the database "temp".
-  if (creates(action.code) && sqlite3_stricmp(action.database, "temp") == 0)
-    return refuse_temporary();
+  // Whatever creates a temporary object writes to the schema of that database.
+  if (sqlite3_stricmp(action.database, "temp") == 0 && change_session() != SQLITE_OK)
+    return SQLITE_DENY;
   if (action.code == SQLITE_CREATE_VTABLE && !contains(kModules, action.second)) {
     return refuse(std::string("Virtual tables of the module ") + action.second +
                   " are not allowed.");
   }
   if (action.code == SQLITE_DROP_TABLE) dropped_ = action.first;
+  if (action.code == SQLITE_ALTER_TABLE || action.code == SQLITE_CREATE_TRIGGER ||
+      action.code == SQLITE_CREATE_TEMP_TRIGGER)
+    add(reach_.writes, action.second);
   if (writes && !is_connecting_table(action)) add(reach_.writes, action.first);
   return SQLITE_OK;
 }
@@ -197,6 +195,12 @@ int Authorizer::decide_pragma(const Action& action) {
   // name too only gets to read a number.
   if (contains(kModulePragmas, action.first) && action.database != nullptr &&
       action.second == nullptr) {
+    return SQLITE_OK;
+  }
+  // See substitute_for().
+  if (sqlite3_stricmp(action.first, "ignored") == 0) return SQLITE_OK;
+  if (sqlite3_stricmp(action.first, "optimize") == 0 && role_ == Role::writer) {
+    reach_.defines = true;
     return SQLITE_OK;
   }
   reach_.reads_schema = true;
@@ -209,7 +213,8 @@ int Authorizer::decide_pragma(const Action& action) {
   }
   if (known && !sets) return SQLITE_OK;
   return refuse(std::string("PRAGMA ") + action.first +
-                (sets && known ? " may be read, but not set." : " is not allowed."));
+                (sets && known ? " may be read, but not set" : " is not allowed") +
+                (role_ == Role::reader ? " in a query." : "."));
 }
 
 }  // namespace quorate

@@ -1,9 +1,10 @@
 // Decides what a client's SQL may do on a connection. SQLite calls it while compiling a statement.
 //
-// On every connection, it rejects ATTACH, DETACH, transaction control, temporary objects, functions
-// that reach outside the database, and PRAGMAs outside a short list. On a writer, it also rejects
-// statements that change or read _cluster_ tables: a view or trigger that reads one would remain in
-// a backup, where the table is missing. Queries may read _cluster_meta, but not the accounts in it.
+// On every connection, it rejects ATTACH, DETACH, BEGIN and COMMIT, functions that reach outside
+// the database, and PRAGMAs outside a short list. On a writer, it also rejects statements that
+// change or read _cluster_ tables: a view or trigger that reads one would remain in a backup, where
+// the table is missing. Queries may read _cluster_meta, but not the accounts in it, and may have
+// neither savepoints nor temporary objects.
 #pragma once
 
 #include <string>
@@ -47,6 +48,11 @@ class Authorizer {
   // Whether the last compiled statement uses LIKE or GLOB.
   bool uses_patterns() const { return uses_patterns_; }
 
+  // Whether a statement about a savepoint or a temporary object was compiled since
+  // forget_session().
+  bool has_changed_session() const { return has_changed_session_; }
+  void forget_session() { has_changed_session_ = false; }
+
  private:
   struct Action {
     int code;
@@ -63,7 +69,7 @@ class Authorizer {
   int decide_definition(const Action& action);
   int decide_pragma(const Action& action);
   int refuse(std::string reason);
-  int refuse_temporary();
+  int change_session();
 
   Role role_;
   bool client_ = false;
@@ -71,6 +77,7 @@ class Authorizer {
   std::string dropped_;
   StatementReach reach_;
   bool uses_patterns_ = false;
+  bool has_changed_session_ = false;
 };
 
 // Returns true for names that are reserved for Quorate: _cluster_..., in any case.

@@ -111,7 +111,6 @@ Connection::Connection(const std::filesystem::path& file, Access access, const s
                   is_small ? kSmallPatternBytes : kMaxPatternBytes);
   }
   sqlite3_limit(handle(), SQLITE_LIMIT_ATTACHED, 0);
-  sqlite3_db_config(handle(), SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
   keep_only_client_modules(handle());
   const auto is_over = [](void* context) {
     return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;

@@ -41,8 +41,6 @@ ChangeApplier::ChangeApplier(SQLite::Database& database) : database_(database), 
   sqlite3* const handle = database.getHandle();
   sqlite3_db_config(handle, SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
   sqlite3_db_config(handle, SQLITE_DBCONFIG_ENABLE_FKEY, 0, nullptr);
-  // Otherwise, the shadow tables of virtual tables are read-only.
-  sqlite3_db_config(handle, SQLITE_DBCONFIG_DEFENSIVE, 0, nullptr);
   database.exec("PRAGMA ignore_check_constraints = ON");
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/maintenance.hpp"
+
 namespace quorate {
 namespace {
 
@@ -113,6 +115,7 @@ void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, Bat
 }
 
 void Draft::seal_next_page() {
+  vacuum_progress.step();
   const auto [page, open] = *open_.begin();
   open_.erase(open_.begin());
   load(page, open.slot, open.checksum, after_);

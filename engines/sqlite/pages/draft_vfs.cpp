@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "engines/sqlite/base/request_limits.hpp"
+#include "core/maintenance.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
@@ -62,6 +62,9 @@ int DraftVfs::attempt(sqlite3_file* file, Work work) {
   DraftVfs& self = *opened.owner;
   // Reading the copy is not the request's work, and must not fail when the request is over.
   const RequestGuard::Scope uncounted;
+  // SQLite does not look at the guard while it copies pages, and the node would seem to hang.
+  if (self.guard_ != nullptr && self.guard_->has_request()) self.guard_->is_over_throttled();
+  vacuum_progress.step();
   const Result<int> code = guarded([&]() -> Result<int> { return work(self, opened.is_journal); });
   if (code) return *code;
   if (!self.failure_) self.failure_ = code.error();

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/pages/draft.hpp"
 
 namespace quorate {
@@ -22,6 +23,8 @@ class DraftVfs {
   DraftVfs& operator=(const DraftVfs&) = delete;
 
   const std::string& name() const { return name_; }
+  // Looks at the connection's guard now and then.
+  void report_to(RequestGuard& guard) { guard_ = &guard; }
 
   // The first failure to read or write. SQLite reports it with less detail, or not at all. The
   // connection must not be used any more.
@@ -38,6 +41,7 @@ class DraftVfs {
   int read_journal(char* out, std::size_t size, std::uint64_t at);
 
   Draft& draft_;
+  RequestGuard* guard_ = nullptr;
   SpillFile journal_;
   sqlite3_vfs* const system_;
   const std::string name_;

@@ -39,7 +39,7 @@ bool is_shadow_ending(std::string_view module, std::string_view ending) {
 std::vector<ListedTable> read_list(RawStatement& list) {
   std::vector<ListedTable> tables;
   std::vector<std::string> lower_names;
-  // The name and the module of each virtual table.
+  // The name and the definition of each virtual table.
   std::map<std::string, std::pair<std::string, std::string>, std::less<>> virtual_tables;
   while (list.step()) {
     const auto text = [&list](int column) {
@@ -50,7 +50,7 @@ std::vector<ListedTable> read_list(RawStatement& list) {
     ListedTable& table = tables.emplace_back(std::string(text(0)), std::string(text(2)));
     lower_names.emplace_back(text(1));
     if (table.type == "virtual") {
-      virtual_tables[lower_names.back()] = {table.name, module_of(text(3))};
+      virtual_tables[lower_names.back()] = {table.name, std::string(text(3))};
     } else {
       const TableOptions options = options_of(text(3));
       table.without_rowid = options.without_rowid;
@@ -61,7 +61,8 @@ std::vector<ListedTable> read_list(RawStatement& list) {
     const std::string_view name = lower_names[i];
     const auto owner = virtual_tables.find(stem_of(name));
     if (tables[i].type != "table" || owner == virtual_tables.end() ||
-        !is_shadow_ending(owner->second.second, name.substr(owner->first.size())))
+        !is_shadow_ending(module_of(owner->second.second), name.substr(owner->first.size())) ||
+        content_of(owner->second.second) == name)
       continue;
     tables[i].type = "shadow";
     tables[i].owner = owner->second.first;
@@ -86,6 +87,13 @@ std::optional<ListedTable> find_table(sqlite3* database, const std::string& name
     if (table.name.size() == name.size()) return std::move(table);
   }
   return std::nullopt;
+}
+
+bool is_shadow_table(sqlite3* database, const std::string& name) {
+  const std::string ending = lower_case(name).substr(stem_of(name).size());
+  const auto has_it = [&](std::string_view module) { return is_shadow_ending(module, ending); };
+  return (has_it("fts4") || has_it("fts5") || has_it("rtree")) &&
+         find_table(database, name).value_or(ListedTable{}).type == "shadow";
 }
 
 }  // namespace quorate

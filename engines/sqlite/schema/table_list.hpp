@@ -27,4 +27,7 @@ std::vector<ListedTable> list_tables(sqlite3* database);
 // Returns the table that SQL would find by this name, or nullopt.
 std::optional<ListedTable> find_table(sqlite3* database, const std::string& name);
 
+// Whether a virtual table keeps its data in it.
+bool is_shadow_table(sqlite3* database, const std::string& name);
+
 }  // namespace quorate

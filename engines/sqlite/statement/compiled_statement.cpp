@@ -8,6 +8,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
+#include "engines/sqlite/statement/fixed_settings.hpp"
 #include "engines/sqlite/statement/point_read.hpp"
 #include "engines/sqlite/statement/statement_program.hpp"
 
@@ -91,7 +92,7 @@ std::optional<std::string> column_bytes(sqlite3_stmt* statement, int column, boo
 }
 
 bool is_table(sqlite3* database, const std::string& name) {
-  return sqlite3_table_column_metadata(database, "main", name.c_str(), nullptr, nullptr, nullptr,
+  return sqlite3_table_column_metadata(database, nullptr, name.c_str(), nullptr, nullptr, nullptr,
                                        nullptr, nullptr, nullptr) == SQLITE_OK;
 }
 
@@ -101,11 +102,30 @@ void CompiledStatement::Finalize::operator()(sqlite3_stmt* statement) const {
   sqlite3_finalize(statement);
 }
 
+// SQLITE_DBCONFIG_DEFENSIVE would protect shadow tables, but it goes by their names alone. It
+// cannot even open a database with a trigger on a table that only looks like one.
 Result<CompiledStatement> CompiledStatement::compile(Connection& connection,
                                                      const std::string& sql) {
+  // The first time, a virtual table may compile statements of its own meanwhile.
+  for (bool is_first = true;; is_first = false) {
+    Result<CompiledStatement> statement = compile_once(connection, sql);
+    if (!statement) return statement;
+    const std::vector<std::string>& writes = statement->reach_.writes;
+    const auto shadow = std::ranges::find_if(writes, [&](const std::string& table) {
+      return is_shadow_table(connection.handle(), table);
+    });
+    if (shadow == writes.end()) return statement;
+    if (!is_first)
+      return fail(ErrorCode::forbidden_sql, "table " + *shadow + " may not be modified");
+  }
+}
+
+Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection,
+                                                          const std::string& sql) {
   if (sql.find('\0') != std::string::npos) {
     return fail(ErrorCode::sql_error, "The SQL text contains a NUL character.");
   }
+  if (const auto other = substitute_for(sql)) return compile_once(connection, *other);
   if (sql.size() > kSimpleTextBytes && comparisons_of(sql) > kMaxComparisons) {
     return fail(ErrorCode::limit_exceeded,
                 "The SQL text is too long for so many terms in GROUP BY, ORDER BY and DISTINCT, "

@@ -85,6 +85,8 @@ class CompiledStatement {
     void operator()(sqlite3_stmt* statement) const;
   };
 
+  static Result<CompiledStatement> compile_once(Connection& connection, const std::string& sql);
+
   // The connection's guard.
   RequestGuard* guard_ = nullptr;
   std::unique_ptr<sqlite3_stmt, Finalize> handle_;

@@ -28,6 +28,7 @@ DraftSession::DraftSession(Draft& draft, const std::filesystem::path& database)
     : draft_(draft), vfs_(draft, database), most_pages_(kMostPages) {
   try {
     connection_.emplace(database, Connection::Access::draft, vfs_.name());
+    vfs_.report_to(connection_->guard());
     runner_.emplace(*connection_);
     begin_.emplace(connection_->handle(), "BEGIN IMMEDIATE");
     commit_.emplace(connection_->handle(), "COMMIT");

@@ -5,21 +5,28 @@
 #include <cerrno>
 #include <limits>
 
+#include "core/maintenance.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
 
 // Nothing is rolled back after a failure, so there is no need for a journal of the whole file.
 Result<void> vacuum_draft(Connection& connection) {
+  // A page is read, its new place is read and written, and then it is sent.
+  constexpr std::uint64_t kStepsPerPage = 4;
+  const auto count = [&connection](const std::string& name) {
+    return connection.database().execAndGet("PRAGMA main." + name).getUInt();
+  };
+  vacuum_progress.steps = 0;
+  vacuum_progress.all_steps = kStepsPerPage * (count("page_count") - count("freelist_count"));
   sqlite3* const database = connection.handle();
   sqlite3_limit(database, SQLITE_LIMIT_ATTACHED, 1);
-  sqlite3_db_config(database, SQLITE_DBCONFIG_DEFENSIVE, 0, nullptr);
   const int longest = sqlite3_limit(database, SQLITE_LIMIT_LENGTH, std::numeric_limits<int>::max());
   const int code = connection.database().tryExec(
-      "COMMIT; PRAGMA journal_mode = OFF; VACUUM; PRAGMA journal_mode = TRUNCATE; BEGIN IMMEDIATE");
+      "COMMIT; PRAGMA main.journal_mode = OFF; VACUUM; PRAGMA main.journal_mode = TRUNCATE; BEGIN "
+      "IMMEDIATE");
   Result<void> done = code == SQLITE_OK ? Result<void>() : std::unexpected(last_error(database));
   sqlite3_limit(database, SQLITE_LIMIT_LENGTH, longest);
-  sqlite3_db_config(database, SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
   sqlite3_limit(database, SQLITE_LIMIT_ATTACHED, 0);
   return done;
 }

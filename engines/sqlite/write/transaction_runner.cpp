@@ -13,7 +13,6 @@
 #include "engines/common/row_count.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
-#include "engines/sqlite/schema/references.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/write/definition_checks.hpp"
 #include "engines/sqlite/write/draft_space.hpp"
@@ -51,12 +50,13 @@ std::chrono::microseconds processor_time() {
 TransactionRunner::TransactionRunner(Connection& connection)
     : connection_(connection),
       rows_(connection.database()),
-      savepoint_(connection.database(), "SAVEPOINT client_transaction"),
-      release_(connection.database(), "RELEASE client_transaction"),
-      roll_back_to_(connection.database(), "ROLLBACK TO client_transaction"),
+      session_(connection),
+      savepoint_(connection.database(), "SAVEPOINT _cluster_transaction"),
+      release_(connection.database(), "RELEASE _cluster_transaction"),
+      roll_back_to_(connection.database(), "ROLLBACK TO _cluster_transaction"),
       roll_back_(connection.database(), "ROLLBACK"),
-      settle_(connection.database(), "SAVEPOINT settle"),
-      settled_(connection.database(), "RELEASE settle"),
+      settle_(connection.database(), "SAVEPOINT _cluster_settle"),
+      settled_(connection.database(), "RELEASE _cluster_settle"),
       read_cookie_(connection.handle(), "PRAGMA main.schema_version") {
   install_functions(connection.handle(), context_);
   install_repeatable_functions(connection.handle());
@@ -105,19 +105,17 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
   const auto began = in_savepoint ? std::chrono::steady_clock::now() : Deadline();
   if (in_savepoint) run_once(savepoint_);
   const std::int64_t cookie_before = in_savepoint ? schema_cookie() : 0;
-  const bool had_committed = std::exchange(has_committed_, false);
   begin();
-  ignore_references(transaction.checks_references_at_end);
+  session_.begin(transaction);
   Result<TransactionResult> result = run_guarded(transaction, limits, place);
-  ignore_references(false);
   statements_.settle();
-  // VACUUM ends all savepoints.
-  const bool has_vacuumed = std::exchange(has_committed_, has_committed_ || had_committed);
+  const bool is_changed = session_.is_changed();
+  has_committed_ |= is_changed;
   const bool is_kept = result && !is_only_tried(transaction);
   if (is_kept) rows_.keep_transaction();
   if (is_ended()) return result;
   if (is_kept) {
-    if (in_savepoint && !has_vacuumed) run_once(release_);
+    if (in_savepoint && !is_changed) run_once(release_);
     return result;
   }
   are_statements_stale_ |= definitions_ != definitions_before;
@@ -126,7 +124,7 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
   // tables that are gone. After it has reported damage, SQLite refuses all further writes. And what
   // a large transaction has written to free pages would stay there, and reach the log.
   const bool is_savepoint_enough =
-      !has_vacuumed && (result || result.error().code != ErrorCode::corrupt) &&
+      !is_changed && (result || result.error().code != ErrorCode::corrupt) &&
       !(rows_.has_written() && std::chrono::steady_clock::now() - began > kLargeTransactionTime) &&
       schema_cookie() == cookie_before;
   run_once(is_savepoint_enough ? roll_back_to_ : roll_back_);
@@ -141,11 +139,6 @@ std::int64_t TransactionRunner::schema_cookie() {
   const std::int64_t cookie = sqlite3_column_int64(read_cookie_.handle(), 0);
   read_cookie_.reset();
   return cookie + 1;
-}
-
-void TransactionRunner::ignore_references(bool ignores) {
-  if (std::exchange(ignores_references_, ignores) == ignores) return;
-  sqlite3_db_config(connection_.handle(), SQLITE_DBCONFIG_ENABLE_FKEY, ignores ? 0 : 1, nullptr);
 }
 
 Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& transaction,
@@ -201,6 +194,7 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
     const Statement& statement = transaction.statements[i];
     errno = 0;
     Result<StatementResult> done = run_undoable(statement, transaction.rights, limits, budget);
+    session_.after_statement();
     if (!done && done.error().code == ErrorCode::corrupt) return fail(done);
     // After OR ROLLBACK and its like, nothing is left of the transaction. It must not go on, even
     // if it has seen this failure before: what follows would be committed by itself.
@@ -214,15 +208,16 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
       return fail(std::move(error));
     }
     result.statements.push_back(std::move(*done));
-    if (definitions_ != definitions_before) last_definition = i;
-    if (check_foreign_keys()) {
+    if (definitions_ != definitions_before && lower_case(statement.sql).contains("_cluster"))
+      last_definition = i;
+    if (session_.check_deferred()) {
       first_deferred.reset();
     } else if (!first_deferred) {
       first_deferred = i;
     }
   }
   if (first_deferred && !is_only_tried(transaction)) {
-    Error error = check_foreign_keys().error();
+    Error error = session_.check_deferred().error();
     error.statement = first_deferred;
     return fail(std::move(error));
   }
@@ -232,10 +227,9 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
     checked.error().statement = last_definition;
     return fail(checked);
   }
-  if (ignores_references_ && !is_only_tried(transaction)) {
-    if (auto checked = check_all_references(connection_.database()); !checked) return fail(checked);
-  }
   if (auto kept = check_kept(transaction, result, limits); !kept) return fail(kept);
+  if (auto ended = is_only_tried(transaction) ? Result<void>() : session_.finish(); !ended)
+    return fail(ended);
   result.memory = budget.take_memory();
   return result;
 }
@@ -253,7 +247,7 @@ Result<StatementResult> TransactionRunner::run_undoable(const Statement& stateme
   run_once(settle_);
   Result<StatementResult> result = run_statement(statement, rights, limits, budget);
   if (!is_ended()) {
-    sqlite3_exec(connection_.handle(), "ROLLBACK TO settle", nullptr, nullptr, nullptr);
+    sqlite3_exec(connection_.handle(), "ROLLBACK TO _cluster_settle", nullptr, nullptr, nullptr);
     run_once(settled_);
   }
   return result;
@@ -263,20 +257,30 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
                                                          const SharedValue<Rights>& rights,
                                                          const PrepareLimits& limits,
                                                          ResultBudget& budget) {
+  are_statements_stale_ |= session_.take_stale();
   if (std::exchange(are_statements_stale_, false)) statements_.clear();
-  if (statements_.find(statement.sql) == nullptr && is_vacuum(statement.sql)) return vacuum(rights);
+  const std::int64_t inserted_before = sqlite3_last_insert_rowid(connection_.handle());
+  if (statements_.find(statement.sql) == nullptr) {
+    const Result<bool> has_run = session_.try_run(statement.sql, rights);
+    if (!has_run) return fail(has_run);
+    if (*has_run) {
+      sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
+      if (is_vacuum(statement.sql)) rows_.note_definition("VACUUM");
+      return StatementResult{.last_insert_id = inserted_before};
+    }
+  }
   const Result<CompiledStatement*> compiled = statements_.get(connection_, statement.sql);
   if (!compiled) return fail(compiled);
   CompiledStatement& client = **compiled;
   if (auto permitted = client.check_rights(rights); !permitted) return fail(permitted);
   rows_.begin_statement();
   const std::size_t schema_before = client.is_definition() ? schema_bytes(connection_.handle()) : 0;
-  const std::int64_t inserted_before = sqlite3_last_insert_rowid(connection_.handle());
+  // ROLLBACK TO may bring back another schema.
+  are_statements_stale_ |= client.kind() == StatementKind::other;
   if (client.is_definition()) {
     if (limits.definitions) return std::unexpected(*limits.definitions);
-    if (!client.drops().empty() && !ignores_references_) {
-      if (auto free = check_droppable(connection_.database(), client.drops()); !free)
-        return fail(free);
+    if (!client.drops().empty()) {
+      if (auto free = session_.before_drop(client.drops()); !free) return fail(free);
     }
     settle();
     ++definitions_;
@@ -355,7 +359,7 @@ Result<void> TransactionRunner::after_definition(const Statement& statement,
       !fits)
     return fits;
   rows_.note_definition(statement.sql);
-  look_for_virtual_tables();
+  if (lower_case(statement.sql).contains("virtual")) look_for_virtual_tables();
   const std::size_t schema_now = schema_bytes(connection_.handle());
   if (schema_now <= schema_before || schema_now <= result_memory().limit() / kConnections)
     return {};
@@ -363,31 +367,6 @@ Result<void> TransactionRunner::after_definition(const Statement& statement,
               "The tables, views and triggers need more memory than there is for them on each "
               "connection (a " +
                   std::to_string(kConnections) + "th of --max-result-memory-bytes).");
-}
-
-// SQLite cannot vacuum within a transaction. But a commit in the draft decides nothing yet, so the
-// client's transaction is still all or nothing.
-Result<StatementResult> TransactionRunner::vacuum(const SharedValue<Rights>& rights) {
-  if (auto permitted = check_rights(rights, {.defines = true}); !permitted) return fail(permitted);
-  if (auto whole = check_foreign_keys(); !whole) return fail(whole);
-  sqlite3* const database = connection_.handle();
-  const std::int64_t inserted_before = sqlite3_last_insert_rowid(database);
-  has_committed_ = are_statements_stale_ = true;
-  if (auto done = vacuum_draft(connection_); !done) return fail(done);
-  sqlite3_set_last_insert_rowid(database, inserted_before);
-  rows_.note_definition("VACUUM");
-  return StatementResult{.last_insert_id = inserted_before};
-}
-
-Result<void> TransactionRunner::check_foreign_keys() const {
-  int unresolved = 0;
-  int highest = 0;
-  sqlite3_db_status(connection_.handle(), SQLITE_DBSTATUS_DEFERRED_FKS, &unresolved, &highest, 0);
-  if (unresolved == 0) return {};
-  return fail(Error{.code = ErrorCode::constraint_failed,
-                    .message = "FOREIGN KEY constraint failed: at the end of the transaction a row "
-                               "still refers to a missing one.",
-                    .constraint = FailedConstraint{"foreign_key"}});
 }
 
 }  // namespace quorate

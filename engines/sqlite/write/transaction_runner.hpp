@@ -10,6 +10,7 @@
 #include "engines/sqlite/functions/functions.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
+#include "engines/sqlite/write/session_state.hpp"
 
 namespace quorate {
 
@@ -35,7 +36,7 @@ class TransactionRunner {
   // Of the transactions that have succeeded since then.
   BatchSummary take_summary() { return rows_.take_summary(); }
 
-  // Whether VACUUM has committed a part of the batch, which no rollback undoes.
+  // Whether the batch has done something that no rollback undoes. See SessionState.
   bool has_committed() const { return has_committed_; }
 
   // Returns true if no write transaction is open. OR ROLLBACK, RAISE(ROLLBACK) and an interrupted
@@ -60,18 +61,15 @@ class TransactionRunner {
   Result<void> run_rows(const Statement& statement, CompiledStatement& client, ResultBudget& budget,
                         StatementResult& result);
   Result<void> after_definition(const Statement& statement, std::size_t schema_before);
-  Result<StatementResult> vacuum(const SharedValue<Rights>& rights);
-  Result<void> check_foreign_keys() const;
   void look_for_virtual_tables();
   std::int64_t schema_cookie();
   void begin();
-  void ignore_references(bool ignores);
   void settle();
 
   Connection& connection_;
   TransactionContext context_;
   RowWatch rows_;
-  bool ignores_references_ = false;
+  SessionState session_;
   // Whether the database has virtual tables, or has had any since it was opened.
   bool has_virtual_tables_ = false;
   SQLite::Statement savepoint_;

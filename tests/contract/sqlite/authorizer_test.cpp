@@ -16,16 +16,12 @@ TEST_CASE("sqlite: forbidden statements") {
            "COMMIT",
            "END",
            "ROLLBACK",
-           "SAVEPOINT s",
-           "RELEASE client_transaction",
-           "ROLLBACK TO client_transaction",
+           "RELEASE _cluster_transaction",
+           "ROLLBACK TO _Cluster_Transaction",
            "VACUUM INTO '/tmp/quorate-never'",
-           "CREATE TEMP TABLE x (a)",
-           "CREATE TABLE temp.x (a)",
-           "CREATE VIEW temp.x AS SELECT 1",
-           "CREATE VIRTUAL TABLE temp.x USING fts5(a)",
-           "CREATE TEMP VIEW x AS SELECT 1",
-           "CREATE TEMP TRIGGER x AFTER INSERT ON t BEGIN SELECT 1; END",
+           "CREATE TEMP TABLE _cluster_meta (a)",
+           "CREATE VIRTUAL TABLE temp.x USING dbstat",
+           "CREATE TEMP TRIGGER x AFTER INSERT ON _cluster_meta BEGIN SELECT 1; END",
            "SELECT load_extension('x')",
            "INSERT INTO t (b) VALUES (load_extension('x'))",
            "SELECT fts3_tokenizer('simple')",
@@ -60,16 +56,14 @@ TEST_CASE("sqlite: forbidden statements") {
            "CREATE VIRTUAL TABLE x USING dbstat",
            "PRAGMA foreign_keys = OFF",
            "PRAGMA foreign_keys(0)",
-           "PRAGMA journal_mode = DELETE",
-           "PRAGMA journal_mode",
-           "PRAGMA synchronous = OFF",
+           "PRAGMA journal_mode = DELETE; SELECT 1",
+           "PRAGMA temp.journal_mode = OFF",
+           "EXPLAIN PRAGMA synchronous = OFF",
            "PRAGMA writable_schema = ON",
            "PRAGMA temp.user_version = 5",
            "PRAGMA data_version",
-           "PRAGMA wal_checkpoint",
-           "PRAGMA defer_foreign_keys = ON",
+           "EXPLAIN PRAGMA defer_foreign_keys = ON",
            "PRAGMA recursive_triggers = ON",
-           "PRAGMA optimize",
            "PRAGMA nonsense",
        }) {
     INFO(std::string(sql));
@@ -158,10 +152,11 @@ TEST_CASE("sqlite: what a reader may see, and may not do") {
     REQUIRE(result.has_value());
     CHECK_FALSE(result->rows.empty());
   }
-  for (const char* sql : {"PRAGMA journal_mode = DELETE", "PRAGMA query_only = OFF",
-                          "PRAGMA wal_checkpoint(TRUNCATE)", "CREATE TEMP TABLE x (a)",
-                          "SELECT load_extension('x')", "VACUUM INTO '/tmp/quorate-never'",
-                          "INSERT INTO ft VALUES ('x')", "DELETE FROM rt", "ANALYZE", "REINDEX"}) {
+  for (const char* sql :
+       {"PRAGMA recursive_triggers = ON", "PRAGMA query_only = OFF", "PRAGMA optimize",
+        "SAVEPOINT s", "PRAGMA incremental_vacuum", "CREATE TEMP TABLE x (a)",
+        "SELECT load_extension('x')", "VACUUM INTO '/tmp/quorate-never'",
+        "INSERT INTO ft VALUES ('x')", "DELETE FROM rt", "ANALYZE", "REINDEX"}) {
     INFO(std::string(sql));
     CHECK(engine.query(sql).error().code == ErrorCode::forbidden_sql);
   }

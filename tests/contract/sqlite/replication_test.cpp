@@ -301,7 +301,7 @@ TEST_CASE("sqlite: statistics are replicated") {
   engine.apply({"CREATE TABLE t (a, b)", "CREATE INDEX i ON t (a)", "INSERT INTO t VALUES (1, 2)",
                 "ANALYZE", "INSERT INTO sqlite_stat1 VALUES ('t', 'i', '9 9')",
                 "CREATE VIEW s AS SELECT * FROM sqlite_stat1", "ALTER TABLE t RENAME TO u"});
-  CHECK(engine.failure("DROP TABLE sqlite_stat1").code == ErrorCode::forbidden_sql);
+  engine.apply({"DROP TABLE sqlite_stat1", "ANALYZE"});
 }
 
 TEST_CASE(

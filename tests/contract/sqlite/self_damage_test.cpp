@@ -83,6 +83,8 @@ TEST_CASE("sqlite: no shape of a schema is refused") {
   check_sound_after({"CREATE TABLE t (a, j AS (json_object('a', a)) STORED)",
                      "CREATE INDEX i ON t (json_array(a))", "INSERT INTO t VALUES (1), ('x')"});
   check_sound_after({"CREATE TABLE t (rowid, oid, _rowid_)", "INSERT INTO t VALUES (1, 1, 1)"});
+  check_sound_after({"CREATE TABLE t (_cluster_id UNIQUE)", "INSERT INTO t VALUES (1)",
+                     "UPDATE t SET _cluster_id = 2"});
 }
 
 TEST_CASE("sqlite: an index that SQLite itself has damaged is the same on every copy") {

@@ -1,0 +1,135 @@
+#include "engines/sqlite/write/session_state.hpp"
+
+#include <sqlite3.h>
+
+#include <cstdlib>
+#include <utility>
+
+#include "engines/common/statement_reach.hpp"
+#include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/schema/references.hpp"
+#include "engines/sqlite/schema/schema.hpp"
+#include "engines/sqlite/write/draft_space.hpp"
+
+namespace quorate {
+namespace {
+
+// As SQLite reads the value of a PRAGMA.
+bool is_on(const std::string& value) {
+  return value == "on" || value == "yes" || value == "true" ||
+         (!value.starts_with('-') && std::strtol(value.c_str(), nullptr, 0) != 0);
+}
+
+int setting(SQLite::Database& database, const std::string& name) {
+  return database.execAndGet("PRAGMA main." + name).getInt();
+}
+
+}  // namespace
+
+void SessionState::begin(const Transaction& transaction) {
+  is_alone_ = transaction.statements.size() == 1 && !transaction.statements.front().repetition;
+  is_changed_ = has_ignored_references_ = has_set_auto_vacuum_ = false;
+  connection_.authorizer().forget_session();
+  wants_references_ = !transaction.checks_references_at_end;
+  enforce_references(wants_references_);
+}
+
+// PRAGMA foreign_keys does nothing within a transaction.
+void SessionState::enforce_references(bool enforces) {
+  has_ignored_references_ |= !enforces;
+  if (std::exchange(enforces_references_, enforces) == enforces) return;
+  is_stale_ = true;
+  sqlite3_db_config(connection_.handle(), SQLITE_DBCONFIG_ENABLE_FKEY, enforces ? 1 : 0, nullptr);
+}
+
+Result<bool> SessionState::try_run(std::string_view sql, const SharedValue<Rights>& rights) {
+  const std::optional<Pragma> pragma = pragma_of(sql);
+  const bool frees_pages = pragma && pragma->name == "incremental_vacuum";
+  const bool sets_vacuum = pragma && pragma->name == "auto_vacuum" && pragma->value;
+  if (!frees_pages && !sets_vacuum && !is_vacuum(sql))
+    return pragma && pragma->value ? try_set(*pragma) : false;
+  if (auto permitted = check_rights(rights, {.defines = true}); !permitted) return fail(permitted);
+  is_changed_ = is_stale_ = true;
+  if (frees_pages) {
+    connection_.database().exec("PRAGMA main.incremental_vacuum(" +
+                                quorate::quoted(pragma->value.value_or("0")) + ")");
+    return true;
+  }
+  if (auto done = sets_vacuum ? set_auto_vacuum(*pragma->value) : vacuum(); !done)
+    return fail(done);
+  return true;
+}
+
+Result<bool> SessionState::try_set(const Pragma& pragma) {
+  const bool is_references = pragma.name == "foreign_keys";
+  const bool defers = pragma.name == "defer_foreign_keys";
+  if (!is_references && !defers && pragma.name != "legacy_alter_table" &&
+      pragma.name != "recursive_triggers")
+    return false;
+  const bool value = is_on(pragma.value.value_or(""));
+  // Whoever sends it alone counts on it for the next transactions.
+  if (is_alone_ && !defers && value != is_references) {
+    return fail(ErrorCode::forbidden_sql,
+                "PRAGMA " + pragma.name +
+                    " lasts until the end of its transaction. Send it in one transaction or "
+                    "script with the statements that need it.");
+  }
+  if (is_references) {
+    enforce_references(wants_references_ = value);
+  } else {
+    is_changed_ = is_stale_ = true;
+    connection_.database().exec("PRAGMA " + pragma.name + (value ? " = 1" : " = 0"));
+  }
+  return true;
+}
+
+// SQLite needs VACUUM to switch it on or off, except in a new database, which this one never is.
+Result<void> SessionState::set_auto_vacuum(const std::string& value) {
+  has_set_auto_vacuum_ = true;
+  SQLite::Database& database = connection_.database();
+  database.exec("PRAGMA main.auto_vacuum = " + quorate::quoted(value));
+  return has_no_user_objects(database) && setting(database, "auto_vacuum") == 0 ? vacuum()
+                                                                                : Result<void>();
+}
+
+Result<void> SessionState::vacuum() {
+  if (auto whole = check_deferred(); !whole) return whole;
+  return vacuum_draft(connection_);
+}
+
+// Scripts that defer foreign keys do so to rebuild a table, and mean the other tables to stay.
+Result<void> SessionState::before_drop(const std::string& table) {
+  if (is_changed_ && setting(connection_.database(), "defer_foreign_keys") != 0)
+    enforce_references(false);
+  return enforces_references_ ? check_droppable(connection_.database(), table) : Result<void>();
+}
+
+Result<void> SessionState::check_deferred() const {
+  int unresolved = 0;
+  int highest = 0;
+  sqlite3_db_status(connection_.handle(), SQLITE_DBSTATUS_DEFERRED_FKS, &unresolved, &highest, 0);
+  if (unresolved == 0) return {};
+  return fail(Error{.code = ErrorCode::constraint_failed,
+                    .message = "FOREIGN KEY constraint failed: at the end of the transaction a row "
+                               "still refers to a missing one.",
+                    .constraint = FailedConstraint{"foreign_key"}});
+}
+
+Result<void> SessionState::finish() {
+  SQLite::Database& database = connection_.database();
+  if (has_ignored_references_) {
+    if (auto checked = check_all_references(database); !checked) return checked;
+  }
+  if (!is_changed()) return {};
+  is_stale_ = true;
+  // The next VACUUM would use a mode that was only asked for.
+  if (has_set_auto_vacuum_)
+    database.exec("PRAGMA main.auto_vacuum = " + std::to_string(setting(database, "auto_vacuum")));
+  // A change of temp_store deletes the temporary database.
+  database.exec(
+      "COMMIT; PRAGMA temp_store = MEMORY; PRAGMA temp_store = FILE; PRAGMA legacy_alter_table = 0;"
+      "PRAGMA recursive_triggers = 0; PRAGMA defer_foreign_keys = 0; BEGIN IMMEDIATE");
+  return {};
+}
+
+}  // namespace quorate
