@@ -1,0 +1,115 @@
+"""Updates a million rows and vacuums them, on three processes, while clients read on each. Reports time, memory, disk
+space and the slowest read."""
+
+import argparse
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Callable
+
+import requests
+
+from tests.chaos.cluster import Cluster
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+MOST_MEBIBYTES = 512
+ROWS_AT_ONCE = 10_000
+TIMEOUT_S = 120
+READ = {"sql": "SELECT n FROM item WHERE id = 1"}
+
+
+class PatientCluster(Cluster):
+    def arguments(self, host: object, join: object = None) -> list[str]:
+        return [*super().arguments(host, join), "--statement-time-ms", str(TIMEOUT_S * 1000)]
+
+
+def write(url: str, sql: str) -> None:
+    body = {"statements": [{"sql": sql}], "timeout_ms": TIMEOUT_S * 1000}
+    response = requests.post(url + "/v1/transactions", json=body, timeout=TIMEOUT_S + 10)
+    if not response.ok:
+        sys.exit(f"{sql}: {response.text}")
+
+
+def read_until(url: str, is_over: threading.Event) -> list[tuple[float, str]]:
+    """The time and the error, if any, of each linearizable read."""
+    reads = []
+    with requests.Session() as session:
+        while not is_over.wait(0.05):
+            began = time.monotonic()
+            response = session.post(url + "/v1/query", json=READ, timeout=TIMEOUT_S)
+            reads.append((time.monotonic() - began, "" if response.ok else response.text))
+    return reads
+
+
+def most_disk_until(folders: list[pathlib.Path], is_over: threading.Event) -> list[int]:
+    most = [0] * len(folders)
+    while not is_over.wait(0.2):
+        for number, folder in enumerate(folders):
+            with contextlib.suppress(FileNotFoundError):
+                most[number] = max(most[number], sum(file.stat().st_size for file in folder.rglob("*")))
+    return most
+
+
+def most_memory(process: int) -> int:
+    lines = pathlib.Path(f"/proc/{process}/status").read_text().splitlines()
+    return next(int(line.split()[1]) // 1024 for line in lines if line.startswith("VmHWM"))
+
+
+def measure(name: str, cluster: Cluster, work: Callable[[], object]) -> bool:
+    """Prints a row, and returns whether all reads have succeeded within the memory."""
+    is_over = threading.Event()
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        readers = [pool.submit(read_until, host.url, is_over) for host in cluster.hosts]
+        disks = pool.submit(most_disk_until, [host.volume.path for host in cluster.hosts], is_over)
+        began = time.monotonic()
+        try:
+            work()
+            took = time.monotonic() - began
+            while not cluster.is_settled():
+                time.sleep(0.2)
+        finally:
+            is_over.set()
+    reads = [read for reader in readers for read in reader.result()]
+    errors = [error for _, error in reads if error]
+    memory = [most_memory(host.process.pid) for host in cluster.hosts]
+    print(f"| {name} | {took:.0f} | {memory} | {[most // 10**6 for most in disks.result()]} | {len(reads)} "
+          f"| {len(errors)} | {max(seconds for seconds, _ in reads):.1f} |", *errors[:1], flush=True)
+    return not errors and max(memory) <= MOST_MEBIBYTES
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./dev bench large", description=__doc__)
+    parser.add_argument("--rows", type=int, default=1_000_000, help="of 2 kB each (%(default)s)")
+    rows = parser.parse_args().rows
+    binary = os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate"))
+    with tempfile.TemporaryDirectory(dir=ROOT / "build") as folder:
+        cluster = PatientCluster([binary], pathlib.Path(folder))
+        try:
+            cluster.start()
+            if not cluster.wait_ready(TIMEOUT_S):
+                sys.exit(cluster.log_tails())
+            url = cluster.hosts[0].url
+            write(url, "CREATE TABLE item (id INTEGER PRIMARY KEY, n INTEGER NOT NULL CHECK (n >= 0), body BLOB)")
+            # A tenth more, which is deleted so that VACUUM has to move the rest.
+            for _ in range(rows * 11 // 10 // ROWS_AT_ONCE):
+                write(url, "INSERT INTO item WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r "
+                           f"LIMIT {ROWS_AT_ONCE}) SELECT NULL, 0, randomblob(2000) FROM r")
+            write(url, f"DELETE FROM item WHERE id BETWEEN 2 AND {rows // 10 + 1}")
+            print("| work | seconds | most memory (MiB) | most disk (MB) | reads | failed | slowest (s) |\n"
+                  "|---|--:|---|---|--:|--:|--:|")
+            is_good = measure("UPDATE", cluster, lambda: write(url, "UPDATE item SET n = n + 1"))
+            is_good &= measure("VACUUM", cluster, lambda: subprocess.run([binary, "vacuum", "--url", url], check=True))
+        finally:
+            print(cluster.log_tails(), file=sys.stderr)
+            cluster.close()
+    return 0 if is_good else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
