@@ -155,7 +155,7 @@ groups:
           severity: warning
         annotations:
           summary: The backup of {{ $labels.job }} keeps failing
-          description: The leader's log says why. Check what --backup-to names (docs/recovery.md).
+          description: The leader's log says why. Check what --backup-to names (docs/backups.md).
 
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
