@@ -16,15 +16,6 @@ namespace {
 // Maximum number of compiled UPDATE statements for a table, one for each set of columns.
 constexpr std::size_t kMaxUpdates = 64;
 
-std::string text_of(const ValueView& value) {
-  if (const auto* integer = std::get_if<std::int64_t>(&value)) return std::to_string(*integer);
-  if (const auto* real = std::get_if<double>(&value)) return std::to_string(*real);
-  constexpr std::size_t kShown = 40;
-  if (const auto* text = std::get_if<std::string_view>(&value))
-    return "'" + std::string(text->substr(0, kShown)) + "'";
-  return std::holds_alternative<Null>(value) ? "NULL" : "a BLOB";
-}
-
 void bind_key(RawStatement& statement, const Change& change) {
   for (std::size_t i = 0; i < change.key.size(); ++i)
     statement.bind(static_cast<int>(i) + 1, change.key[i]);
@@ -46,7 +37,6 @@ ChangeApplier::ChangeApplier(SQLite::Database& database) : database_(database), 
 
 void ChangeApplier::begin() {
   if (std::exchange(has_definitions_, false)) forget_schema();
-  differences_ = {};
   has_made_room_ = false;
   skips_rows_ = false;
   has_other_schema_ = false;
@@ -90,8 +80,6 @@ Result<void> ChangeApplier::apply(const Change& change) {
       table_ = find_table(change.text);
       skips_rows_ = table_ == nullptr || table_->shape->key_values() != change.key.size() ||
                     table_->shape->columns.size() != change.row.size();
-      if (skips_rows_)
-        differ("The table " + std::string(change.text) + " is not here as on the leader.");
       return {};
     case ChangeKind::sequence: put_sequence(change); return {};
     default: break;
@@ -104,7 +92,6 @@ Result<void> ChangeApplier::apply(const Change& change) {
   } catch (const SQLite::Exception& failure) {
     if (failure.getExtendedErrorCode() != SQLITE_CORRUPT_INDEX) throw;
     // The index may be the same on all nodes, and then none of them could ever apply this entry.
-    differ("An index of the table " + table_->shape->name + " does not fit its rows.");
     database_.exec("REINDEX main." + quoted(table_->shape->name));
     write_row(change);
   }
@@ -131,7 +118,6 @@ void ChangeApplier::define(const std::string& sql) {
     database_.exec(sql);
   } catch (const SQLite::Exception& failure) {
     if (!has_other_schema_ || is_database_failure(to_error(failure).code)) throw;
-    differ("The schema is not as on the leader. " + to_error(failure).message);
   }
   forget_schema();
 }
@@ -163,7 +149,6 @@ void ChangeApplier::insert(Table& table, const Change& change) {
   table.insert->reset();
   if (code == SQLITE_DONE) return;
   if ((code & 0xff) != SQLITE_CONSTRAINT) throw SQLite::Exception(database_.getHandle(), code);
-  if (is_there(table, change)) differ(table, change, "is there, and was not on the leader");
   replace(table, change);
 }
 
@@ -194,7 +179,6 @@ void ChangeApplier::bind_unchanged(Table& table, const Change& change) {
 }
 
 void ChangeApplier::update(Table& table, const Change& change) {
-  compare(table, change);
   auto statement = table.updates.find(change.places);
   const TableShape& shape = *table.shape;
   if (statement == table.updates.end()) {
@@ -216,7 +200,6 @@ void ChangeApplier::update(Table& table, const Change& change) {
 }
 
 void ChangeApplier::remove(Table& table, const Change& change) {
-  compare(table, change);
   if (!table.remove) {
     const TableShape& shape = *table.shape;
     table.remove.emplace(database_.getHandle(),
@@ -255,20 +238,7 @@ bool ChangeApplier::is_there(Table& table, const Change& change) {
 bool ChangeApplier::compare(Table& table, const Change& change) {
   if (change.former == 0) return true;
   const bool is_found = is_there(table, change);
-  if (is_found && row_hash_ == change.former) return true;
-  if (!is_found && has_made_room_) return true;
-  differ(table, change, is_found ? "holds something else than on the leader" : "is missing");
-  return false;
-}
-
-void ChangeApplier::differ(const Table& table, const Change& change, const char* how) {
-  std::string key;
-  for (const ValueView& value : change.key) key += (key.empty() ? "" : ", ") + text_of(value);
-  differ("The row " + key + " of the table " + table.shape->name + " " + how + ".");
-}
-
-void ChangeApplier::differ(std::string how) {
-  if (differences_.rows++ == 0) differences_.first = std::move(how);
+  return is_found ? row_hash_ == change.former : has_made_room_;
 }
 
 // SQLite has already raised the number while the rows were inserted, but perhaps not as far as on

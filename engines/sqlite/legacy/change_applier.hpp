@@ -18,13 +18,6 @@
 
 namespace quorate {
 
-// Rows that differed from the leader's when the leader changed them.
-struct Differences {
-  std::uint64_t rows = 0;
-  // A sentence that names the first one.
-  std::string first;
-};
-
 class ChangeApplier {
  public:
   // Switches off everything on the connection that would repeat the leader's work.
@@ -35,13 +28,11 @@ class ChangeApplier {
   // Must be called when a write transaction has begun.
   void begin();
 
-  // Applies one part. A row that is not as the leader had it is overwritten and counted as a
-  // difference. If this copy's schema differs, whatever does not fit it is left out and counted
-  // too: the leader's copy may be the wrong one. Errors: corrupt (invalid changes). Throws
-  // SQLite::Exception, including when a definition fails although the schema was as on the leader.
+  // Applies one part. A row that is not as the leader had it is overwritten. If this copy's schema
+  // differs, whatever does not fit it is left out: the leader's copy may be the wrong one. Errors:
+  // corrupt (invalid changes). Throws SQLite::Exception, including when a definition fails although
+  // the schema was as on the leader.
   Result<void> apply(std::string_view changes);
-
-  const Differences& differences() const { return differences_; }
 
  private:
   struct Table {
@@ -68,11 +59,9 @@ class ChangeApplier {
   std::string insert_sql(const TableShape& shape, const char* verb) const;
   static void bind_row(const TableShape& shape, RawStatement& statement, const Change& change);
   bool is_there(Table& table, const Change& change);
-  // Returns false, and counts a difference, if the local row is not what the leader had.
+  // Returns false if the local row is not what the leader had.
   bool compare(Table& table, const Change& change);
   void bind_unchanged(Table& table, const Change& change);
-  void differ(const Table& table, const Change& change, const char* how);
-  void differ(std::string how);
 
   SQLite::Database& database_;
   TableShapes shapes_;
@@ -85,7 +74,6 @@ class ChangeApplier {
   RowHash hash_;
   // Hash of the row that is_there() last read.
   std::uint64_t row_hash_ = 0;
-  Differences differences_;
   // A row has replaced another, which may then be missing when its own change is applied.
   bool has_made_room_ = false;
   bool has_definitions_ = false;
