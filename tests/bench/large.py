@@ -1,4 +1,4 @@
-"""Updates a million rows and vacuums them, on three processes, while clients read on each. Reports time, memory, disk
+"""Updates a million rows and vacuums 2 GB, on three processes, while clients read on each. Reports time, memory, disk
 space and the slowest read."""
 
 import argparse
@@ -19,7 +19,7 @@ from tests.chaos.cluster import Cluster
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MOST_MEBIBYTES = 512
-ROWS_AT_ONCE = 10_000
+ROWS_AT_ONCE = 50_000
 TIMEOUT_S = 120
 READ = {"sql": "SELECT n FROM item WHERE id = 1"}
 
@@ -34,6 +34,18 @@ def write(url: str, sql: str) -> None:
     response = requests.post(url + "/v1/transactions", json=body, timeout=TIMEOUT_S + 10)
     if not response.ok:
         sys.exit(f"{sql}: {response.text}")
+
+
+def fill(url: str, rows: int, megabytes: int) -> None:
+    """Rows of 200 bytes, and blobs of 100 kB behind free pages, so that VACUUM has to move them."""
+    counted = "WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r LIMIT {})"
+    write(url, "CREATE TABLE item (id INTEGER PRIMARY KEY, n INTEGER NOT NULL CHECK (n >= 0), body BLOB)")
+    write(url, "CREATE TABLE file (body BLOB)")
+    for _ in range(rows // ROWS_AT_ONCE):
+        write(url, f"INSERT INTO item {counted.format(ROWS_AT_ONCE)} SELECT NULL, 0, randomblob(200) FROM r")
+    for _ in range((megabytes - rows // 5_000) // 10 + 10):
+        write(url, f"INSERT INTO file {counted.format(100)} SELECT randomblob(100000) FROM r")
+    write(url, "DELETE FROM file WHERE rowid <= 1000")
 
 
 def read_until(url: str, is_over: threading.Event) -> list[tuple[float, str]]:
@@ -85,8 +97,9 @@ def measure(name: str, cluster: Cluster, work: Callable[[], object]) -> bool:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev bench large", description=__doc__)
-    parser.add_argument("--rows", type=int, default=1_000_000, help="of 2 kB each (%(default)s)")
-    rows = parser.parse_args().rows
+    parser.add_argument("--rows", type=int, default=1_000_000, help="to update (%(default)s)")
+    parser.add_argument("--megabytes", type=int, default=2_000, help="to vacuum (%(default)s)")
+    options = parser.parse_args()
     binary = os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate"))
     with tempfile.TemporaryDirectory(dir=ROOT / "build") as folder:
         cluster = PatientCluster([binary], pathlib.Path(folder))
@@ -95,12 +108,7 @@ def main() -> int:
             if not cluster.wait_ready(TIMEOUT_S):
                 sys.exit(cluster.log_tails())
             url = cluster.hosts[0].url
-            write(url, "CREATE TABLE item (id INTEGER PRIMARY KEY, n INTEGER NOT NULL CHECK (n >= 0), body BLOB)")
-            # A tenth more, which is deleted so that VACUUM has to move the rest.
-            for _ in range(rows * 11 // 10 // ROWS_AT_ONCE):
-                write(url, "INSERT INTO item WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r "
-                           f"LIMIT {ROWS_AT_ONCE}) SELECT NULL, 0, randomblob(2000) FROM r")
-            write(url, f"DELETE FROM item WHERE id BETWEEN 2 AND {rows // 10 + 1}")
+            fill(url, options.rows, options.megabytes)
             print("| work | seconds | most memory (MiB) | most disk (MB) | reads | failed | slowest (s) |\n"
                   "|---|--:|---|---|--:|--:|--:|")
             is_good = measure("UPDATE", cluster, lambda: write(url, "UPDATE item SET n = n + 1"))

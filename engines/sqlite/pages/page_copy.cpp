@@ -213,7 +213,7 @@ Result<void> PageCopy::apply(std::string_view changes) {
     if (!file_is_ahead()) write_page(change);
   }
   if (!is_known && held_->head.is_last) check_whole(*held_);
-  return {};
+  return file_is_ahead() ? Result<void>() : log_.write_ahead(held_->checksums.size());
 }
 
 void PageCopy::write_page(const PageChangesReader& change) {
@@ -266,7 +266,8 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   }
   if (was_ahead) return {};
   // Only a checkpoint makes the file itself shorter.
-  return layout().file_bytes() + kNotableBytes < bytes_before ? log_.shrink() : log_.maintain();
+  const bool has_shrunk = layout().file_bytes() + kNotableBytes < bytes_before;
+  return has_shrunk && !log_.is_huge() ? log_.shrink() : log_.maintain();
 }
 
 Result<void> PageCopy::commit_in_place() {
@@ -376,7 +377,8 @@ void PageCopy::empty_log() {
 Result<void> PageCopy::check_health() {
   if (auto in_place = watch_.check_in_place(); !in_place) return in_place;
   if (auto trusted = check_trusted(); !trusted) return trusted;
-  return state_->check_health();
+  if (auto sound = state_->check_health(); !sound) return sound;
+  return log_.is_huge() && !is_writing_ ? log_.work_off() : Result<void>();
 }
 
 }  // namespace quorate

@@ -115,9 +115,15 @@ int WriteAheadLog::on_commit(void* self, sqlite3*, const char*, int pages) {
   WriteAheadLog& log = *static_cast<WriteAheadLog*>(self);
   // The log has been restarted.
   if (pages <= log.pages_) {
-    log.copied_ = 0;
+    log.pages_ = log.copied_ = 0;
+    log.is_huge_ = false;
     log.checkpoint_at_ = kCheckpointPages;
     log.restart_at_ = kRestartPages;
+  }
+  if (const int added = pages - log.pages_; added >= kRestartPages) {
+    // Others may write meanwhile, but a second huge transaction waits for the first.
+    if (!log.is_huge_) log.restart_at_ = pages + added / 2;
+    log.is_huge_ = true;
   }
   log.pages_ = pages;
   log.has_grown_ = pages / kLittlePages > log.most_pages_ / kLittlePages;
@@ -208,6 +214,7 @@ Result<void> WriteAheadLog::empty() {
 
 Result<void> WriteAheadLog::shrink() {
   most_pages_ = 0;
+  is_huge_ = false;
   if (auto copied = wait_for_copying(); !copied) return disable_checkpoint_on_close(fail(copied));
   sqlite3_busy_timeout(connection_.getHandle(), 0);
   const Result<void> done = copy_here(SQLITE_CHECKPOINT_TRUNCATE);
@@ -241,22 +248,41 @@ Result<void> WriteAheadLog::copy_here(int mode) {
 }
 
 // Does nothing if the file cannot be opened, for example because too many files are open.
-Result<void> WriteAheadLog::start_writing() {
+Result<void> WriteAheadLog::start_writing(PacedWriteback& writeback, std::uint64_t pages) {
   if (!file_)
     file_.emplace(sqlite3_filename_wal(sqlite3_db_filename(connection_.getHandle(), "main")),
                   O_RDONLY);
   if (!file_->is_open()) return {};
-  const std::uint64_t end = static_cast<std::uint64_t>(pages_) * frame_bytes_;
-  if (writeback_.wrote(file_->descriptor(), end)) return {};
+  if (writeback.wrote(file_->descriptor(), pages * frame_bytes_)) return {};
   return fail(ErrorCode::io_error, "The disk does not take the database's write-ahead log.");
 }
 
+Result<void> WriteAheadLog::write_ahead(std::size_t pages) {
+  // The latest ones are still in the cache.
+  if (pages <= kRestartPages) return {};
+  return disable_checkpoint_on_close(start_writing(uncommitted_writeback_, pages - kRestartPages));
+}
+
+Result<void> WriteAheadLog::work_off() {
+  if (copying_.valid()) {
+    if (copying_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return {};
+    const Result<int> copied = wait_for_copying();
+    if (!copied) return disable_checkpoint_on_close(fail(copied));
+    if (pages_ - *copied < kCheckpointPages) return shrink();
+  }
+  if (make_room(database_pages())) copying_ = std::async(std::launch::async, copy_log, database_);
+  return {};
+}
+
 Result<void> WriteAheadLog::maintain() {
-  if (auto started = start_writing(); !started) return disable_checkpoint_on_close(started);
+  if (auto started = start_writing(writeback_, pages_); !started)
+    return disable_checkpoint_on_close(started);
   const bool takes_too_much = std::exchange(has_grown_, false) &&
                               free_bytes() < std::max<std::uint64_t>(SpaceReserve::kPlentyBytes,
                                                                      most_pages_ * frame_bytes_);
   if (takes_too_much) return shrink();
+  if (is_huge_ && pages_ < restart_at_) return work_off();
+  is_huge_ = false;
   return disable_checkpoint_on_close(copy_if_due());
 }
 

@@ -55,6 +55,13 @@ class WriteAheadLog {
   // for the copying if the disk is slower than the commits. A log that grows beyond the free
   // space that is left, or on a disk that is low, is emptied instead.
   Result<void> maintain();
+  // Must be called while a transaction grows to this many pages, to write those bit by bit as well.
+  Result<void> write_ahead(std::size_t pages);
+  // Copying a huge transaction takes so long that the writer would seem to hang, so another thread
+  // does that. While is_huge(), this must be called now and then between transactions. It empties
+  // the log once little is left to copy.
+  Result<void> work_off();
+  bool is_huge() const { return is_huge_; }
 
   // Copies the whole log into the database file and truncates it, unless a reader is in the way or
   // the disk has no room.
@@ -81,7 +88,7 @@ class WriteAheadLog {
   // Reads the header of the log's index, which all connections share. Throws SQLite::Exception.
   std::uint32_t index_word(std::size_t position) const;
   std::uint64_t free_bytes() const;
-  Result<void> start_writing();
+  Result<void> start_writing(PacedWriteback& writeback, std::uint64_t pages);
   Result<void> copy_if_due();
   Result<void> disable_checkpoint_on_close(Result<void> failure);
   static int on_commit(void* self, sqlite3* database, const char* schema, int pages);
@@ -114,6 +121,8 @@ class WriteAheadLog {
   // Open since the first commit.
   std::optional<File> file_;
   PacedWriteback writeback_;
+  PacedWriteback uncommitted_writeback_;
+  bool is_huge_ = false;
   int checkpoint_at_;
   int restart_at_;
 };

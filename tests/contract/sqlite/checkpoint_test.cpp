@@ -78,5 +78,22 @@ TEST_CASE(
   CHECK(begun_with_nothing_to_copy == 0);
 }
 
+TEST_CASE("sqlite: the writer does not wait while a huge transaction is copied from the log") {
+  const Watch watch;
+  TestEngine engine("sqlite");
+  engine.detach_follower();
+  engine.apply({"CREATE TABLE t (a)"});
+  const int before = begun_beside_writer;
+  engine.apply({"INSERT INTO t VALUES (zeroblob(40000000)), (zeroblob(40000000))"});
+  const std::filesystem::path log = engine.file().string() + "-wal";
+  for (int checks = 0; checks < 6'000 && std::filesystem::file_size(log) != 0; ++checks) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    expect_ok(engine->check_health());
+  }
+  CHECK(begun_beside_writer > before);
+  CHECK(std::filesystem::file_size(log) == 0);
+  CHECK(engine.value("SELECT sum(length(a)) FROM t") == integer(80'000'000));
+}
+
 }  // namespace
 }  // namespace quorate::testing
