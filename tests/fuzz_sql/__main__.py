@@ -1,23 +1,36 @@
 """Sends random SQL to clusters of three nodes, and kills them. Any quarantine, any difference
-between nodes, any node that goes down and any internal error is a failure, which is then reduced to
-a short script."""
+between nodes or from plain SQLite, any refusal that the manual does not list, any node that goes
+down and any internal error is a failure, which is then reduced to a short script."""
 
 import argparse
+import collections
+import itertools
 import os
 import pathlib
 import random
 import shutil
 import sys
+import tempfile
 import time
 
-from . import engines, features, history
+from . import comparison, engines, excuses, features, history
 from .cluster import TOPOLOGIES
+from .compared_episode import ComparedEpisode
 from .episode import Episode
 from .explain import explain
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 ALL_TOPOLOGIES = (engines.TOPOLOGY, *TOPOLOGIES)
-EPISODE_S = (10, 20, 20, 60, 300)  # one of these; a short one is reduced sooner
+# The topology of each episode in turn, and whether it is compared with plain SQLite. The others
+# have the SQL that cannot be compared, such as random(), and requests without SQL.
+TURNS = [
+    turn
+    for other in (engines.TOPOLOGY, TOPOLOGIES[1], engines.TOPOLOGY, TOPOLOGIES[0])
+    for turn in (*((topology, True) for topology in TOPOLOGIES), (other, False))
+]
+# One of these, by whether it is compared; a short one is reduced sooner.
+EPISODE_S = {True: (10, 20, 20, 40, 60), False: (5, 10, 10, 20, 60)}
+LONGEST_SHARE = {True: 1 / 6, False: 1 / 10}  # of the whole run
 LEASH = ["setpriv", "--pdeathsig", "KILL"]  # no server outlives its driver
 
 
@@ -33,6 +46,12 @@ def parse_options(arguments=None):
         choices=ALL_TOPOLOGIES,
         default=None,
         help="two engines without a cluster, one process, or three; by turns if not given",
+    )
+    parser.add_argument(
+        "--compare",
+        choices=("always", "never"),
+        default=None,
+        help="with plain SQLite; in most episodes, but not in --replay, if not given",
     )
     parser.add_argument(
         "--sql",
@@ -64,10 +83,21 @@ def parse_options(arguments=None):
         help="where failures are written",
     )
     options = parser.parse_args(arguments)
+    if not turns_of(options):
+        parser.error("only clusters are compared with plain SQLite")
     options.seed = (
         random.SystemRandom().randrange(1 << 32) if options.seed is None else options.seed
     )
     return options
+
+
+def turns_of(options):
+    return [
+        (topology, is_compared)
+        for topology, is_compared in TURNS
+        if options.topology in (None, topology)
+        and options.compare in (None, "always" if is_compared else "never")
+    ]
 
 
 def command_of(binary):
@@ -79,8 +109,12 @@ def command_of(binary):
     ]
 
 
-def new_episode(options, seed, topology):
+def new_episode(options, seed, topology, is_compared):
     command = command_of(options.binary)
+    if is_compared:
+        # Without virtual tables, last_insert_id and changes() are compared too.
+        left_out = features.VIRTUAL if random.Random(f"{seed} SQL").randrange(3) == 0 else set()
+        return ComparedEpisode(command, seed, topology, options.sql - left_out, options.clients)
     if topology == engines.TOPOLOGY:
         return engines.EnginesEpisode(command, seed, options.sql)
     return Episode(command, seed, topology, options.sql, options.clients)
@@ -89,7 +123,8 @@ def new_episode(options, seed, topology):
 def replay_file(options):
     steps, topology = history.read(options.replay), options.topology or TOPOLOGIES[0]
     folder = options.replay.with_suffix("")
-    if explain(command_of(options.binary), steps, topology, folder, options.reduce_seconds):
+    command, is_compared = command_of(options.binary), options.compare == "always"
+    if explain(command, steps, topology, folder, options.reduce_seconds, is_compared):
         return 1
     print(f"{len(steps)} steps, and nothing is wrong")
     return 0
@@ -103,31 +138,56 @@ def report(options, episode, topology, finding, seed):
     history.write(steps, folder / "all-steps.jsonl")
     episode.clean(keep_in=folder / "nodes")
     print(f"{finding}\nafter {len(steps)} steps; logs and databases: {folder}/nodes", flush=True)
-    if not explain(command_of(options.binary), steps, topology, folder, options.reduce_seconds):
+    command, is_compared = command_of(options.binary), finding.kind == comparison.KIND
+    if is_compared:
+        (folder / "answers.txt").write_text(episode.comparison.report + "\n", encoding="utf-8")
+        print(f"both answers: {folder}/answers.txt; --replay needs --compare always", flush=True)
+    if not explain(command, steps, topology, folder, options.reduce_seconds, is_compared):
         print(f"done again, the same steps do no harm; they are in {folder}/all-steps.jsonl")
+
+
+def is_damage_by_sqlite(episode, finding):
+    """Whether the nodes have damage that the same SQL does to plain SQLite."""
+    if finding is None or finding.kind != "damage":
+        return False
+    transactions = filter(None, (getattr(step, "statements", None) for step in episode.steps()))
+    with tempfile.TemporaryDirectory() as folder:
+        return excuses.shows_same_damage(finding.text, transactions, pathlib.Path(folder, "plain.db"))
 
 
 def main(arguments=None):
     options = parse_options(arguments)
     if options.replay:
         return replay_file(options)
+    totals = collections.Counter()
+    try:
+        return run_episodes(options, totals)
+    finally:
+        print("in all:", *(f"{totals[name]:9} {name}" for name in sorted(totals)), sep="\n")
+
+
+def run_episodes(options, totals):
     end = time.monotonic() + options.minutes * 60
-    number = 0
-    while (left := end - time.monotonic()) > 1:
+    for number, (topology, is_compared) in enumerate(itertools.cycle(turns_of(options))):
+        if (left := end - time.monotonic()) <= 1:
+            break
         seed = f"{options.seed}-{number}"
-        topology = options.topology or ALL_TOPOLOGIES[number % len(ALL_TOPOLOGIES)]
-        episode = new_episode(options, seed, topology)
+        episode = new_episode(options, seed, topology, is_compared)
         started = time.monotonic()
         finding = episode.run(
             min(
                 left,
-                random.Random(seed).choice(EPISODE_S),
-                max(options.minutes * 60 / len(ALL_TOPOLOGIES), 1),
+                random.Random(seed).choice(EPISODE_S[is_compared]),
+                max(options.minutes * 60 * LONGEST_SHARE[is_compared], 1),
             )
         )
+        totals.update(episode.totals)
+        if is_damage_by_sqlite(episode, finding):
+            totals["episodes with damage that plain SQLite has too"] += 1
+            finding = None
         counts = ", ".join(f"{count} {code}" for code, count in episode.counts().most_common())
         print(
-            f"seed {options.seed}, episode {number}, {topology}, "
+            f"seed {options.seed}, episode {number}, {topology}, {'compared, ' * is_compared}"
             f"{time.monotonic() - started:.0f} s: {counts}",
             flush=True,
         )
@@ -135,7 +195,6 @@ def main(arguments=None):
             report(options, episode, topology, finding, seed)
             return 1
         episode.clean()
-        number += 1
     return 0
 
 

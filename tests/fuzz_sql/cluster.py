@@ -20,7 +20,8 @@ ERROR_LINE = re.compile(r"^\S+ (error|critical) |stays down|Assertion|terminate 
 @dataclasses.dataclass(frozen=True)
 class Finding:
     """`kind`: quarantine, difference (that the nodes find themselves), files (that differ), damage,
-    node_down, response. Two findings of one kind count as the same."""
+    node_down, response, sqlite (differs from plain SQLite). Two findings of one kind count as the
+    same."""
 
     kind: str
     text: str

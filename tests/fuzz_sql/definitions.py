@@ -49,7 +49,7 @@ def definition(draw, schema):
         kinds[lambda *_: create_table(draw, schema)] = 4
         if virtual:
             kinds[lambda *_: create_virtual(draw, schema)] = 3
-    if "statistics" in draw.features:
+    if "statistics" in draw.features and not draw.is_repeatable:  # see whole_transaction()
         kinds[analyze] = 3
     return draw.pick_weighted(kinds)(draw, schema)
 

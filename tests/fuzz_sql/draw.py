@@ -5,11 +5,13 @@ import random
 
 
 class Draw:
-    """`features` are those of features.py that may be used."""
+    """`features` are those of features.py that may be used. If `is_repeatable`, the SQL does the
+    same whenever and wherever it runs on the same content."""
 
-    def __init__(self, seed, features):
+    def __init__(self, seed, features, is_repeatable=False):
         self.random = random.Random(seed)
         self.features = features
+        self.is_repeatable = is_repeatable
 
     def one_in(self, count):
         """True once in `count` calls, on average."""

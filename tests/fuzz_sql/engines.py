@@ -95,6 +95,7 @@ class EnginesEpisode:
         self.draw = Draw(f"{seed} engines", features)
         self.done = []
         self.answers = collections.Counter()
+        self.totals = collections.Counter()
 
     def run(self, seconds):
         end = time.monotonic() + seconds

@@ -19,29 +19,46 @@ VERIFY_EVERY_S = 4
 
 
 class Episode:
-    """`run(seconds)` returns a Finding or None; `steps()` then tells what led there."""
+    """`run(seconds)` returns a Finding or None; `steps()` then tells what led there. `totals` are
+    for the summary of a run."""
+
+    client_class = Client
+    stop_timeout_s = STOP_TIMEOUT_S
 
     def __init__(self, command, seed, topology, features, clients):
         self.folder = new_folder("fuzz-sql")
         self.cluster = Cluster(command, self.folder, topology)
         self.history = History()
         self.draw = Draw(f"{seed} disturbances", features)
+        self.totals = collections.Counter()
+        self.kills = []  # when, and the step
         schema = Schema()
         self.clients = [
-            Client(number, seed, features, self.cluster, schema, self.history)
+            self.client_class(number, seed, features, self.cluster, schema, self.history)
             for number in range(clients)
         ]
 
     def run(self, seconds):
         try:
             self.cluster.start_ready()
+            self.prepare()
             for client in self.clients:
                 client.start()
             finding = self.watch(time.monotonic() + seconds)
-            finding = self.stop_clients() or finding or judge(self.cluster, self.folder)
+            of_clients = self.stop_clients()
+            finding = finding or of_clients or judge(self.cluster, self.folder)
+            if finding is None or finding.kind == "damage":
+                finding = self.compare() or finding
             return finding or restore_own_backup(self.cluster)
         finally:
             self.cluster.close()
+
+    def prepare(self):
+        """Called before the clients start."""
+
+    def compare(self):
+        """Called when the nodes have stopped and are equal. A Finding or None."""
+        return None
 
     def watch(self, end):
         next_verify = time.monotonic() + VERIFY_EVERY_S
@@ -73,6 +90,8 @@ class Episode:
             self.draw.some(names) if self.draw.one_in(2) else self.draw.some(names, 1, 1)
         )
         self.history.add(Kill(killed), time.monotonic())
+        self.kills.append((time.monotonic(), Kill(killed)))
+        self.totals["kills"] += 1
         self.cluster.kill(killed)
         if self.cluster.wait_ready(START_TIMEOUT_S):
             return None
@@ -83,7 +102,7 @@ class Episode:
     def stop_clients(self):
         for client in self.clients:
             client.must_stop.set()
-        deadline = time.monotonic() + STOP_TIMEOUT_S
+        deadline = time.monotonic() + self.stop_timeout_s
         for client in self.clients:
             client.join(max(0, deadline - time.monotonic()))
         return next((client.finding for client in self.clients if client.finding), None)

@@ -2,6 +2,7 @@
 
 from . import engines, history
 from .cluster import TOPOLOGIES
+from .compared_replay import ComparedReplay
 from .reduction import Reduction
 from .replay import Replay
 from .script import write_script
@@ -10,12 +11,12 @@ ATTEMPTS = 8  # where a failure depends on what comes into one batch
 MAX_LINES, MAX_LINE = 40, 1000  # of the script that is printed
 
 
-def explain(command, steps, topology, folder, seconds):
+def explain(command, steps, topology, folder, seconds, is_compared=False):
     """Prints the shortest script found and writes it to `folder`. Returns what goes wrong again, or
-    None. `seconds` limit the reduction."""
+    None. `seconds` limit the reduction. If `is_compared`, plain SQLite does the steps too."""
     for topology, form, text, attempts in ways_to_replay(steps, topology):
         kind = engines.EnginesReplay if topology == engines.TOPOLOGY else Replay
-        replay = kind(command, topology, attempts)
+        replay = (ComparedReplay if is_compared else kind)(command, topology, attempts)
         if (finding := replay(form)) is None:
             continue
         print(f"the same steps, {text}, {topology}: {finding}\nreducing", flush=True)

@@ -18,7 +18,7 @@ from tests.fuzz_sql.files import compare_files  # noqa: E402  (found only now)
 from tests.fuzz_sql.sql_text import as_literal  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
-RESERVED = ("BEGIN", "PRAGMA", "VACUUM", "CREATE TEMP")
+RESERVED = ("BEGIN", "COMMIT", "ROLLBACK", "ATTACH", "PRAGMA", "VACUUM", "CREATE TEMP")
 
 
 class Database:

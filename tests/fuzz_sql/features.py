@@ -7,10 +7,12 @@ ALL = {
     "extreme_row_ids": "row ids at both ends of 64 bits, after which SQLite draws random ones",
     "full_text": "FTS3, FTS4 and FTS5, with their maintenance commands",
     "rtree": "R-Tree",
+    "session": "TEMP objects, savepoints, VACUUM, and PRAGMAs that set something",
     "statistics": "ANALYZE, and changes to its tables",
 }
 # What replication of SQL survives. A log that carries changed rows has to survive ALL.
 PLAIN = frozenset()
+VIRTUAL = frozenset({"full_text", "rtree"})
 
 
 def parse(text):

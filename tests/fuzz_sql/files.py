@@ -21,29 +21,38 @@ HARMLESS = re.compile(
 
 def compare_files(files, folder):
     """`files` are paths by node; copies of them are made in `folder`, for full-text indexes are
-    checked by writing to them. Returns a Finding or None."""
-    contents = {}
+    checked by writing to them. Returns a Finding or None; one of damage only if all are equal."""
+    contents, damaged = {}, None
     for node, path in files.items():
         copy = folder / f"{node}-copy.db"
-        for suffix in ("", "-wal"):
-            if path.with_name(path.name + suffix).exists():
-                shutil.copyfile(path.with_name(path.name + suffix), f"{copy}{suffix}")
+        copy_database(path, copy)
         with contextlib.closing(sqlite3.connect(copy, isolation_level=None)) as database:
             database.text_factory = bytes
             pages = read_pages(database)
-            damage = [
-                text
-                for text, in database.execute("PRAGMA integrity_check(1000)")
-                if text != b"ok" and not HARMLESS.search(text)
-            ]
-            if damage:
-                return Finding("damage", f"{node}: {damage[:MAX_SHOWN]}")
-            contents[node] = read_content(database) | pages
+            if damage := find_damage(database):
+                damaged = damaged or Finding("damage", f"{node}: {damage[:MAX_SHOWN]}")
+            # The rows of a damaged file may be unreadable.
+            contents[node] = pages if damage and pages else read_content(database) | pages
     first, *others = contents
     for other in others:
         if difference := find_difference(contents[first], contents[other]):
             return Finding("files", f"{first} and {other}: {difference}")
-    return None
+    return damaged
+
+
+def copy_database(path, copy):
+    for suffix in ("", "-wal"):
+        if path.with_name(path.name + suffix).exists():
+            shutil.copyfile(path.with_name(path.name + suffix), f"{copy}{suffix}")
+
+
+def find_damage(database, table=None):
+    """What integrity_check says of all tables or of one. `database` must return text as bytes."""
+    return [
+        text
+        for text, in database.execute(f"PRAGMA integrity_check({table or 1000})")
+        if text != b"ok" and not HARMLESS.search(text)
+    ]
 
 
 def read_pages(database):

@@ -28,6 +28,15 @@ CATALOG_COLUMNS = {
     "pragma_index_list('{}')": ("name", "seq"),
     "pragma_index_info('{}')": ("cid", "name"),
 }
+# Without page numbers, Quorate's own table, and the order in which a connection lists its tables.
+REPEATABLE_CATALOG = {
+    "pragma_table_list": "(SELECT name, ncol FROM pragma_table_list WHERE schema = 'main' "
+    "AND type = 'table' AND name NOT GLOB '_cluster_*' ORDER BY name LIMIT 99)",
+    "sqlite_schema": "(SELECT name, rootpage > 0 AS rootpage FROM sqlite_schema "
+    "WHERE name NOT GLOB '_cluster_*')",
+    "pragma_integrity_check": "pragma_integrity_check('{}')",
+    "pragma_foreign_key_check": "pragma_foreign_key_check('{}')",
+}
 WINDOWS = (
     "row_number() OVER ({})",
     "rank() OVER ({})",
@@ -176,6 +185,8 @@ def from_catalog(draw, schema, width):
     # The order of this one is that in which a connection came to know the tables.
     source = "pragma_table_list" if draw.one_in(2) else draw.pick_from(CATALOG)
     columns = list(CATALOG_COLUMNS.get(source, ("name", "cid", "type")))
+    if draw.is_repeatable:
+        source = REPEATABLE_CATALOG.get(source, source)
     tables = schema.those()
     name = draw.pick_from(tables).name.replace("'", "''") if tables else "t"
     return finish(draw, f"SELECT {outputs(draw, columns, width)} FROM {source.format(name)}", [])

@@ -138,7 +138,8 @@ def constraints(draw, schema, column):
         text += " NOT NULL" + draw.pick("", " ON CONFLICT IGNORE", " ON CONFLICT REPLACE")
     if draw.one_in(4) or "NOT NULL" in text:
         constant = f"({literal(draw, column.kind)})"
-        text += f" DEFAULT {draw.pick(constant, '(random() % 100)', 'CURRENT_TIMESTAMP', '7')}"
+        changing = () if draw.is_repeatable else ("(random() % 100)", "CURRENT_TIMESTAMP")
+        text += f" DEFAULT {draw.pick(constant, *changing, '7')}"
     if draw.one_in(6):
         text += " UNIQUE" + draw.pick(
             "", "", " ON CONFLICT REPLACE", " ON CONFLICT IGNORE", " ON CONFLICT ROLLBACK"

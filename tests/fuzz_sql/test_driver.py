@@ -18,6 +18,8 @@ def fuzz(folder, minutes):
             str(FAKE),
             "--topology",
             "embedded",
+            "--compare",
+            "never",
             "--sql",
             FEATURES,
             "--minutes",

@@ -4,10 +4,11 @@ without SQL."""
 import urllib.parse
 
 from .changes import change, delete, insert, statement
-from .definitions import define
+from .definitions import analyze, define
 from .history import Request
 from .queries import query
 from .schema import MIN_TABLES, quote_text
+from .session import session_statements
 from .virtual_tables import change_virtual
 
 MAX_STATEMENTS = 6
@@ -21,10 +22,10 @@ def failing_statement(draw, schema):
         "SELECT abs(1 << 63)",
         "SELECT json('{')",
         "BEGIN",
-        "PRAGMA journal_mode = delete",
+        draw.pick("COMMIT", "ROLLBACK"),
+        draw.pick("ATTACH ':memory:' AS other", "SELECT count(*) FROM sqlite_dbpage"),
+        "PRAGMA ignore_check_constraints = ON",
         "SELECT 1; SELECT 2",
-        "VACUUM",
-        "CREATE TEMP TABLE t (a)",
         "DROP TABLE nowhere",
         "INSERT INTO _cluster_meta VALUES (1)",
         "SELEC 1",
@@ -47,12 +48,16 @@ def transaction(draw, schema):
     draft = schema.draft()
     if draft.repair:
         return Request("/v1/transactions", {"statements": [{"sql": draft.repair}]}), draft
-    statements = []
+    if statements := whole_transaction(draw, draft):
+        return Request("/v1/transactions", {"statements": statements}), draft
     if len(draft.tables) < 5 or draw.one_in(15):
         statements += define(draw, draft)
     count = draw.pick(1, 1, 2, 3, MAX_STATEMENTS) - len(statements)
     tables = draft.those()
     statements += [row_statement(draw, draft) for _ in range(count if tables else 0)]
+    if "session" in draw.features and draft.tables and draw.one_in(6):
+        place = draw.pick(len(statements), draw.number(0, len(statements)))
+        statements[place:place] = session_statements(draw, draft, row_statement)
     has_definition = len(draft.tables) >= MIN_TABLES and draft.tables != draft.before
     if draw.one_in(3 if has_definition else 8):  # what a definition leaves behind is of interest
         statements.append(failing_statement(draw, draft))
@@ -63,6 +68,24 @@ def transaction(draw, schema):
         body["mode"] = "dual_write"
     key = f"k{draw.random.getrandbits(48):x}" if draw.one_in(6) else None
     return Request("/v1/transactions", body, key=key), draft
+
+
+def whole_transaction(draw, schema):
+    """Now and then, statements that need a transaction of their own; else none."""
+    has_session = "session" in draw.features
+    if has_session and draw.one_in(300):
+        return [statement("VACUUM")]
+    if "statistics" not in draw.features or not schema.tables or not draw.one_in(150):
+        return []
+    texts = [analyze(draw, schema)]
+    if has_session and draw.one_in(3):
+        # Which tables it analyzes depends on the earlier queries of the connection.
+        texts = ["PRAGMA optimize", *["ANALYZE"] * draw.is_repeatable]
+    if draw.is_repeatable:
+        # A connection plans with the statistics that it has read last. This makes all read them.
+        name = schema.new_name("z")
+        texts = [f"CREATE TABLE {name} (a)", *texts, f"ALTER TABLE {name} ADD b", f"DROP TABLE {name}"]
+    return [statement(text) for text in texts]
 
 
 def row_statement(draw, schema):
@@ -89,7 +112,7 @@ def maintenance(draw, schema):
         every = draw.pick("integrity_check", "quick_check", "foreign_key_check", "table_list")
         kinds += [
             f"PRAGMA {one}({table.sql})",
-            f"PRAGMA {every}",
+            f"PRAGMA {every}({table.sql})" if draw.is_repeatable else f"PRAGMA {every}",
             f"EXPLAIN QUERY PLAN SELECT * FROM {table.sql}",
         ]
     return statement(draw.pick_from(kinds))

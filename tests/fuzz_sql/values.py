@@ -3,6 +3,7 @@ collide."""
 
 import base64
 
+from .features import VIRTUAL
 from .schema import quote_text
 
 LARGEST, SMALLEST = 9223372036854775807, -9223372036854775808
@@ -64,6 +65,7 @@ ODD_LITERALS = (
     "1e18 + 1",
     "-0.0 * 1",
 )
+COUNTERS = ("changes()", "total_changes()", "last_insert_rowid()")
 CHANGING_LITERALS = (
     "random()",
     "abs(random() % 50)",
@@ -73,9 +75,7 @@ CHANGING_LITERALS = (
     "CURRENT_TIME",
     "strftime('%s','now')",
     "julianday('now')",
-    "changes()",
-    "total_changes()",
-    "last_insert_rowid()",
+    *COUNTERS,
 )
 LARGE_LITERALS = (
     "zeroblob(70000)",
@@ -89,6 +89,8 @@ def some_integer(draw):
     if draw.one_in(12):
         return draw.pick_from(INTEGERS)
     if "extreme_row_ids" in draw.features and draw.one_in(60):
+        if draw.is_repeatable:
+            return draw.pick(SMALLEST, LARGEST - 2**40)
         return draw.pick(LARGEST, SMALLEST, LARGEST - 1)
     return draw.number(0, 30)
 
@@ -100,10 +102,12 @@ def literal(draw, kind="any"):
         return "NULL"
     if draw.one_in(25):
         return draw.pick_from(ODD_LITERALS)
-    if draw.one_in(20):
-        return draw.pick_from(CHANGING_LITERALS)
+    # The counters include what virtual tables write for themselves, whenever they do that.
+    if draw.one_in(20) and not (draw.is_repeatable and draw.features & VIRTUAL):
+        return draw.pick_from(COUNTERS if draw.is_repeatable else CHANGING_LITERALS)
     if draw.one_in(250):
-        return draw.pick_from(LARGE_LITERALS)
+        large = draw.pick_from(LARGE_LITERALS)
+        return large.replace("randomblob", "zeroblob") if draw.is_repeatable else large
     if kind == "integer":
         return str(some_integer(draw))
     if kind == "real":

@@ -1,0 +1,79 @@
+"""The states in which plain SQLite is no measure: it has damaged its own database, or it draws row
+ids at random. Looking for them is slow, so it is done only once something differs."""
+
+import pathlib
+import re
+import sqlite3
+from collections.abc import Iterable
+
+from .files import find_damage
+from .outcomes import Json
+from .plain_sqlite import PlainSqlite
+from .refusals import is_forbidden
+from .schema import quote
+from .tables import ROW_ID_NAMES
+from .values import LARGEST
+
+DAMAGE = "plain SQLite damaged its database"
+RANDOM_ROW_IDS = "random row ids"
+
+
+def find_excuse(database: sqlite3.Connection) -> str | None:
+    """Returns DAMAGE, RANDOM_ROW_IDS or None."""
+    if damage_of(database):
+        return DAMAGE
+    tables = database.execute(
+        "SELECT name FROM pragma_table_list WHERE type IN ('table', 'shadow') AND NOT wr"
+    ).fetchall()
+    for (name,) in tables:
+        columns = {row[0] for row in database.execute("SELECT name FROM pragma_table_xinfo(?)", [name])}
+        for row_id in [each for each in ROW_ID_NAMES if each not in columns][:1]:
+            if database.execute(f"SELECT 1 FROM {quote(name)} WHERE {row_id} = {LARGEST}").fetchone():
+                return RANDOM_ROW_IDS
+    return None
+
+
+def damage_of(database: sqlite3.Connection) -> list[bytes]:
+    """Checks table by table, because a virtual table that cannot be opened ends a check of all."""
+    tables = database.execute("SELECT name FROM pragma_table_list WHERE type = 'table'").fetchall()
+    factory, database.text_factory = database.text_factory, bytes
+    damage: list[bytes] = []
+    for (name,) in tables:
+        try:
+            damage += find_damage(database, quote(name))
+        except sqlite3.Error as error:
+            # Other errors come from expressions in the table's definition.
+            damage += [str(error).encode()] if error.sqlite_errorname.startswith("SQLITE_CORRUPT") else []
+    database.text_factory = factory
+    return damage
+
+
+def find_excuse_within(plain: PlainSqlite, statements: list[Json]) -> str | None:
+    """Looks after each statement of a transaction, which is not kept."""
+    found: list[str | None] = []
+    plain.try_out(statements, lambda database: found.append(find_excuse(database)))
+    return next(filter(None, found), None)
+
+
+def find_excuse_in_history(transactions: Iterable[list[Json]], path: pathlib.Path) -> str | None:
+    """Looks after each transaction, for a later one may remove the cause and leave its effects."""
+    plain = PlainSqlite(path)
+    for statements in transactions:
+        plain.run(statements)
+        with plain.connect() as database:
+            if excuse := find_excuse(database):
+                return excuse
+    return None
+
+
+def shows_same_damage(report: str, transactions: Iterable[list[Json]], path: pathlib.Path) -> bool:
+    """Whether the transactions leave plain SQLite with damage that `report` has too, be it in
+    another row or page."""
+    plain = PlainSqlite(path)
+    for statements in transactions:
+        if not any(is_forbidden(statement["sql"]) for statement in statements):
+            plain.run(statements)
+    with plain.connect() as database:
+        damage = [repr(text)[2:-1] for text in damage_of(database)]
+    numbers = re.compile(r"\b\d+\b")
+    return any(numbers.sub("", text) in numbers.sub("", report) for text in damage)
