@@ -130,13 +130,13 @@ class Comparison:
         failure = exchange.outcome.failure
         assert failure is not None
         if failure.code == "statement_timeout":
-            self.counts["not compared: time limit"] += 1
+            self.counts["refused: time limit"] += 1
             return True
         expected = self.plain.try_out(exchange.statements)
         if find_disagreement(exchange.outcome, expected) is None:
             self.counts["failures compared"] += 1
         elif failure.code == "result_too_large" and is_large(expected):
-            self.counts["not compared: size of the result"] += 1
+            self.counts["refused: size of the result"] += 1
         elif reason := find_reason(failure, exchange.statements, self.plain):
             self.counts[f"refused: {reason}"] += 1
         else:

@@ -71,7 +71,7 @@ def shows_same_damage(report: str, transactions: Iterable[list[Json]], path: pat
     another row or page."""
     plain = PlainSqlite(path)
     for statements in transactions:
-        if not any(is_forbidden(statement["sql"]) for statement in statements):
+        if not is_forbidden(statements):
             plain.run(statements)
     with plain.connect() as database:
         damage = [repr(text)[2:-1] for text in damage_of(database)]

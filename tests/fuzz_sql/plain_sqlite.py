@@ -163,6 +163,8 @@ def failure_of(error: Exception, place: int | None, params_index: int | None) ->
     elif number & 0xFF == sqlite3.SQLITE_CONSTRAINT:
         code = "constraint_failed"
         constraint = "type" if number == SQLITE_CONSTRAINT_DATATYPE else CONSTRAINTS.get(name.rpartition("_")[2])
+    elif str(error).endswith("may not be modified"):
+        code = "forbidden_sql"
     elif name == "SQLITE_FULL":  # AUTOINCREMENT has no row id left
         code, detail = "constraint_failed", None
     elif name == "SQLITE_TOOBIG":

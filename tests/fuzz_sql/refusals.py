@@ -1,5 +1,6 @@
 """All that Quorate may refuse although plain SQLite accepts it: the table "SQL that is refused" in
-docs/promises.md, row by row."""
+docs/sql.md, row by row. Of its last row, comparison.py permits the limits on time and result size.
+The grammar stays far below the others."""
 
 import re
 import sqlite3
@@ -8,6 +9,7 @@ from .outcomes import Failure, Json
 from .plain_sqlite import PlainSqlite
 from .schema import quote
 
+ALONE = "PRAGMA as a transaction of its own"
 DROP_TABLE = "DROP TABLE that changes other tables"
 # By reason: the error codes, and a pattern that the statement must have.
 REFUSALS = {
@@ -16,21 +18,30 @@ REFUSALS = {
         r"^(ATTACH|DETACH|VACUUM INTO)\b|\b(load_extension|fts3_tokenizer)\(",
     ),
     "BEGIN, COMMIT, ROLLBACK": (("forbidden_sql",), r"^(BEGIN|COMMIT|END|ROLLBACK)\b(?!.*\bTO\b)"),
-    "PRAGMA that sets something": (
+    "other PRAGMAs": (
         ("forbidden_sql",),
         r"^PRAGMA (writable_schema|schema_version|ignore_check_constraints) *=",
     ),
+    ALONE: (("forbidden_sql",), r"^PRAGMA (foreign_keys|legacy_alter_table|recursive_triggers) *="),
     "other virtual tables": (
         ("forbidden_sql", "sql_error"),
         r"\bsqlite_(dbpage|stmt)\b|^CREATE VIRTUAL TABLE \S+ USING (?!fts[345]|rtree)",
     ),
-    "_cluster_ names": (("forbidden_sql",), r"^(?!SELECT).*(?<!')\b_cluster_"),
+    "the cluster's and SQLite's own tables": (("forbidden_sql",), r"(?<!')\b_cluster_|^DROP TABLE sqlite_"),
     DROP_TABLE: (("constraint_failed",), r"^DROP TABLE "),
 }
 
 
-def is_forbidden(sql: str) -> bool:
-    return any("forbidden_sql" in codes and re.search(pattern, sql) for codes, pattern in REFUSALS.values())
+def matching_reasons(code: str, statement: Json, statements: list[Json]) -> list[str]:
+    return [
+        reason
+        for reason, (codes, pattern) in REFUSALS.items()
+        if code in codes and re.search(pattern, statement["sql"]) and (reason != ALONE or len(statements) == 1)
+    ]
+
+
+def is_forbidden(statements: list[Json]) -> bool:
+    return any(matching_reasons("forbidden_sql", statement, statements) for statement in statements)
 
 
 def find_reason(failure: Failure, statements: list[Json], plain: PlainSqlite) -> str | None:
@@ -39,9 +50,7 @@ def find_reason(failure: Failure, statements: list[Json], plain: PlainSqlite) ->
     if failure.statement is None:
         return None
     *before, refused = statements[: failure.statement + 1]
-    for reason, (codes, pattern) in REFUSALS.items():
-        if failure.code not in codes or not re.search(pattern, refused["sql"]):
-            continue
+    for reason in matching_reasons(failure.code, refused, statements):
         if len(plain.try_out(before).results) < len(before):
             return None
         if reason != DROP_TABLE or drop_changes_other_table(failure, before, refused, plain):

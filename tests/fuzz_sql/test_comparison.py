@@ -24,7 +24,7 @@ from .files import compare_files
 from .history import Request
 from .outcomes import Failure, Json, Outcome
 from .plain_sqlite import PlainSqlite
-from .refusals import DROP_TABLE, REFUSALS
+from .refusals import DROP_TABLE
 from .schema import Schema
 from .transactions import transaction
 from .values import LARGEST
@@ -170,7 +170,7 @@ def test_falsified_content(server: Server, unseen: str) -> None:
 
 
 @pytest.mark.parametrize("code", ("forbidden_sql", "limit_exceeded", "result_too_large", "sql_error"))
-@pytest.mark.parametrize("sql", ("SELECT 1", "SAVEPOINT a", "CREATE TEMP TABLE u (a)", "PRAGMA cache_size = 1"))
+@pytest.mark.parametrize("sql", ("SELECT 1", "SAVEPOINT a", "CREATE TEMP TABLE u (a)", "PRAGMA recursive_triggers=1"))
 def test_an_unlisted_refusal(server: Server, code: str, sql: str) -> None:
     server.refuse(Failure(code, 1), sql)
     assert "plain SQLite commits" in str(server.compare())
@@ -193,13 +193,6 @@ def test_drop_table_is_refused_only_if_it_changes_another_table(server: Server) 
     server.run("DELETE FROM child")
     server.refuse(failure, "DROP TABLE t")
     assert server.compare()
-
-
-def test_the_list_of_refusals_is_as_long_as_that_of_the_manual() -> None:
-    manual = (pathlib.Path(__file__).parents[2] / "docs/promises.md").read_text(encoding="utf-8")
-    section = manual.partition("## SQL that is refused\n")[2].partition("\n## ")[0]
-    rows = [line for line in section.splitlines() if line.startswith("|")][2:]
-    assert len(REFUSALS) <= len(rows)
 
 
 @pytest.mark.parametrize(

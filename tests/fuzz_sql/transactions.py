@@ -63,6 +63,9 @@ def transaction(draw, schema):
         statements.append(failing_statement(draw, draft))
     if draw.one_in(10):
         statements = draw.shuffled(statements)
+    if draw.is_repeatable and any(each["sql"].startswith("DROP TABLE") for each in statements):
+        # With this PRAGMA, Quorate drops a table as if foreign keys were off (docs/sql.md).
+        statements = [each for each in statements if "defer_foreign_keys" not in each["sql"]]
     body = {"statements": statements}
     if draw.one_in(15):
         body["mode"] = "dual_write"
