@@ -103,6 +103,7 @@ class ComparedClient(Client):
 
 class ComparedEpisode(Episode):
     client_class = ComparedClient
+    disturb_every_s = (1, 4)
     stop_timeout_s = 3 * ANSWER_TIMEOUT_S
 
     def __init__(self, *arguments: Any) -> None:

@@ -23,6 +23,7 @@ class Episode:
     for the summary of a run."""
 
     client_class = Client
+    disturb_every_s = DISTURB_EVERY_S
     stop_timeout_s = STOP_TIMEOUT_S
 
     def __init__(self, command, seed, topology, features, clients):
@@ -62,7 +63,7 @@ class Episode:
 
     def watch(self, end):
         next_verify = time.monotonic() + VERIFY_EVERY_S
-        next_disturbance = time.monotonic() + self.draw.number(*DISTURB_EVERY_S)
+        next_disturbance = time.monotonic() + self.draw.number(*self.disturb_every_s)
         while (now := time.monotonic()) < end and len(self.history) < MAX_STEPS:
             finding = self.cluster.find_trouble() or next(
                 (client.finding for client in self.clients if client.finding), None
@@ -72,7 +73,7 @@ class Episode:
                 next_verify = time.monotonic() + VERIFY_EVERY_S
             if finding is None and now > next_disturbance:
                 finding = self.disturb()
-                next_disturbance = time.monotonic() + self.draw.number(*DISTURB_EVERY_S)
+                next_disturbance = time.monotonic() + self.draw.number(*self.disturb_every_s)
             if finding:
                 return finding
             time.sleep(LOOK_EVERY_S)

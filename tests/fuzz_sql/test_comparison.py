@@ -30,11 +30,11 @@ from .transactions import transaction
 from .values import LARGEST
 
 TABLE = ("CREATE TABLE t (a INTEGER PRIMARY KEY, b UNIQUE)", "INSERT INTO t VALUES (1, 1.0), (2, 'x')")
-# The index keeps the row ids, but `oid` now means the new column.
+# The index stays empty, although `oid` then means the new column.
 SELF_DAMAGE = (
     "CREATE TABLE d (a)",
     "INSERT INTO d VALUES (1)",
-    "CREATE INDEX i ON d (a) WHERE oid > 0",
+    "CREATE INDEX i ON d (a) WHERE oid IS NULL",
     "ALTER TABLE d ADD oid",
 )
 

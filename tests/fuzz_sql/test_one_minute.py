@@ -8,3 +8,4 @@ def test_one_minute(capsys):
     status = driver.main(["--seed", "7", "--minutes", "1", "--reduce-seconds", "60"])
     told = [line for line in capsys.readouterr().out.splitlines() if not line.startswith("seed ")]
     assert status == 0, "\n".join(told)
+    assert any(line.endswith(" commits compared") for line in told), told
