@@ -3,6 +3,7 @@ ids at random. Looking for them is slow, so it is done only once something diffe
 
 import pathlib
 import re
+import shutil
 import sqlite3
 from collections.abc import Iterable
 
@@ -16,21 +17,22 @@ from .values import LARGEST
 
 DAMAGE = "plain SQLite damaged its database"
 RANDOM_ROW_IDS = "random row ids"
+TRIES = 10  # a random row id may also decide whether a statement fails
 
 
-def find_excuse(database: sqlite3.Connection) -> str | None:
-    """Returns DAMAGE, RANDOM_ROW_IDS or None."""
-    if damage_of(database):
-        return DAMAGE
+def row_ids_that_may_be_random(database: sqlite3.Connection) -> list[tuple[int]]:
+    """Returns the row ids of all tables that have the largest one."""
     tables = database.execute(
-        "SELECT name FROM pragma_table_list WHERE type IN ('table', 'shadow') AND NOT wr"
+        "SELECT name FROM pragma_table_list WHERE type IN ('table', 'shadow') AND NOT wr ORDER BY name"
     ).fetchall()
+    row_ids = []
     for (name,) in tables:
         columns = {row[0] for row in database.execute("SELECT name FROM pragma_table_xinfo(?)", [name])}
         for row_id in [each for each in ROW_ID_NAMES if each not in columns][:1]:
-            if database.execute(f"SELECT 1 FROM {quote(name)} WHERE {row_id} = {LARGEST}").fetchone():
-                return RANDOM_ROW_IDS
-    return None
+            select = f"SELECT {row_id} FROM {quote(name)}"
+            if database.execute(f"{select} WHERE {row_id} = {LARGEST}").fetchone():
+                row_ids += database.execute(select)
+    return row_ids
 
 
 def damage_of(database: sqlite3.Connection) -> list[bytes]:
@@ -48,21 +50,39 @@ def damage_of(database: sqlite3.Connection) -> list[bytes]:
     return damage
 
 
+def draws_row_ids(plain: PlainSqlite, statements: list[Json], tries: int) -> bool:
+    """Whether the transaction, which is not kept, gives other row ids from one try to the next."""
+
+    def try_once() -> str:
+        seen = []
+        plain.try_out(statements, lambda database: seen.append(row_ids_that_may_be_random(database)))
+        return repr(seen)
+
+    return len({try_once() for _ in range(tries)}) > 1
+
+
 def find_excuse_within(plain: PlainSqlite, statements: list[Json]) -> str | None:
     """Looks after each statement of a transaction, which is not kept."""
-    found: list[str | None] = []
-    plain.try_out(statements, lambda database: found.append(find_excuse(database)))
-    return next(filter(None, found), None)
+    damage: list[bytes] = []
+    plain.try_out(statements, lambda database: damage.extend(damage_of(database)))
+    if damage:
+        return DAMAGE
+    return RANDOM_ROW_IDS if draws_row_ids(plain, statements, TRIES) else None
 
 
 def find_excuse_in_history(transactions: Iterable[list[Json]], path: pathlib.Path) -> str | None:
     """Looks after each transaction, for a later one may remove the cause and leave its effects."""
-    plain = PlainSqlite(path)
+    plain, before = PlainSqlite(path), PlainSqlite(path.with_name("before.db"))
+    has_largest = False
     for statements in transactions:
+        shutil.copyfile(plain.path, before.path)
         plain.run(statements)
         with plain.connect() as database:
-            if excuse := find_excuse(database):
-                return excuse
+            if damage_of(database):
+                return DAMAGE
+            had_largest, has_largest = has_largest, bool(row_ids_that_may_be_random(database))
+        if (had_largest or has_largest) and draws_row_ids(before, statements, 2):
+            return RANDOM_ROW_IDS
     return None
 
 

@@ -69,9 +69,9 @@ class PlainSqlite:
         results: list[Json] = []
         with self.connect(path) as database:
             database.execute("BEGIN")
-            has_virtual_tables = bool(database.execute(VIRTUAL_TABLES).fetchall())
+            has_own_writes = bool(database.execute(VIRTUAL_TABLES).fetchall())
             for place, statement in enumerate(statements):
-                has_virtual_tables |= statement["sql"].startswith("CREATE VIRTUAL")
+                has_own_writes |= statement["sql"].startswith(("CREATE VIRTUAL", "INSERT INTO sqlite_stat1"))
                 result: Json = {"rows": [], "rows_affected": 0}
                 for number, values in enumerate(statement.get("params_batch") or [statement.get("params", [])]):
                     try:
@@ -79,7 +79,7 @@ class PlainSqlite:
                     except (sqlite3.Error, UnicodeDecodeError, RuleBroken) as error:
                         is_run = "params_batch" in statement and (number > 0 or compiles(database, statement, error))
                         return Outcome(results, failure_of(error, place, number if is_run else None))
-                results.append(what_is_certain(statement["sql"], result, has_virtual_tables))
+                results.append(what_is_certain(statement["sql"], result, has_own_writes))
                 if watch:
                     watch(database)
             try:
@@ -117,13 +117,14 @@ def execute(database: sqlite3.Connection, statement: Json, values: list[Any], re
         raise RuleBroken("version_conflict")
 
 
-def what_is_certain(sql: str, result: Json, has_virtual_tables: bool) -> Json:
+def what_is_certain(sql: str, result: Json, has_own_writes: bool) -> Json:
     """Returns the fields that Quorate must have too."""
     if STORAGE_PRAGMA.match(sql) or sql.startswith("PRAGMA optimize"):
         return {}
     changes_view = result.pop("changes_view", False)
-    # A virtual table writes to its own tables when it likes, which SQLite counts too.
-    if has_virtual_tables:
+    # A virtual table writes to its own tables when it likes, which SQLite counts too. And ANALYZE
+    # gives out its row ids in an order that depends on the connection.
+    if has_own_writes:
         result.pop("last_insert_id", None)
         if changes_view:
             del result["rows_affected"]

@@ -37,6 +37,7 @@ SELF_DAMAGE = (
     "CREATE INDEX i ON d (a) WHERE oid IS NULL",
     "ALTER TABLE d ADD oid",
 )
+RANDOM_ROW_ID = (f"INSERT INTO t VALUES ({LARGEST}, 0)", "INSERT INTO t (b) VALUES (7)")
 
 
 class Server:
@@ -195,15 +196,25 @@ def test_drop_table_is_refused_only_if_it_changes_another_table(server: Server) 
     assert server.compare()
 
 
-@pytest.mark.parametrize(
-    ("cause", "excuse"), ((SELF_DAMAGE, DAMAGE), ((f"INSERT INTO t VALUES ({LARGEST}, 0)",), RANDOM_ROW_IDS))
-)
-def test_where_plain_sqlite_is_no_measure(server: Server, cause: tuple[str, ...], excuse: str) -> None:
-    server.run(*cause)
+def test_the_largest_row_id_alone_excuses_nothing(server: Server) -> None:
+    server.run(RANDOM_ROW_ID[0])
+    server.run("SELECT 1").results[1]["rows"] = []
+    assert server.compare()
+
+
+def test_damage_excuses_a_later_difference(server: Server) -> None:
+    server.run(*SELF_DAMAGE)
     server.run("REINDEX", "DELETE FROM t")
     server.run("SELECT 1").results[1]["rows"] = []
     assert server.compare() is None
-    assert server.counts[f"comparisons ended early: {excuse}"] == 1
+    assert server.counts[f"comparisons ended early: {DAMAGE}"] == 1
+
+
+def test_a_random_row_id_excuses_a_later_difference(server: Server) -> None:
+    server.run(*RANDOM_ROW_ID)
+    server.run("SELECT a FROM t")
+    assert server.compare() is None
+    assert server.counts[f"comparisons ended early: {RANDOM_ROW_IDS}"] == 1
 
 
 def test_damage_is_sqlites_only_if_it_has_the_same_and_the_nodes_are_equal(server: Server) -> None:
