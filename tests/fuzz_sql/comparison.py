@@ -132,7 +132,9 @@ class Comparison:
         if failure.code == "statement_timeout":
             self.counts["refused: time limit"] += 1
             return True
-        expected = self.plain.try_out(exchange.statements)
+        # Later statements do not matter, except that they could mend a deferred foreign key.
+        is_final = failure.statement is not None and failure.constraint != "foreign_key"
+        expected = self.plain.try_out(exchange.statements[: failure.statement + 1 if is_final else None])
         if find_disagreement(exchange.outcome, expected) is None:
             self.counts["failures compared"] += 1
         elif failure.code == "result_too_large" and is_large(expected):

@@ -17,7 +17,8 @@ from .sql_text import PLACEHOLDER
 # Is called with the connection after each statement that has succeeded.
 Watch = Callable[[sqlite3.Connection], None]
 
-TIME_LIMIT_S = 60
+# CPU time of a transaction. The server is given less, and recursive triggers may never end.
+TIME_LIMIT_S = 5
 INSTRUCTIONS_BETWEEN_CHECKS = 100_000
 CONSTRAINTS = {
     "UNIQUE": "unique",
@@ -54,8 +55,8 @@ class PlainSqlite:
         database = sqlite3.connect(path or self.path, isolation_level=None, cached_statements=0)
         database.text_factory = text_as_json
         database.executescript("PRAGMA foreign_keys = ON; PRAGMA synchronous = OFF")
-        deadline = time.monotonic() + TIME_LIMIT_S
-        database.set_progress_handler(lambda: time.monotonic() > deadline, INSTRUCTIONS_BETWEEN_CHECKS)
+        deadline = time.thread_time() + TIME_LIMIT_S
+        database.set_progress_handler(lambda: time.thread_time() > deadline, INSTRUCTIONS_BETWEEN_CHECKS)
         return contextlib.closing(database)
 
     def run(self, statements: list[Json], watch: Watch | None = None) -> Outcome:
