@@ -35,7 +35,7 @@ enum class EntryKind : std::uint8_t {
   membership = 4,
   // A chunk of a file that is to replace the data, or its end, see core/wire/batch_codec.hpp.
   restore = 5,
-  // All users and tokens from this entry on, see core/accounts.hpp.
+  // A change of users and tokens, see core/accounts.hpp.
   accounts = 6,
 };
 

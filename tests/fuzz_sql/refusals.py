@@ -27,7 +27,7 @@ REFUSALS = {
         ("forbidden_sql", "sql_error"),
         r"\bsqlite_(dbpage|stmt)\b|^CREATE VIRTUAL TABLE \S+ USING (?!fts[345]|rtree)",
     ),
-    "the cluster's and SQLite's own tables": (("forbidden_sql",), r"(?<!')\b_cluster_|^DROP TABLE sqlite_"),
+    "the cluster's tables": (("forbidden_sql",), r"(?<!')\b_cluster_"),
     DROP_TABLE: (("constraint_failed",), r"^DROP TABLE "),
 }
 

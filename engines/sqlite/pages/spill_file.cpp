@@ -15,7 +15,7 @@ constexpr std::size_t kKeptBytes = 2UL * 1024 * 1024;
 }  // namespace
 
 void SpillFile::write(std::uint64_t at, std::string_view bytes) {
-  size_ = std::max(size_, at + bytes.size());
+  const std::uint64_t before = std::exchange(size_, std::max(size_, at + bytes.size()));
   if (at < memory_bytes_) {
     const std::string_view first = bytes.substr(0, memory_bytes_ - at);
     if (at + first.size() > memory_.size()) memory_.resize(at + first.size());
@@ -32,6 +32,7 @@ void SpillFile::write(std::uint64_t at, std::string_view bytes) {
     throw_if_failed(system_disk().remove(name));
   }
   throw_if_failed(file_->write(at - memory_bytes_, bytes));
+  if (size_ / kSyncBytes > before / kSyncBytes) throw_if_failed(file_->sync());
 }
 
 void SpillFile::read(std::uint64_t at, std::size_t size, std::string& bytes) {

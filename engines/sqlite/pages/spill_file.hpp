@@ -16,6 +16,10 @@ namespace quorate {
 
 class SpillFile {
  public:
+  // Left alone, the system would gather gigabytes of a file, and everything else on the disk would
+  // wait for them. So it is synced whenever it has grown by this much.
+  static constexpr std::int64_t kSyncBytes = 64L * 1024 * 1024;
+
   SpillFile(std::filesystem::path database, std::size_t memory_bytes)
       : database_(std::move(database)), memory_bytes_(memory_bytes) {}
 
