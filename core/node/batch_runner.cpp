@@ -115,6 +115,7 @@ void BatchRunner::add_results(std::vector<Submission> submissions, Batch batch,
   }
   for (std::size_t i = submissions.size(); i-- > results.size();) {
     submissions[i].transaction = std::move(batch[i]);
+    pending_.order.postpone(submissions[i].place);
     pending_.queue.put_in_front(std::move(submissions[i]));
   }
   for (std::size_t i = 0; i < results.size(); ++i) {

@@ -34,9 +34,12 @@ bool PendingWrites::has_run(const std::string& transaction_id) const {
   });
 }
 
+// A slow transaction of the same sequence may be waiting behind these, and get its turn first.
 void PendingWrites::requeue(std::vector<Submission> submissions) {
-  for (Submission& submission : std::views::reverse(submissions))
+  for (Submission& submission : std::views::reverse(submissions)) {
+    order.postpone(submission.place);
     queue.put_in_front(std::move(submission));
+  }
 }
 
 }  // namespace quorate

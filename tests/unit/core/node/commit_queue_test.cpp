@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "core/node/pending_writes.hpp"
+
 namespace quorate {
 namespace {
 
@@ -251,6 +253,22 @@ TEST_CASE("only what is due is taken as expired") {
   CHECK(expired[0].transaction.id == "early");
   CHECK(queue.take_all().size() == 1);
   CHECK(queue.empty());
+}
+
+TEST_CASE("a slow transaction does not overtake one of its sequence that has to run again") {
+  const SequencePlace first{.sequence = 1, .round = 1, .number = 2};
+  const SequencePlace slow{.sequence = 1, .round = 1, .number = 3, .follows = 2};
+  PendingWrites pending{CoreLimits{}};
+  REQUIRE(pending.order.admit(first));
+  REQUIRE(pending.order.admit(slow));
+  pending.order.postpone(slow);
+  std::vector<Submission> again;
+  again.push_back(transaction("first"));
+  again.back().place = first;
+  pending.requeue(std::move(again));
+  CHECK_FALSE(pending.order.admit(slow));
+  CHECK(pending.order.admit(first));
+  CHECK(pending.order.admit(slow));
 }
 
 }  // namespace
