@@ -223,7 +223,9 @@ bool Session::is_ready() {
 
 // Returns Received::request if there is more input in the buffer.
 asio::awaitable<Session::Received> Session::receive_more() {
-  const std::size_t wanted = phase_ == Phase::body ? kBodyReadBytes : kReadBytes;
+  // A body that only trickles gets no large buffer.
+  const bool flows = phase_ == Phase::body && (input_.capacity() >= kBodyReadBytes || has_input());
+  const std::size_t wanted = flows ? kBodyReadBytes : kReadBytes;
   const asio::mutable_buffer room = input_.prepare(wanted);
   const auto [code, size] =
       tls_ ? co_await tls_->read_some(room) : co_await socket_.async_read_some(room, kNoThrow);
