@@ -25,6 +25,8 @@ void remove_node_files(const NodeConfig& node) {
 
 // Leaves two pages. Most of a small database's file is only reserved.
 void cut_short(const fs::path& file) {
+  // If a reader was the last to close it, the write-ahead log still has all pages.
+  run_sql(file.string(), "PRAGMA wal_checkpoint(TRUNCATE)");
   fs::resize_file(file, 8'192);
 }
 
