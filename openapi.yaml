@@ -2544,6 +2544,8 @@ paths:
         '200':
           description: The progress.
           headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
             X-Request-Id:
               $ref: '#/components/headers/XRequestId'
           content:

@@ -133,7 +133,8 @@ Result<Script> read_script(std::string_view text, SqlDialect dialect) {
     } else if (!begins_or_ends(scan)) {
       const std::string_view blank = statement.substr(0, scan.begin);
       const std::size_t first = line + static_cast<std::size_t>(std::ranges::count(blank, '\n'));
-      needs_company = script.lines.empty() && scan.verb == "PRAGMA" && scan.words.size() > 2;
+      needs_company = script.lines.empty() && (scan.verb == "SAVEPOINT" ||
+                                               (scan.verb == "PRAGMA" && scan.words.size() > 2));
       switch_references(script, wants_references, first);
       if (auto added = add_statement(script, statement.substr(scan.begin), first); !added)
         return fail(added);

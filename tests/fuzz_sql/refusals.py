@@ -9,7 +9,8 @@ from .outcomes import Failure, Json
 from .plain_sqlite import PlainSqlite
 from .schema import quote
 
-ALONE = "PRAGMA as a transaction of its own"
+ALONE = "what would be lost as a transaction of its own"
+HIDDEN = "a temporary table that hides another at the end"
 DROP_TABLE = "DROP TABLE that changes other tables"
 # By reason: the error codes, and a pattern that the statement must have.
 REFUSALS = {
@@ -22,7 +23,10 @@ REFUSALS = {
         ("forbidden_sql",),
         r"^PRAGMA (writable_schema|schema_version|ignore_check_constraints) *=",
     ),
-    ALONE: (("forbidden_sql",), r"^PRAGMA (foreign_keys|legacy_alter_table|recursive_triggers) *="),
+    ALONE: (
+        ("forbidden_sql",),
+        r"^PRAGMA (foreign_keys|legacy_alter_table|recursive_triggers) *=|^SAVEPOINT|^CREATE TEMP TRIGGER",
+    ),
     "other virtual tables": (
         ("forbidden_sql", "sql_error"),
         r"\bsqlite_(dbpage|stmt)\b|^CREATE VIRTUAL TABLE \S+ USING (?!fts[345]|rtree)",
@@ -48,7 +52,7 @@ def find_reason(failure: Failure, statements: list[Json], plain: PlainSqlite) ->
     """Returns the key of REFUSALS that permits the failure, or None. The statements before the
     refused one must succeed in plain SQLite."""
     if failure.statement is None:
-        return None
+        return HIDDEN if failure.code == "forbidden_sql" and ends_with_hidden_table(statements, plain) else None
     *before, refused = statements[: failure.statement + 1]
     for reason in matching_reasons(failure.code, refused, statements):
         if len(plain.try_out(before).results) < len(before):
@@ -56,6 +60,15 @@ def find_reason(failure: Failure, statements: list[Json], plain: PlainSqlite) ->
         if reason != DROP_TABLE or drop_changes_other_table(failure, before, refused, plain):
             return reason
     return None
+
+
+def ends_with_hidden_table(statements: list[Json], plain: PlainSqlite) -> bool:
+    hidden = {
+        "sql": "SELECT 1 FROM temp.sqlite_schema t, main.sqlite_schema m WHERE t.name = m.name COLLATE NOCASE "
+        "AND t.type IN ('table', 'view') AND m.type IN ('table', 'view') AND t.name NOT LIKE 'sqlite%' LIMIT 1",
+        "expect_rows": 1,
+    }
+    return len(plain.try_out([*statements, hidden]).results) > len(statements)
 
 
 def drop_changes_other_table(failure: Failure, before: list[Json], drop: Json, plain: PlainSqlite) -> bool:

@@ -57,7 +57,10 @@ def temporary(draw: Draw, schema: Draft, row_statement: RowStatement) -> list[Js
     if kind == 3:
         statements.append(statement(create_index(draw, Draft({table.name: table}, schema.take_number))))
     statements += [change(draw, local, table) for _ in range(draw.number(1, 2) if table.writable else 0)]
-    return [*statements, *some_rows(draw, local, row_statement), statement(f"SELECT * FROM {table.sql} LIMIT 20")]
+    statements += [*some_rows(draw, local, row_statement), statement(f"SELECT * FROM {table.sql} LIMIT 20")]
+    if kind == 1 and not draw.one_in(5):
+        statements.append(statement(f"DROP TABLE temp.{table.sql}"))
+    return statements
 
 
 def savepoint(draw: Draw, schema: Draft, row_statement: RowStatement) -> list[Json]:

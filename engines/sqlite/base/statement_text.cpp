@@ -130,6 +130,11 @@ bool is_alter_table(std::string_view sql) {
   return equals(first_word(scanner), "ALTER");
 }
 
+bool is_savepoint(std::string_view sql) {
+  Scanner scanner(sql);
+  return equals(first_word(scanner), "SAVEPOINT");
+}
+
 bool is_vacuum(std::string_view sql) {
   Scanner scanner(sql);
   if (!equals(first_word(scanner), "VACUUM")) return false;

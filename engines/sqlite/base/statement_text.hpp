@@ -27,6 +27,7 @@ enum class StatementKind {
 StatementKind kind_of(std::string_view sql);
 
 bool is_alter_table(std::string_view sql);
+bool is_savepoint(std::string_view sql);
 // VACUUM of the main database, but not VACUUM INTO.
 bool is_vacuum(std::string_view sql);
 

@@ -120,8 +120,8 @@ int Authorizer::decide(const Action& action) {
     case SQLITE_PRAGMA: return decide_pragma(action);
     case SQLITE_TRANSACTION:
       return refuse(
-          "BEGIN, COMMIT and ROLLBACK are not allowed: a transaction is one request with its "
-          "statements.");
+          "BEGIN, COMMIT and ROLLBACK are not allowed here: a transaction is one request with its "
+          "statements. Only ROLLBACK TO a savepoint undoes some of them.");
     case SQLITE_SAVEPOINT:
       if (!is_cluster_object(action.second)) return change_session();
       return refuse("Names that begin with _cluster_ belong to the cluster.");
@@ -171,7 +171,7 @@ int Authorizer::decide_definition(const Action& action) {
   // this node alone.
   if (action.code == SQLITE_ANALYZE)
     return is_cluster_object(action.first) ? SQLITE_IGNORE : SQLITE_OK;
-  if (is_cluster_object(action.first) || is_cluster_object(action.second)) {
+  if (is_cluster_object(action.first) || (!writes && is_cluster_object(action.second))) {
     return refuse(
         "Objects named _cluster_... belong to the cluster; no statement may change them.");
   }

@@ -24,6 +24,14 @@ int setting(SQLite::Database& database, const std::string& name) {
   return database.execAndGet("PRAGMA main." + name).getInt();
 }
 
+// Whoever sends such a thing alone counts on it for the next transactions.
+std::unexpected<Error> would_be_lost(const std::string& what) {
+  return fail(ErrorCode::forbidden_sql,
+              what +
+                  " lasts until the end of its transaction. Send it in one transaction with the "
+                  "statements that need it.");
+}
+
 }  // namespace
 
 void SessionState::begin(const Transaction& transaction) {
@@ -43,6 +51,7 @@ void SessionState::enforce_references(bool enforces) {
 }
 
 Result<bool> SessionState::try_run(std::string_view sql, const SharedValue<Rights>& rights) {
+  if (is_alone_ && is_savepoint(sql)) return would_be_lost("A savepoint");
   const std::optional<Pragma> pragma = pragma_of(sql);
   const bool frees_pages = pragma && pragma->name == "incremental_vacuum";
   const bool sets_vacuum = pragma && pragma->name == "auto_vacuum" && pragma->value;
@@ -67,13 +76,7 @@ Result<bool> SessionState::try_set(const Pragma& pragma) {
       pragma.name != "recursive_triggers")
     return false;
   const bool value = is_on(pragma.value.value_or(""));
-  // Whoever sends it alone counts on it for the next transactions.
-  if (is_alone_ && !defers && value != is_references) {
-    return fail(ErrorCode::forbidden_sql,
-                "PRAGMA " + pragma.name +
-                    " lasts until the end of its transaction. Send it in one transaction or "
-                    "script with the statements that need it.");
-  }
+  if (is_alone_ && !defers && value != is_references) return would_be_lost("PRAGMA " + pragma.name);
   if (is_references) {
     enforce_references(wants_references_ = value);
   } else {
@@ -115,12 +118,31 @@ Result<void> SessionState::check_deferred() const {
                     .constraint = FailedConstraint{"foreign_key"}});
 }
 
+// A client that takes its transactions for one connection would go on with the table underneath.
+Result<void> SessionState::check_temporary() {
+  SQLite::Statement left(connection_.database(), "SELECT name, type FROM temp.sqlite_master");
+  while (left.executeStep()) {
+    const std::string name = left.getColumn(0).getString();
+    const std::string type = left.getColumn(1).getString();
+    if (type == "trigger" && is_alone_) return would_be_lost("A temporary trigger");
+    if ((type != "table" && type != "view") || is_sqlite_object(name.c_str()) ||
+        !find_table(connection_.handle(), name))
+      continue;
+    return fail(ErrorCode::forbidden_sql, "The temporary " + type + " " + name +
+                                              " ends with its transaction, and later "
+                                              "statements would use main." +
+                                              name + " instead. Drop it first, or rename it.");
+  }
+  return {};
+}
+
 Result<void> SessionState::finish() {
   SQLite::Database& database = connection_.database();
   if (has_ignored_references_) {
     if (auto checked = check_all_references(database); !checked) return checked;
   }
   if (!is_changed()) return {};
+  if (auto checked = check_temporary(); !checked) return checked;
   is_stale_ = true;
   // The next VACUUM would use a mode that was only asked for.
   if (has_set_auto_vacuum_)

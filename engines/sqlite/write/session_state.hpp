@@ -38,6 +38,7 @@ class SessionState {
   Result<bool> try_set(const Pragma& pragma);
   Result<void> set_auto_vacuum(const std::string& value);
   Result<void> vacuum();
+  Result<void> check_temporary();
   void enforce_references(bool enforces);
 
   Connection& connection_;

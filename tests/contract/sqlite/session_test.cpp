@@ -27,10 +27,10 @@ void make_family(TestEngine& engine) {
 
 TEST_CASE("sqlite: nothing of a session reaches the next transaction, whatever its fate") {
   const std::vector<std::string> changes{
-      "CREATE TEMP TABLE t (a)",
-      "CREATE TABLE temp.t (a)",
-      "CREATE TEMP VIEW t AS SELECT 1 AS a",
-      "CREATE VIRTUAL TABLE temp.t USING fts5 (a)",
+      "CREATE TEMP TABLE x (a)",
+      "CREATE TABLE temp.x (a)",
+      "CREATE TEMP VIEW x AS SELECT 1 AS a",
+      "CREATE VIRTUAL TABLE temp.x USING fts5 (a)",
       "CREATE TEMP TRIGGER g BEFORE INSERT ON t BEGIN SELECT RAISE(IGNORE); END",
       "CREATE TRIGGER temp.g BEFORE INSERT ON t BEGIN SELECT RAISE(IGNORE); END",
       "SAVEPOINT s",
@@ -75,6 +75,18 @@ TEST_CASE("sqlite: temporary tables and savepoints work within their transaction
   CHECK(engine.value("SELECT sum(a) FROM t") == integer(3));
   CHECK(engine.value("SELECT group_concat(a) FROM f('gone OR kept')") == text("kept"));
   CHECK(engine.failure("SELECT * FROM stage").code == ErrorCode::sql_error);
+}
+
+TEST_CASE("sqlite: what a client would count on after its transaction is refused") {
+  TestEngine engine("sqlite");
+  make_family(engine);
+  for (const char* sql : {"SAVEPOINT s", "CREATE TEMP TABLE C AS SELECT * FROM main.c",
+                          "CREATE TEMP TRIGGER g AFTER INSERT ON p BEGIN SELECT 1; END"})
+    CHECK(engine.failure(sql).code == ErrorCode::forbidden_sql);
+  CHECK(engine.failure(all_of({"CREATE TEMP VIEW c AS SELECT 1", "SELECT 1"})).code ==
+        ErrorCode::forbidden_sql);
+  CHECK(run(engine, {"CREATE TEMP TABLE c (a)", "DELETE FROM c", "DROP TABLE c",
+                     "SELECT count(*) FROM c"}) == one(3));
 }
 
 TEST_CASE("sqlite: foreign keys are switched where the statement stands") {
