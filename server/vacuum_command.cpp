@@ -7,7 +7,6 @@
 #include <future>
 #include <iostream>
 
-#include "server/client_command.hpp"
 #include "server/shell/progress.hpp"
 
 namespace quorate {

@@ -3,9 +3,7 @@
 
 #include <functional>
 
-namespace CLI {
-class App;
-}
+#include "server/client_command.hpp"
 
 namespace quorate {
 

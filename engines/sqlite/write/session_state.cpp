@@ -32,6 +32,12 @@ std::unexpected<Error> would_be_lost(const std::string& what) {
                   "statements that need it.");
 }
 
+std::unexpected<Error> would_uncover(const std::string& name) {
+  return fail(ErrorCode::forbidden_sql,
+              "temp." + name + " ends with its transaction, and later statements would use main." +
+                  name + " instead. Drop it first, or give it another name.");
+}
+
 }  // namespace
 
 void SessionState::begin(const Transaction& transaction) {
@@ -128,10 +134,7 @@ Result<void> SessionState::check_temporary() {
     if ((type != "table" && type != "view") || is_sqlite_object(name.c_str()) ||
         !find_table(connection_.handle(), name))
       continue;
-    return fail(ErrorCode::forbidden_sql, "The temporary " + type + " " + name +
-                                              " ends with its transaction, and later "
-                                              "statements would use main." +
-                                              name + " instead. Drop it first, or rename it.");
+    return would_uncover(name);
   }
   return {};
 }
