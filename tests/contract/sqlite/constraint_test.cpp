@@ -150,5 +150,21 @@ TEST_CASE("sqlite: a table can be rebuilt without losing the rows that refer to 
   CHECK(engine.value("SELECT count(*) FROM c") == integer(1));
 }
 
+TEST_CASE("sqlite: DROP TABLE is refused only if a row of another table would change") {
+  TestEngine engine("sqlite");
+  engine.apply(
+      {"CREATE TABLE p (a TEXT COLLATE NOCASE, b, PRIMARY KEY (b, a))",
+       "CREATE TABLE c (x, y, FOREIGN KEY (y, x) REFERENCES p ON DELETE CASCADE)",
+       "CREATE TABLE q (id INTEGER PRIMARY KEY)",
+       "CREATE TABLE d (q REFERENCES q (ID) ON DELETE SET NULL DEFERRABLE INITIALLY DEFERRED)",
+       "INSERT INTO p VALUES ('a', 1)", "INSERT INTO c VALUES (NULL, 1), ('A', 1)"});
+  CHECK(engine.failure("DROP TABLE p").code == ErrorCode::constraint_failed);
+  // A key with a NULL refers to nothing, and neither does one whose row is still missing.
+  engine.apply({"DELETE FROM c WHERE x = 'A'", "DROP TABLE p"});
+  engine.apply(Batch{transaction({statement("INSERT INTO d VALUES (7)"), statement("DROP TABLE q"),
+                                  statement("DROP TABLE d")})});
+  CHECK(engine.value("SELECT count(*) FROM c") == integer(1));
+}
+
 }  // namespace
 }  // namespace quorate::testing
