@@ -5,6 +5,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <filesystem>
 #include <memory>
+#include <set>
 #include <thread>
 
 #include "core/random_number.hpp"
@@ -25,6 +26,8 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kChunkBytes = 512UL * 1024;
 constexpr std::chrono::seconds kInstallTime{30};
+// For the other nodes, once the leader serves the content. One may lack the room for it.
+constexpr std::chrono::seconds kFollowTime{5};
 constexpr std::chrono::milliseconds kInstallPause{20};
 
 std::unexpected<Error> busy(const char* what) {
@@ -178,6 +181,37 @@ boost::asio::awaitable<void> wait_for_content(const Services& services, std::uin
   }
 }
 
+// Returns the data nodes that run and have applied `index`, as the leader sees them.
+boost::asio::awaitable<std::set<std::string>> nodes_at(const Services& services,
+                                                       std::uint64_t index) {
+  const Deadline deadline = deadline_after(kFollowTime);
+  auto start = [&](Database::Callback<ClusterStatus> done) {
+    services.database.status({.deadline = deadline}, std::move(done));
+  };
+  const Result<ClusterStatus> status =
+      co_await await_result<ClusterStatus>(deadline, std::move(start));
+  std::set<std::string> ids;
+  if (!status) co_return ids;
+  for (const NodeStatus& node : status->nodes) {
+    if (node.role != "witness" && node.state == "running" && node.applied_index >= index)
+      ids.insert(node.id);
+  }
+  co_return ids;
+}
+
+// Each node restarts to put the content in place. The client's next request may need all of them.
+boost::asio::awaitable<void> wait_for_nodes(const Services& services,
+                                            const std::set<std::string>& ids, std::uint64_t index) {
+  const Deadline deadline = deadline_after(kFollowTime);
+  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  while (std::chrono::steady_clock::now() < deadline) {
+    const std::set<std::string> ready = co_await nodes_at(services, index);
+    if (std::ranges::includes(ready, ids)) break;
+    pause.expires_after(kInstallPause);
+    co_await pause.async_wait(boost::asio::use_awaitable);
+  }
+}
+
 }  // namespace
 
 HandlerResult get_backup(const Services& services, const HttpRequest& request) {
@@ -234,6 +268,7 @@ HandlerResult post_restore(const Services& services, const HttpRequest& request)
   Result<std::shared_ptr<RestoreUpload>> base = co_await receive_base(services, request);
   if (!base) co_return fail(base);
   const std::uint64_t bytes = (*base)->received();
+  const std::set<std::string> running = co_await nodes_at(services, 0);
   const Result<std::uint64_t> index = co_await send_base(services, request, std::move(*base));
   if (!index) {
     if (index.error().outcome == Outcome::not_applied) {
@@ -243,6 +278,7 @@ HandlerResult post_restore(const Services& services, const HttpRequest& request)
     co_return fail(index);
   }
   co_await wait_for_content(services, *index);
+  co_await wait_for_nodes(services, running, *index);
   co_return HttpResponse{.index = *index,
                          .body = to_text(JsonTree{{"index", *index}, {"bytes", bytes}})};
 }

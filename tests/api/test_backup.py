@@ -112,6 +112,15 @@ def test_a_restored_backup_is_everything_there_is_on_all_nodes(own, tmp_path):
     assert own.verify()["equal"]
 
 
+def test_all_nodes_serve_again_when_a_restore_is_answered(own, tmp_path):
+    own.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY)")
+    backup(own, tmp_path / "backup.db")
+    for _ in range(15):
+        own.wait_caught_up()
+        assert restore(own, (tmp_path / "backup.db").read_bytes()).status_code == 200
+        assert own.verify()["differences"] == []
+
+
 def test_any_sqlite_database_can_be_restored_also_in_many_pieces(own, tmp_path):
     data = make_database(tmp_path / "brought.db", rows=3000)
     assert len(data) > 3_000_000
