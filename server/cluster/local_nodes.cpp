@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "server/cluster/local_nodes_impl.hpp"
 
@@ -12,6 +13,9 @@ namespace {
 constexpr std::int64_t kLogUs = 100'000;
 // Equal failures within this time are logged together.
 constexpr std::chrono::minutes kFailureTime{1};
+// How long a stop waits for databases that lack committed entries. The log keeps them anyway.
+constexpr std::chrono::seconds kApplyTime{2};
+constexpr std::chrono::milliseconds kApplyPause{2};
 
 // Logs a call served for another process: as a debug line, or as a warning if this side failed. A
 // stream of transactions may fail thousands of times for the same reason.
@@ -159,6 +163,24 @@ void LocalNodes::Impl::stop_node(const std::string& id, const std::string& state
   if (has_database) note_closed(node_config(id));
 }
 
+// A write is answered before the databases have it, and people copy those after a stop.
+void LocalNodes::Impl::wait_until_applied() {
+  const auto deadline = std::chrono::steady_clock::now() + kApplyTime;
+  std::unique_lock lock(mutex);
+  Index commit = 0;
+  for (const auto& [id, runtime] : runtimes) {
+    if (runtime.node) commit = std::max(commit, runtime.node->consensus_view().commit);
+  }
+  const auto is_behind = [commit](const auto& each) {
+    return each.second.node && each.second.node->applied_index() < commit;
+  };
+  while (std::ranges::any_of(runtimes, is_behind) && std::chrono::steady_clock::now() < deadline) {
+    lock.unlock();
+    std::this_thread::sleep_for(kApplyPause);
+    lock.lock();
+  }
+}
+
 // Stops all nodes at once, so that none is elected leader in the meantime and appends entries that
 // the others lack.
 void LocalNodes::Impl::stop_all() {
@@ -244,6 +266,7 @@ bool LocalNodes::stop(std::chrono::milliseconds grace) {
     if (impl_->stopped) return true;
   }
   const bool drained = impl_->coordinator->drain(std::chrono::steady_clock::now() + grace);
+  impl_->wait_until_applied();
   impl_->stop_all();
   impl_->executor.stop();
   return drained;

@@ -67,6 +67,7 @@ struct LocalNodes::Impl {
   Result<Runtime> open_data_node(const NodeConfig& node, NodeFiles files);
   Result<Runtime> open_witness(const NodeConfig& node, NodeFiles files);
   void stop_node(const std::string& id, const std::string& state, const std::string& detail);
+  void wait_until_applied();
   void stop_all();
   void replace(const NodeId& id, NodeState state, const Error& why);
   bool is_stuck(const std::string& id, const std::string& why);

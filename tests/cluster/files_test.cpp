@@ -57,6 +57,20 @@ TEST_CASE("an existing SQLite database becomes everybody's content") {
   require_equal(*cluster);
 }
 
+TEST_CASE("after a stop, each database file has the last write that was answered") {
+  const TemporaryDirectory directory;
+  const ClusterConfig config = config_in(directory);
+  for (int i = 0; i < 10; ++i) {
+    const std::string table = "t" + std::to_string(i);
+    auto cluster = open_cluster(config);
+    wait_until_caught_up(*cluster);
+    REQUIRE(write(*cluster, {"CREATE TABLE " + table + " (id INTEGER PRIMARY KEY)"}));
+    cluster.reset();
+    for (const NodeConfig& node : config.nodes)
+      CHECK(SQLite::Database(node.database, SQLite::OPEN_READWRITE).tableExists(table));
+  }
+}
+
 TEST_CASE("a backup with content of its own is refused, and stays as it was") {
   const TemporaryDirectory directory;
   const ClusterConfig config = config_in(directory);
