@@ -52,6 +52,7 @@ add_library(quorate_core STATIC
   node/held_batch.cpp
   node/log_applier.cpp
   node/log_replay.cpp
+  node/log_room.cpp
   node/membership_manager.cpp
   node/index_repair.cpp
   node/last_copy.cpp

@@ -9,9 +9,6 @@ namespace {
 
 // With this many events queued, messages from other nodes are dropped.
 constexpr std::size_t kMaxWaiting = 100'000;
-// So few entries are accepted even if those before them may not find room to be applied. They may
-// begin a term, or delete rows.
-constexpr std::size_t kFewBytes = 64UL * 1024;
 
 }  // namespace
 
@@ -19,7 +16,8 @@ ConsensusDriver::ConsensusDriver(Options options, StoredLog stored)
     : options_(std::move(options)),
       raft_(options_.raft, std::move(stored), options_.log, options_.applied),
       applied_(options_.applied),
-      delivered_(options_.applied) {}
+      delivered_(options_.applied),
+      room_(options_.log) {}
 
 void ConsensusDriver::start() {
   options_.executor.post([this] { run(); });
@@ -158,36 +156,15 @@ void ConsensusDriver::step(std::span<const Event> events) {
   }
 }
 
-// A follower keeps running and serving when its disk has no room for the leader's entries. It
-// replies as if to a heartbeat that compares only committed entries. This closes the leader's
-// window, and nothing is sent again until there is room: only then does the leader hear that
-// entries are missing.
 Result<void> ConsensusDriver::keep_within_disk(std::vector<Event>& events) {
-  std::size_t taken = 0;
+  forget_applied();
+  room_.begin_write(raft_.log().last_index(), outstanding_bytes_);
   for (Event& event : events) {
     auto* const received = std::get_if<Received>(&event);
     auto* const request =
         received == nullptr ? nullptr : std::get_if<AppendRequest>(&received->message.body);
     if (request == nullptr) continue;
-    std::size_t bytes = 0;
-    for (const Entry& entry : request->entries) bytes += entry.bytes();
-    if (refused_bytes_ != 0 && request->previous.index > raft_.log().last_index())
-      bytes = std::max(bytes, refused_bytes_);
-    if (bytes == 0) continue;
-    // Logging is faster than applying, and would take the room that applying needs.
-    forget_applied();
-    const std::size_t unapplied = bytes <= kFewBytes ? 0 : outstanding_bytes_;
-    Result<void> allocated = options_.log.allocate(taken + bytes, unapplied);
-    if (allocated) {
-      taken += bytes;
-      refused_bytes_ = 0;
-      continue;
-    }
-    if (allocated.error().code != ErrorCode::disk_full) return allocated;
-    refused_bytes_ = bytes;
-    const Index committed = raft_.commit_index();
-    request->previous = {.index = committed, .term = raft_.log().term_at(committed)};
-    request->entries.clear();
+    if (auto fitted = room_.fit(*request); !fitted) return fitted;
   }
   return {};
 }
@@ -306,7 +283,7 @@ void ConsensusDriver::publish() {
              .membership = membership,
              .membership_index = raft_.log().membership_index(),
              .log_bytes = options_.log.bytes(),
-             .refuses_entries = refused_bytes_ != 0,
+             .refuses_entries = room_.refuses_entries(),
              .peers = raft_.peers()};
   }
   term_start_ = raft_.term_start();

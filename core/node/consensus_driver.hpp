@@ -15,6 +15,7 @@
 
 #include "core/consensus/raft.hpp"
 #include "core/executor.hpp"
+#include "core/node/log_room.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {
@@ -201,8 +202,7 @@ class ConsensusDriver {
   Leadership reported_;
   // 0 if no timer is armed.
   TimeUs timer_armed_for_ = 0;
-  // Size of the entries that the disk had no room for; 0 if there are none.
-  std::size_t refused_bytes_ = 0;
+  LogRoom room_;
 };
 
 }  // namespace quorate

@@ -2,7 +2,7 @@
 // frees space that it uses only for speed. As leader, it then accepts transactions that need no
 // more space than the content takes now, one at a time, so that rows can still be changed and
 // deleted. As follower, it reports its full disk and accepts no entries that do not fit
-// (ConsensusDriver::keep_within_disk()).
+// (LogRoom).
 //
 // Threads: the writer thread.
 #pragma once

@@ -13,6 +13,8 @@ class RecordingEnvironment final : public LogStore, public Transport, public Con
  public:
   explicit RecordingEnvironment(MemoryLog log) : log_(std::move(log)) {}
   std::vector<std::string> deeds;
+  std::size_t room_bytes = SIZE_MAX;
+  AppendReply last_reply;
 
   Result<StoredLog> load() override { return log_.load(); }
   Result<void> write(const LogWrite& change) override {
@@ -23,11 +25,18 @@ class RecordingEnvironment final : public LogStore, public Transport, public Con
   Result<std::vector<Entry>> read(Index first, Index last, std::size_t max_bytes) override {
     return log_.read(first, last, max_bytes);
   }
+  Result<void> allocate(std::size_t bytes, std::size_t) override {
+    if (bytes > room_bytes) return fail(ErrorCode::disk_full, "no room");
+    return {};
+  }
   Result<void> compact(Position, const Membership&) override { return {}; }
   Result<void> install(Position, const Membership&) override { return {}; }
   std::uint64_t bytes() override { return 0; }
 
-  void send(Message) override { deeds.emplace_back("answer"); }
+  void send(Message message) override {
+    deeds.emplace_back("answer");
+    last_reply = std::get<AppendReply>(std::get<RaftBody>(message.body));
+  }
   bool is_reachable(const NodeId&) const override { return true; }
 
   void on_committed(Committed committed) override {
@@ -69,6 +78,41 @@ TEST_CASE("what is decided is delivered before the next entries are waited for o
           .term = 1, .previous = {.index = 1, .term = 1}, .entries = {entry(2)}, .commit = 2});
   executor.run();
   CHECK(around.deeds == std::vector<std::string>{"deliver 1", "write 2", "answer", "deliver 2"});
+}
+
+TEST_CASE("a follower commits the entries before one that it has no room for") {
+  RecordingEnvironment around(log_with({"a", "b", "c"}));
+  around.room_bytes = 1'000;
+  ManualExecutor executor;
+  ConsensusDriver driver({.raft = {.id = "b"},
+                          .executor = executor,
+                          .transport = around,
+                          .log = around,
+                          .listener = around},
+                         around.load().value());
+  driver.start();
+  const auto reply_to = [&](AppendRequest request) {
+    driver.receive("a", 0, std::move(request));
+    executor.run();
+    return around.last_reply;
+  };
+  Entry large = entry(3);
+  large.payload = std::make_shared<const std::string>(2'000, 'x');
+  CHECK(reply_to({.term = 1, .entries = {entry(1), entry(2), large, entry(4)}}).match == 2);
+  const AppendRequest heartbeat{.term = 1, .previous = {.index = 4, .term = 1}, .commit = 2};
+  CHECK(reply_to(heartbeat).success);
+  CHECK(driver.view().commit == 2);
+  CHECK(driver.view().refuses_entries);
+
+  SUBCASE("and asks for the rest once there is room") {
+    around.room_bytes = SIZE_MAX;
+    CHECK_FALSE(reply_to(heartbeat).success);
+  }
+  SUBCASE("and tells a new leader where its log ends") {
+    CHECK_FALSE(reply_to({.term = 2, .previous = {.index = 4, .term = 1}}).success);
+  }
+  CHECK(around.last_reply.hint.index == 2);
+  CHECK_FALSE(driver.view().refuses_entries);
 }
 
 }  // namespace quorate
