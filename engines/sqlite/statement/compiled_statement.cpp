@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
@@ -96,6 +97,24 @@ bool is_table(sqlite3* database, const std::string& name) {
                                        nullptr, nullptr, nullptr) == SQLITE_OK;
 }
 
+// Whether it may run integrity_check or quick_check, as a PRAGMA or through a view.
+bool may_check_integrity(const std::string& sql, const StatementReach& reach) {
+  const auto names_check = [](const std::string& text) {
+    return lower_case(text).contains("_check");
+  };
+  return reach.reads_schema && (names_check(sql) || std::ranges::any_of(reach.reads, names_check));
+}
+
+// FTS5 notices what other connections have written only when it opens a cursor. Its integrity
+// check opens none, and would report damage. It reports whatever fails here.
+void refresh_full_text(sqlite3* database) {
+  for (const ListedTable& table : list_tables(database)) {
+    if (table.type != "shadow" || !lower_case(table.name).ends_with("_idx")) continue;
+    const std::string read = "SELECT 1 FROM main." + quoted(table.owner) + " WHERE rowid = 0";
+    sqlite3_exec(database, read.c_str(), nullptr, nullptr, nullptr);
+  }
+}
+
 }  // namespace
 
 void CompiledStatement::Finalize::operator()(sqlite3_stmt* statement) const {
@@ -159,6 +178,7 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
   statement.placeholders_ = std::move(*placeholders);
   statement.longest_value_ = longest_value(statement.memory_bytes(), sql.size());
   statement.reach_ = connection.authorizer().reach();
+  statement.may_check_integrity_ = may_check_integrity(sql, statement.reach_);
   // Views, common table expressions and table-valued functions have no rights of their own.
   std::erase_if(statement.reach_.reads,
                 [&](const std::string& table) { return !is_table(connection.handle(), table); });
@@ -239,6 +259,13 @@ void CompiledStatement::rewind() {
 }
 
 Result<bool> CompiledStatement::step(Connection& connection) {
+  if (may_check_integrity_ && sqlite3_stmt_busy(handle_.get()) == 0) {
+    const Result<void> refreshed = guarded([&]() -> Result<void> {
+      refresh_full_text(connection.handle());
+      return {};
+    });
+    if (!refreshed) return fail(refreshed);
+  }
   const Authorizer::ClientScope scope(connection.authorizer());
   const RequestGuard::Scope counted(connection.guard());
   const int code = sqlite3_step(handle_.get());

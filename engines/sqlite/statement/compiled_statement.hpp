@@ -98,6 +98,7 @@ class CompiledStatement {
   std::string drops_;
   bool changes_view_ = false;
   bool uses_patterns_ = false;
+  bool may_check_integrity_ = false;
   int longest_value_ = 0;
   // The connection's own limit on the length of values, which finish() restores.
   int former_limit_ = 0;

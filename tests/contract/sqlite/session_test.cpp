@@ -171,5 +171,23 @@ TEST_CASE("sqlite: auto_vacuum can be switched, and incremental_vacuum frees pag
   CHECK(engine.value("PRAGMA integrity_check") == text("ok"));
 }
 
+TEST_CASE("sqlite: a connection that is used again finds no damage in a full-text table") {
+  TestEngine engine("sqlite");
+  engine.apply({"CREATE VIRTUAL TABLE f USING fts5(a)",
+                "CREATE VIEW verdict AS SELECT * FROM pragma_quick_check"});
+  const auto reader = expect_value(engine->open_reader());
+  for (const char* check : {"PRAGMA integrity_check", "PRAGMA Quick_Check(f)",
+                            "SELECT * FROM pragma_integrity_check", "SELECT * FROM verdict"}) {
+    for (int i = 0; i < 3; ++i) {
+      INFO(check);
+      engine.apply({"INSERT INTO f VALUES (hex(randomblob(8)))"});
+      const std::vector<Row> ok{{text("ok")}};
+      CHECK(expect_value(reader->query({.sql = check, .parameters = {}})).rows == ok);
+      engine.lead_with_follower();
+      CHECK(engine.apply({check}).transactions[0]->statements[0].rows == ok);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace quorate::testing
