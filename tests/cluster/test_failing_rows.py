@@ -17,6 +17,7 @@ def test_deletions_that_are_rolled_back_among_other_writes(make_cluster):
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         assert list(pool.map(write, range(400))) == [200, 422] * 200
     cluster.check_equal()
+    assert [node.name for node in cluster if "quarantined" in node.log()] == []
     leader.kill()
     survivor = cluster.others(leader)[0]
     cluster.wait_writable(survivor, "DELETE FROM ev WHERE id = 2")
