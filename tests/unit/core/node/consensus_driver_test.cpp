@@ -51,22 +51,28 @@ class RecordingEnvironment final : public LogStore, public Transport, public Con
   MemoryLog log_;
 };
 
+struct StartedFollower {
+  StartedFollower() { driver.start(); }
+
+  RecordingEnvironment around{log_with({"a", "b", "c"})};
+  ManualExecutor executor;
+  ConsensusDriver driver{{.raft = {.id = "b"},
+                          .executor = executor,
+                          .transport = around,
+                          .log = around,
+                          .listener = around},
+                         around.load().value()};
+};
+
 Entry entry(Index index) {
   return {.index = index, .term = 1, .payload = nothing()};
 }
 
 }  // namespace
 
-TEST_CASE("what is decided is delivered before the next entries are waited for on the disk") {
-  RecordingEnvironment around(log_with({"a", "b", "c"}));
-  ManualExecutor executor;
-  ConsensusDriver driver({.raft = {.id = "b"},
-                          .executor = executor,
-                          .transport = around,
-                          .log = around,
-                          .listener = around},
-                         around.load().value());
-  driver.start();
+TEST_CASE_FIXTURE(
+    StartedFollower,
+    "what is decided is delivered before the next entries are waited for on the disk") {
   driver.receive("a", 0, AppendRequest{.term = 1, .entries = {entry(1)}});
   executor.run();
   CHECK(around.deeds == std::vector<std::string>{"write 1", "answer"});
@@ -80,17 +86,9 @@ TEST_CASE("what is decided is delivered before the next entries are waited for o
   CHECK(around.deeds == std::vector<std::string>{"deliver 1", "write 2", "answer", "deliver 2"});
 }
 
-TEST_CASE("a follower commits the entries before one that it has no room for") {
-  RecordingEnvironment around(log_with({"a", "b", "c"}));
+TEST_CASE_FIXTURE(StartedFollower,
+                  "a follower commits the entries before one that it has no room for") {
   around.room_bytes = 1'000;
-  ManualExecutor executor;
-  ConsensusDriver driver({.raft = {.id = "b"},
-                          .executor = executor,
-                          .transport = around,
-                          .log = around,
-                          .listener = around},
-                         around.load().value());
-  driver.start();
   const auto reply_to = [&](AppendRequest request) {
     driver.receive("a", 0, std::move(request));
     executor.run();
