@@ -7,7 +7,8 @@
 namespace quorate::testing {
 namespace {
 
-std::int64_t instructions = 0;
+// The thread that runs checkpoints opens its connection whenever it gets its turn.
+thread_local std::int64_t instructions = 0;
 
 int count_on(sqlite3* database, char** /*error*/, const sqlite3_api_routines* /*api*/) {
   const auto add = [](unsigned, void*, void* statement, void*) {
