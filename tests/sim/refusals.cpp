@@ -34,8 +34,21 @@ std::int64_t World::register_version(std::int64_t id) {
 
 void World::check_refusal(const Write& write, std::int64_t version_before, const Error& error) {
   if (error.code != ErrorCode::version_conflict || !write.expected) return;
+  if (write.expected->second != version_before) return;
+  Index committed = 0;
+  for (const auto& host : hosts_) {
+    if (is_up(*host)) committed = std::max(committed, host->view().commit);
+  }
+  check_refusal_at(write, committed);
+}
+
+// A leader that fails to apply a committed entry still answers for it. The verdict then waits until
+// another node shows what the entry did.
+void World::check_refusal_at(const Write& write, Index committed) {
   const auto [id, version] = *write.expected;
-  if (version != version_before || version != register_version(id)) return;
+  if (version != register_version(id)) return;
+  if (decided_.size() <= committed)
+    return later(1'000, [this, &write, committed] { check_refusal_at(write, committed); });
   // The saboteur's wrong row may be this register.
   const auto is_damaged = [&](const auto& host) {
     return version_on(*host->disk, write.expected->first) == kDamaged;

@@ -63,6 +63,7 @@ void World::pause_one() {
   const std::int64_t until = scheduler_.now_us() + scheduler_.random.between(10'000, 2 * kSecond);
   host.consensus->block_until(until);
   if (host.writer) host.writer->block_until(until);
+  paused_until_us_ = std::max(paused_until_us_, until);
   trace(host.config.id + " is paused");
 }
 

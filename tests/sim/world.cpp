@@ -218,8 +218,9 @@ void World::on_down(const NodeId& id, NodeState state, const Error& why) {
     if (host.config.id != id || std::exchange(host.crash_scheduled, true)) continue;
     trace(id + " down: " + why.message);
     check_fit(id, why.message);
-    // A node takes a moment to report what has failed before.
-    const bool is_calm = !disturbs_ && scheduler_.now_us() - calm_since_us_ > kSecond / 10;
+    // A node takes a moment to report what has failed before, and cannot while it is paused.
+    const std::int64_t since_us = std::max(calm_since_us_, paused_until_us_);
+    const bool is_calm = !disturbs_ && scheduler_.now_us() - since_us > kSecond / 10;
     if (is_calm && state == NodeState::failed)
       throw Violation(id + " fails although all is calm: " + why.message);
     if (why.code == ErrorCode::disk_full && why.message.starts_with("the log"))

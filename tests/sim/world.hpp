@@ -187,6 +187,7 @@ class World {
 
   // refusals.cpp
   std::int64_t register_version(std::int64_t id);
+  void check_refusal_at(const Write& write, Index committed);
   void check_refusal(const Write& write, std::int64_t version_before, const Error& error);
   void question(Host& former);
   void question_again(Host& former);
@@ -299,6 +300,8 @@ class World {
   bool disturbs_ = false;
   // Since when nothing disturbs any more.
   std::int64_t calm_since_us_ = 0;
+  // When the last pause of a node ends.
+  std::int64_t paused_until_us_ = 0;
   bool has_corrupted_ = false;
   bool clients_run_ = false;
   int slow_disk_per_thousand_ = 0;
