@@ -2,8 +2,8 @@
 
 #include "config/setting_makers.hpp"
 #include "config/setting_values.hpp"
+#include "core/data/transaction_limit.hpp"
 #include "core/storage/replicated_engine.hpp"
-#include "core/transaction_limit.hpp"
 
 namespace quorate {
 namespace {

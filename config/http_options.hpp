@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/usable_cores.hpp"
+#include "core/runtime/usable_cores.hpp"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "config/http_options.hpp"
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 
 namespace quorate {
 

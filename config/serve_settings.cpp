@@ -8,9 +8,9 @@
 #include "config/log_settings.hpp"
 #include "config/setting_makers.hpp"
 #include "config/setting_values.hpp"
-#include "core/membership.hpp"
+#include "core/cluster/membership.hpp"
+#include "core/data/transaction_limit.hpp"
 #include "core/storage/replicated_engine.hpp"
-#include "core/transaction_limit.hpp"
 
 namespace quorate {
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "config/setting_values.hpp"
-#include "core/transaction_limit.hpp"
+#include "core/data/transaction_limit.hpp"
 
 namespace quorate {
 namespace {

@@ -1,23 +1,6 @@
 add_library(quorate_core STATIC
-  accounts.cpp
-  changes.cpp
-  consistency_mode.cpp
-  digest.cpp
-  error.cpp
-  maintenance.cpp
-  membership.cpp
-  parameter_rows.cpp
-  repeated_events.cpp
-  request_context.cpp
-  spans.cpp
-  sql_gaps.cpp
-  statement_times.cpp
-  table_description.cpp
-  thread_executor.cpp
-  transaction.cpp
-  value_bytes.cpp
-  usable_cores.cpp
-  version.cpp
+  cluster/accounts.cpp
+  cluster/membership.cpp
   consensus/message_bounds.cpp
   consensus/raft.cpp
   consensus/raft_election.cpp
@@ -33,7 +16,14 @@ add_library(quorate_core STATIC
   coordinator/shared_database_reads.cpp
   coordinator/shared_database_work.cpp
   coordinator/write_sequences.cpp
-  growing_pool.cpp
+  data/changes.cpp
+  data/consistency_mode.cpp
+  data/maintenance.cpp
+  data/parameter_rows.cpp
+  data/request_context.cpp
+  data/table_description.cpp
+  data/transaction.cpp
+  data/value_bytes.cpp
   node/base_sender.cpp
   node/batch_decider.cpp
   node/batch_runner.cpp
@@ -48,16 +38,16 @@ add_library(quorate_core STATIC
   node/db_node.cpp
   node/db_node_opening.cpp
   node/format_switch.cpp
-  node/outcome_lookup.cpp
   node/held_batch.cpp
+  node/index_repair.cpp
+  node/last_copy.cpp
   node/log_applier.cpp
   node/log_replay.cpp
   node/log_room.cpp
   node/membership_manager.cpp
-  node/index_repair.cpp
-  node/last_copy.cpp
-  node/node_context.cpp
   node/node.cpp
+  node/node_context.cpp
+  node/outcome_lookup.cpp
   node/pending_writes.cpp
   node/prepare_round.cpp
   node/query_stream.cpp
@@ -73,9 +63,13 @@ add_library(quorate_core STATIC
   node/write_limits.cpp
   node/write_pipeline.cpp
   node/write_responder.cpp
+  runtime/growing_pool.cpp
+  runtime/thread_executor.cpp
+  runtime/usable_cores.cpp
+  sql/sql_gaps.cpp
+  storage/directory_lock.cpp
   storage/file.cpp
   storage/file_log_store.cpp
-  storage/directory_lock.cpp
   storage/log_epoch.cpp
   storage/log_rescue.cpp
   storage/log_segments.cpp
@@ -84,13 +78,19 @@ add_library(quorate_core STATIC
   storage/snapshot_files.cpp
   storage/space_reserve.cpp
   storage/system_disk.cpp
+  telemetry/repeated_events.cpp
+  telemetry/spans.cpp
+  telemetry/statement_times.cpp
+  util/digest.cpp
+  util/error.cpp
+  util/version.cpp
   wire/batch_codec.cpp
-  wire/outcome_codec.cpp
   wire/chunk_blocks.cpp
   wire/chunk_compression.cpp
+  wire/outcome_codec.cpp
   wire/result_codec.cpp
   wire/transaction_codec.cpp
   wire/wire_codec.cpp
 )
-set_source_files_properties(version.cpp PROPERTIES COMPILE_DEFINITIONS QUORATE_VERSION="${PROJECT_VERSION}")
+set_source_files_properties(util/version.cpp PROPERTIES COMPILE_DEFINITIONS QUORATE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(quorate_core PUBLIC Threads::Threads PRIVATE PkgConfig::XXHASH PkgConfig::ZSTD)

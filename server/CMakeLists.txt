@@ -1,7 +1,7 @@
 # openapi.yaml becomes a part of the binary, so that a server describes exactly itself.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/openapi.yaml)
 file(READ ${PROJECT_SOURCE_DIR}/openapi.yaml QUORATE_OPENAPI_TEXT)
-configure_file(api/openapi_text.cpp.in openapi_text.cpp @ONLY)
+configure_file(api/pages/openapi_text.cpp.in openapi_text.cpp @ONLY)
 # It is longer than every compiler must take a literal to be (64 KiB); clang takes it.
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
 
@@ -18,7 +18,7 @@ file(APPEND ${REDOC}/redoc.js "${REDOC_SCRIPT}")
 set(QUORATE_DOCS_SCRIPT ${REDOC}/redoc.js.gz)
 file(ARCHIVE_CREATE OUTPUT ${QUORATE_DOCS_SCRIPT} PATHS ${REDOC}/redoc.js FORMAT raw COMPRESSION GZip
      COMPRESSION_LEVEL 9)
-configure_file(api/docs_script.cpp.in docs_script.cpp @ONLY)
+configure_file(api/pages/docs_script.cpp.in docs_script.cpp @ONLY)
 
 add_subdirectory(console)
 
@@ -33,24 +33,6 @@ add_library(quorate_legacy STATIC
 target_link_libraries(quorate_legacy PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH)
 
 add_library(quorate_server STATIC
-  access_options.cpp
-  account_commands.cpp
-  api_client.cpp
-  certs_command.cpp
-  client_command.cpp
-  cli.cpp
-  config_command.cpp
-  logging.cpp
-  demo_command.cpp
-  health_command.cpp
-  migrate_command.cpp
-  vacuum_command.cpp
-  migration_markers.cpp
-  migration_names.cpp
-  migration_sections.cpp
-  recover_command.cpp
-  serve_command.cpp
-  spare_memory.cpp
   access/audit_log.cpp
   access/audit_notes.cpp
   access/authenticator.cpp
@@ -61,44 +43,42 @@ add_library(quorate_server STATIC
   access/password_checker.cpp
   access/secrets.cpp
   access/user_quota.cpp
-  api/api.cpp
-  api/cluster_json.cpp
-  api/handle_accounts.cpp
-  api/handle_backup.cpp
-  api/handle_cluster.cpp
-  api/handle_console.cpp
-  api/handle_docs.cpp
-  api/handle_health.cpp
-  api/handle_ingest.cpp
-  api/handle_interactive.cpp
-  api/handle_metrics.cpp
-  api/handle_query.cpp
-  api/handle_transactions.cpp
+  api/admin/cluster_json.cpp
+  api/admin/handle_accounts.cpp
+  api/admin/handle_backup.cpp
+  api/admin/handle_cluster.cpp
+  api/admin/handle_health.cpp
+  api/admin/handle_metrics.cpp
+  api/admin/handle_vacuum.cpp
   api/handler_tools.cpp
   api/http_metrics.cpp
   api/idempotency.cpp
-  api/ingest.cpp
-  api/ingest_options.cpp
-  api/ingest_reader.cpp
-  http/overdue_results.cpp
+  api/ingest/handle_ingest.cpp
+  api/ingest/ingest.cpp
+  api/ingest/ingest_options.cpp
+  api/ingest/ingest_reader.cpp
   api/line_reader.cpp
-  api/open_transaction.cpp
-  api/query_json.cpp
-  api/request_log.cpp
-  api/request_span.cpp
-  api/result_body.cpp
-  api/result_format.cpp
+  api/pages/handle_console.cpp
+  api/pages/handle_docs.cpp
+  api/query/handle_query.cpp
+  api/query/query_json.cpp
+  api/query/result_body.cpp
+  api/query/result_format.cpp
   api/router.cpp
-  api/routes.cpp
-  api/handle_script.cpp
-  api/handle_vacuum.cpp
   api/sql_words.cpp
-  api/trace_exporter.cpp
-  api/transaction_json.cpp
-  api/transaction_stream.cpp
+  api/transactions/handle_interactive.cpp
+  api/transactions/handle_script.cpp
+  api/transactions/handle_transactions.cpp
+  api/transactions/open_transaction.cpp
+  api/transactions/transaction_json.cpp
+  api/transactions/transaction_stream.cpp
+  app/access_options.cpp
+  app/api.cpp
+  app/request_log.cpp
+  app/request_span.cpp
+  app/routes.cpp
+  app/spare_memory.cpp
   backup/backup_catalog.cpp
-  backup/backup_commands.cpp
-  backup/backup_history.cpp
   backup/backup_keeper.cpp
   backup/backup_restore.cpp
   backup/backup_store.cpp
@@ -107,6 +87,22 @@ add_library(quorate_server STATIC
   backup/directory_store.cpp
   backup/restore_upload.cpp
   backup/s3_store.cpp
+  cli/account_commands.cpp
+  cli/backup_commands.cpp
+  cli/backup_history.cpp
+  cli/certs_command.cpp
+  cli/cli.cpp
+  cli/config_command.cpp
+  cli/demo_command.cpp
+  cli/health_command.cpp
+  cli/help_files.cpp
+  cli/migrate_command.cpp
+  cli/recover_command.cpp
+  cli/serve_command.cpp
+  cli/sql_command.cpp
+  cli/vacuum_command.cpp
+  client/api_client.cpp
+  client/client_command.cpp
   cluster/cluster_files.cpp
   cluster/cluster_joining.cpp
   cluster/cluster_log.cpp
@@ -114,12 +110,12 @@ add_library(quorate_server STATIC
   cluster/copy_report.cpp
   cluster/embedded_cluster.cpp
   cluster/embedded_files.cpp
-  cluster/local_nodes.cpp
-  cluster/restarted_nodes.cpp
   cluster/file_access.cpp
   cluster/local_copy.cpp
+  cluster/local_nodes.cpp
   cluster/member_endpoint.cpp
   cluster/recovery.cpp
+  cluster/restarted_nodes.cpp
   cluster/shared_cluster.cpp
   cluster/shared_witness.cpp
   http/accepted_media.cpp
@@ -130,6 +126,7 @@ add_library(quorate_server STATIC
   http/http_fetch.cpp
   http/http_message.cpp
   http/http_server.cpp
+  http/overdue_results.cpp
   http/problem.cpp
   http/problem_kinds.cpp
   http/request_id.cpp
@@ -140,31 +137,34 @@ add_library(quorate_server STATIC
   http/session_output.cpp
   http/session_web_socket.cpp
   json/base64.cpp
+  json/json_pointer.cpp
   json/json_reader.cpp
   json/json_writer.cpp
   json/parameter_rows_json.cpp
   json/parameters_json.cpp
-  json/json_pointer.cpp
   json/request_fields.cpp
   json/rows_json.cpp
   json/utf8.cpp
   legacy/former_node.cpp
   legacy/log_agreement.cpp
   legacy/sql_log_upgrade.cpp
-  peer/peer_connection.cpp
-  peer/peer_dialer.cpp
-  peer/peer_table.cpp
-  peer/peer_endpoint.cpp
-  peer/peer_frame.cpp
-  peer/peer_handshake.cpp
-  peer/peer_listener.cpp
-  peer/peer_send_queue.cpp
   libsql/handle_libsql.cpp
   libsql/libsql_baton.cpp
   libsql/libsql_control.cpp
   libsql/libsql_json.cpp
   libsql/libsql_steps.cpp
   libsql/libsql_stream.cpp
+  migrations/migration_markers.cpp
+  migrations/migration_names.cpp
+  migrations/migration_sections.cpp
+  peer/peer_connection.cpp
+  peer/peer_dialer.cpp
+  peer/peer_endpoint.cpp
+  peer/peer_frame.cpp
+  peer/peer_handshake.cpp
+  peer/peer_listener.cpp
+  peer/peer_send_queue.cpp
+  peer/peer_table.cpp
   rows/handle_row_batch.cpp
   rows/handle_row_changes.cpp
   rows/handle_rows.cpp
@@ -183,15 +183,15 @@ add_library(quorate_server STATIC
   shell/cluster_table.cpp
   shell/csv.cpp
   shell/csv_import.cpp
-  shell/help_files.cpp
   shell/line_editor.cpp
   shell/progress.cpp
   shell/result_printer.cpp
-  shell/sql_command.cpp
   shell/sql_shell.cpp
   shell/sql_shell_completion.cpp
   shell/terminal.cpp
   shell/text_table.cpp
+  telemetry/logging.cpp
+  telemetry/trace_exporter.cpp
   tls/certificates.cpp
   tls/received_bytes.cpp
   tls/tls_context.cpp

@@ -2,7 +2,7 @@
 #include <iostream>
 
 #include "engines/registry.hpp"
-#include "server/cli.hpp"
+#include "server/cli/cli.hpp"
 
 int main(int argc, char** argv) {
   try {

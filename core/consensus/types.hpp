@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/membership.hpp"
-#include "core/position.hpp"
+#include "core/cluster/membership.hpp"
+#include "core/cluster/position.hpp"
 
 namespace quorate {
 
@@ -31,11 +31,11 @@ enum class EntryKind : std::uint8_t {
   mode = 2,
   // Changes nothing; marks an index at which all nodes are compared.
   barrier = 3,
-  // The members from this entry on, see core/membership.hpp.
+  // The members from this entry on, see core/cluster/membership.hpp.
   membership = 4,
   // A chunk of a file that is to replace the data, or its end, see core/wire/batch_codec.hpp.
   restore = 5,
-  // A change of users and tokens, see core/accounts.hpp.
+  // A change of users and tokens, see core/cluster/accounts.hpp.
   accounts = 6,
 };
 

@@ -5,8 +5,8 @@
 
 #include "core/coordinator/coordinator_routing.hpp"
 #include "core/coordinator/stored_key.hpp"
+#include "core/data/transaction_limit.hpp"
 #include "core/node/witness_node.hpp"
-#include "core/transaction_limit.hpp"
 
 namespace quorate {
 namespace {

@@ -11,9 +11,9 @@
 
 #include "core/coordinator/coordinator.hpp"
 #include "core/coordinator/write_sequences.hpp"
-#include "core/executor.hpp"
-#include "core/guaranteed_callback.hpp"
 #include "core/node/db_node.hpp"
+#include "core/runtime/executor.hpp"
+#include "core/util/guaranteed_callback.hpp"
 
 namespace quorate {
 

@@ -12,12 +12,12 @@
 #include <optional>
 #include <string>
 
-#include "core/accounts.hpp"
-#include "core/answers.hpp"
-#include "core/cluster_config.hpp"
-#include "core/core_counts.hpp"
-#include "core/position.hpp"
-#include "core/request_context.hpp"
+#include "core/cluster/accounts.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/cluster/position.hpp"
+#include "core/data/answers.hpp"
+#include "core/data/request_context.hpp"
+#include "core/telemetry/core_counts.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {

@@ -6,7 +6,7 @@
 
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
-#include "core/guaranteed_callback.hpp"
+#include "core/util/guaranteed_callback.hpp"
 #include "core/wire/outcome_codec.hpp"
 
 namespace quorate {

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "core/coordinator/shared_database.hpp"
-#include "core/growing_pool.hpp"
-#include "core/guaranteed_callback.hpp"
 #include "core/node/query_stream.hpp"
-#include "core/query_times.hpp"
+#include "core/runtime/growing_pool.hpp"
+#include "core/telemetry/query_times.hpp"
+#include "core/util/guaranteed_callback.hpp"
 
 namespace quorate {
 

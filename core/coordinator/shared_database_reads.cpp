@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/coordinator/shared_database_impl.hpp"
-#include "core/task_end.hpp"
+#include "core/runtime/task_end.hpp"
 
 namespace quorate {
 namespace {

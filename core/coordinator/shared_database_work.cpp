@@ -4,7 +4,7 @@
 
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
-#include "core/task_end.hpp"
+#include "core/runtime/task_end.hpp"
 #include "core/wire/outcome_codec.hpp"
 
 namespace quorate {

@@ -1,6 +1,6 @@
-// The sender's side of transactions that must run in order (core/sequence_place.hpp). Once one of a
-// sequence has come back, the following ones wait here. When none is under way any more, all of
-// them are sent again, in order.
+// The sender's side of transactions that must run in order (core/data/sequence_place.hpp). Once one
+// of a sequence has come back, the following ones wait here. When none is under way any more, all
+// of them are sent again, in order.
 #pragma once
 
 #include <cstdint>

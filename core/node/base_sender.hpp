@@ -8,7 +8,7 @@
 #include <functional>
 
 #include "core/node/node_context.hpp"
-#include "core/running_digest.hpp"
+#include "core/util/running_digest.hpp"
 
 namespace quorate {
 

@@ -4,10 +4,10 @@
 #include <cassert>
 #include <utility>
 
-#include "core/maintenance.hpp"
+#include "core/data/maintenance.hpp"
 #include "core/node/log_replay.hpp"
 #include "core/node/write_limits.hpp"
-#include "core/thread_executor.hpp"
+#include "core/runtime/thread_executor.hpp"
 #include "core/wire/result_codec.hpp"
 
 namespace quorate {

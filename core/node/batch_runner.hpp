@@ -9,7 +9,7 @@
 #include "core/node/slow_transactions.hpp"
 #include "core/node/write_limits.hpp"
 #include "core/node/write_responder.hpp"
-#include "core/query_times.hpp"
+#include "core/telemetry/query_times.hpp"
 
 namespace quorate {
 

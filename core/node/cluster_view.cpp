@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/storage/backed_up.hpp"
-#include "core/version.hpp"
+#include "core/util/version.hpp"
 
 namespace quorate {
 namespace {

@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/consensus/types.hpp"
 #include "core/node/queue_loan.hpp"
 #include "core/wire/transport.hpp"

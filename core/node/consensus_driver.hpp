@@ -2,9 +2,10 @@
 // delivers committed entries.
 //
 // Threads. All work runs on the given executor (the consensus thread, or one on loan: see
-// core/thread_executor.hpp), one task at a time, and log writes block it. Members marked [any] may
-// be called from any thread and return immediately. Events that arrive during a log write are
-// handled together and share the next write: this is group commit, for followers and leader alike.
+// core/runtime/thread_executor.hpp), one task at a time, and log writes block it. Members marked
+// [any] may be called from any thread and return immediately. Events that arrive during a log write
+// are handled together and share the next write: this is group commit, for followers and leader
+// alike.
 #pragma once
 
 #include <atomic>
@@ -14,8 +15,8 @@
 #include <unordered_map>
 
 #include "core/consensus/raft.hpp"
-#include "core/executor.hpp"
 #include "core/node/log_room.hpp"
+#include "core/runtime/executor.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/node/cluster_view.hpp"
-#include "core/version.hpp"
+#include "core/util/version.hpp"
 
 namespace quorate {
 namespace {

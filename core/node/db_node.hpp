@@ -12,11 +12,11 @@
 
 #include <set>
 
-#include "core/core_counts.hpp"
 #include "core/node/call_handler.hpp"
 #include "core/node/format_switch.hpp"
 #include "core/node/log_applier.hpp"
 #include "core/node/write_pipeline.hpp"
+#include "core/telemetry/core_counts.hpp"
 
 namespace quorate {
 

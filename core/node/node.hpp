@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/node/commit_queue.hpp"
 #include "core/node/consensus_driver.hpp"
 

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/accounts.hpp"
+#include "core/cluster/accounts.hpp"
 #include "core/node/held_batch.hpp"
 #include "core/node/node.hpp"
 #include "core/node/stall_watch.hpp"

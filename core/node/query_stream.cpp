@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/guaranteed_callback.hpp"
+#include "core/util/guaranteed_callback.hpp"
 
 namespace quorate {
 namespace {

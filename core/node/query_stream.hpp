@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster_config.hpp"
-#include "core/executor.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/runtime/executor.hpp"
 #include "core/storage/engine.hpp"
 
 namespace quorate {

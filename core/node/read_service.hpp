@@ -17,7 +17,7 @@
 
 #include "core/node/content_verifier.hpp"
 #include "core/node/query_stream.hpp"
-#include "core/query_times.hpp"
+#include "core/telemetry/query_times.hpp"
 
 namespace quorate {
 

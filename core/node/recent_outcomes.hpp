@@ -11,8 +11,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/answers.hpp"
 #include "core/consensus/types.hpp"
+#include "core/data/answers.hpp"
 
 namespace quorate {
 

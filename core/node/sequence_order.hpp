@@ -1,12 +1,12 @@
-// How far the leader has got in each sequence of transactions (core/sequence_place.hpp). Forgetting
-// a sequence is safe, because its transactions are then returned to their sender.
+// How far the leader has got in each sequence of transactions (core/data/sequence_place.hpp).
+// Forgetting a sequence is safe, because its transactions are then returned to their sender.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
 
-#include "core/sequence_place.hpp"
+#include "core/data/sequence_place.hpp"
 
 namespace quorate {
 

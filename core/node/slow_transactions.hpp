@@ -9,7 +9,7 @@
 #include <functional>
 #include <string_view>
 
-#include "core/transaction.hpp"
+#include "core/data/transaction.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/version.hpp"
+#include "core/util/version.hpp"
 
 namespace quorate {
 namespace {

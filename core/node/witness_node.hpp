@@ -9,7 +9,7 @@
 #include <atomic>
 #include <memory>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/node/node.hpp"
 #include "core/node/removal_check.hpp"
 #include "core/storage/space_reserve.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/maintenance.hpp"
+#include "core/data/maintenance.hpp"
 
 namespace quorate {
 namespace {

@@ -5,7 +5,7 @@
 #include <limits>
 #include <utility>
 
-#include "core/maintenance.hpp"
+#include "core/data/maintenance.hpp"
 
 namespace quorate {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/histogram.hpp"
-#include "core/spans.hpp"
+#include "core/telemetry/histogram.hpp"
+#include "core/telemetry/spans.hpp"
 
 namespace quorate {
 namespace {

@@ -18,11 +18,11 @@
 #include <string>
 #include <vector>
 
-#include "core/position.hpp"
-#include "core/query.hpp"
+#include "core/cluster/position.hpp"
+#include "core/data/query.hpp"
+#include "core/data/table_description.hpp"
+#include "core/data/transaction.hpp"
 #include "core/storage/prepare_limits.hpp"
-#include "core/table_description.hpp"
-#include "core/transaction.hpp"
 
 namespace quorate {
 

@@ -10,8 +10,8 @@
 #include <cstring>
 #include <thread>
 
-#include "core/histogram.hpp"
 #include "core/storage/file.hpp"
+#include "core/telemetry/histogram.hpp"
 
 namespace quorate {
 namespace {

@@ -31,10 +31,10 @@
 #include <vector>
 
 #include "core/consensus/rules.hpp"
-#include "core/error.hpp"
-#include "core/random_number.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/space_reserve.hpp"
+#include "core/util/error.hpp"
+#include "core/util/random_number.hpp"
 
 namespace quorate {
 

@@ -9,8 +9,8 @@
 #include <limits>
 #include <optional>
 
-#include "core/error.hpp"
-#include "core/transaction.hpp"
+#include "core/data/transaction.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

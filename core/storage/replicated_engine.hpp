@@ -25,11 +25,11 @@
 #include <string_view>
 #include <vector>
 
-#include "core/content_digest.hpp"
-#include "core/digest.hpp"
-#include "core/membership.hpp"
+#include "core/cluster/membership.hpp"
+#include "core/data/content_digest.hpp"
+#include "core/data/transaction_time.hpp"
 #include "core/storage/engine.hpp"
-#include "core/transaction_time.hpp"
+#include "core/util/digest.hpp"
 
 namespace quorate {
 
@@ -47,7 +47,7 @@ struct ClusterMeta {
   Digest digest;
   // The current time as the last transaction saw it.
   std::int64_t clock_us = 0;
-  // The transaction time that has passed (core/transaction_time.hpp).
+  // The transaction time that has passed (core/data/transaction_time.hpp).
   std::int64_t elapsed_us = 0;
   // As of `applied`.
   Membership membership;

@@ -4,9 +4,9 @@
 #include <sstream>
 #include <vector>
 
-#include "core/running_digest.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/paced_writeback.hpp"
+#include "core/util/running_digest.hpp"
 
 namespace quorate {
 namespace {

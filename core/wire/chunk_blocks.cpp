@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/digest.hpp"
+#include "core/util/digest.hpp"
 
 namespace quorate {
 

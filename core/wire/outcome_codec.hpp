@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/answers.hpp"
+#include "core/data/answers.hpp"
 
 namespace quorate {
 

@@ -2,8 +2,8 @@
 // format is stored on disk, so it must not change.
 #pragma once
 
-#include "core/bytes.hpp"
-#include "core/transaction.hpp"
+#include "core/data/bytes.hpp"
+#include "core/data/transaction.hpp"
 
 namespace quorate {
 

@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "core/bytes.hpp"
-#include "core/transaction.hpp"
+#include "core/data/bytes.hpp"
+#include "core/data/transaction.hpp"
 
 namespace quorate {
 

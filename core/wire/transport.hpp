@@ -5,10 +5,10 @@
 
 #include <limits>
 
-#include "core/answers.hpp"
 #include "core/consensus/types.hpp"
-#include "core/request_context.hpp"
-#include "core/sequence_place.hpp"
+#include "core/data/answers.hpp"
+#include "core/data/request_context.hpp"
+#include "core/data/sequence_place.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/accounts.hpp"
+#include "core/cluster/accounts.hpp"
 #include "core/consensus/message_bounds.hpp"
 #include "core/wire/wire_fields.hpp"
 

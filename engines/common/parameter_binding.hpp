@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/parameter_rows.hpp"
-#include "core/value.hpp"
+#include "core/data/parameter_rows.hpp"
+#include "core/data/value.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -3,8 +3,8 @@
 
 #include <functional>
 
-#include "core/error.hpp"
-#include "core/query.hpp"
+#include "core/data/query.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -3,8 +3,8 @@
 
 #include <cstdint>
 
-#include "core/error.hpp"
-#include "core/transaction.hpp"
+#include "core/data/transaction.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/rights.hpp"
-#include "core/shared_value.hpp"
+#include "core/data/rights.hpp"
+#include "core/util/error.hpp"
+#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

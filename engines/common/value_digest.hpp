@@ -9,8 +9,8 @@
 #include <memory>
 #include <string_view>
 
-#include "core/digest.hpp"
-#include "core/value.hpp"
+#include "core/data/value.hpp"
+#include "core/util/digest.hpp"
 
 namespace quorate {
 

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/persistent_map.hpp"
 #include "core/storage/replicated_engine.hpp"
+#include "core/util/persistent_map.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/memory/compare.hpp"
 

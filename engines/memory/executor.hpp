@@ -1,8 +1,8 @@
 // Runs parsed statements on the content of a memory database.
 #pragma once
 
-#include "core/query.hpp"
-#include "core/transaction.hpp"
+#include "core/data/query.hpp"
+#include "core/data/transaction.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/common/statement_reach.hpp"
 #include "engines/memory/content.hpp"

@@ -1,9 +1,9 @@
 // Captures what transactions have changed in a memory database, and applies such changes to another
-// one (core/changes.hpp). New and recreated tables are sent in full, with their definition and all
-// rows. Each part that is not empty begins with the digest of the content that it was made for.
+// one (core/data/changes.hpp). New and recreated tables are sent in full, with their definition and
+// all rows. Each part that is not empty begins with the digest of the content that it was made for.
 #pragma once
 
-#include "core/changes.hpp"
+#include "core/data/changes.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/memory/content.hpp"
 

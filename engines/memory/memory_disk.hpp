@@ -10,7 +10,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/transaction_time.hpp"
+#include "core/data/transaction_time.hpp"
 #include "engines/memory/content.hpp"
 
 namespace quorate {

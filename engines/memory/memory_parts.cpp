@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/accounts.hpp"
+#include "core/cluster/accounts.hpp"
 #include "engines/memory/memory_changes.hpp"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "engines/memory/syntax.hpp"
 
 namespace quorate {

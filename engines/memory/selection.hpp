@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/query.hpp"
+#include "core/data/query.hpp"
 #include "engines/memory/executor.hpp"
 
 namespace quorate {

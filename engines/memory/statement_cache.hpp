@@ -5,7 +5,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "engines/memory/syntax.hpp"
 
 namespace quorate {

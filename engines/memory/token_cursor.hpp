@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "engines/memory/tokenizer.hpp"
 
 namespace quorate {

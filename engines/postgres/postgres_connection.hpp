@@ -15,8 +15,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/value.hpp"
+#include "core/data/value.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "core/value_bytes.hpp"
+#include "core/data/value_bytes.hpp"
 #include "engines/postgres/postgres_values.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "core/task_end.hpp"
+#include "core/runtime/task_end.hpp"
 #include "engines/postgres/postgres_error.hpp"
 #include "engines/postgres/postgres_reader.hpp"
 #include "engines/postgres/postgres_transaction.hpp"

@@ -4,7 +4,7 @@
 #include <deque>
 #include <utility>
 
-#include "core/task_end.hpp"
+#include "core/runtime/task_end.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/common/whole_result.hpp"

@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "core/sql_gaps.hpp"
+#include "core/sql/sql_gaps.hpp"
 
 namespace quorate {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "engines/common/parameter_binding.hpp"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "core/value.hpp"
+#include "core/data/value.hpp"
 
 namespace quorate {
 

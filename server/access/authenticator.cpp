@@ -7,7 +7,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "core/unix_time.hpp"
+#include "core/util/unix_time.hpp"
 #include "server/access/jwt_verifier.hpp"
 #include "server/access/secrets.hpp"
 #include "server/http/await_result.hpp"

@@ -12,7 +12,7 @@
 #include <variant>
 
 #include "core/coordinator/database.hpp"
-#include "core/repeated_events.hpp"
+#include "core/telemetry/repeated_events.hpp"
 #include "server/access/audit_log.hpp"
 #include "server/access/identity.hpp"
 #include "server/access/login_throttle.hpp"

@@ -4,7 +4,7 @@
 #include <future>
 #include <thread>
 
-#include "core/unix_time.hpp"
+#include "core/util/unix_time.hpp"
 #include "server/access/secrets.hpp"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/accounts.hpp"
+#include "core/cluster/accounts.hpp"
 
 namespace quorate {
 

@@ -10,7 +10,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "core/unix_time.hpp"
+#include "core/util/unix_time.hpp"
 #include "server/access/secrets.hpp"
 #include "server/http/http_fetch.hpp"
 #include "server/json/json_tree.hpp"

@@ -13,7 +13,7 @@
 #include <string>
 #include <thread>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 
 // Of jansson, which rhonabwy keeps its keys in.
 struct json_t;

@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -7,8 +7,8 @@
 #include <mutex>
 #include <string>
 
-#include "core/accounts.hpp"
-#include "core/error.hpp"
+#include "core/cluster/accounts.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "core/coordinator/database.hpp"
-#include "core/error.hpp"
-#include "core/query.hpp"
-#include "core/transaction.hpp"
+#include "core/data/query.hpp"
+#include "core/data/transaction.hpp"
+#include "core/util/error.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/json_writer.hpp"

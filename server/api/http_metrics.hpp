@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/histogram.hpp"
+#include "core/telemetry/histogram.hpp"
 #include "server/api/router.hpp"
 
 namespace quorate {

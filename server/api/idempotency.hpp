@@ -2,8 +2,8 @@
 // applied only once, however often it is sent.
 #pragma once
 
-#include "core/cluster_config.hpp"
-#include "core/transaction.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/data/transaction.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "server/access/identity.hpp"
 #include "server/http/http_message.hpp"
 
@@ -15,9 +15,11 @@ namespace quorate {
 
 struct Services;
 
+// Api::handle() turns an error into problem+json.
+using HandlerResult = boost::asio::awaitable<Result<HttpResponse>>;
+
 // Runs on the connection's strand. The services and the request must outlive the coroutine.
-using Handler = boost::asio::awaitable<Result<HttpResponse>> (*)(const Services& services,
-                                                                 const HttpRequest& request);
+using Handler = HandlerResult (*)(const Services& services, const HttpRequest& request);
 
 // merge_patch also accepts plain JSON. file and ndjson are uploads, of bytes and of lines, which
 // the handler reads as they arrive (HttpRequest::upload).

@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "config/http_options.hpp"
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/database.hpp"
 #include "server/access/authenticator.hpp"
 #include "server/access/shared_slots.hpp"

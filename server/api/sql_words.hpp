@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql_gaps.hpp"
+#include "core/sql/sql_gaps.hpp"
 
 namespace quorate {
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "core/consensus/types.hpp"
-#include "core/digest.hpp"
+#include "core/util/digest.hpp"
 #include "server/backup/backup_store.hpp"
 
 namespace quorate {

@@ -10,7 +10,7 @@
 #include "core/storage/backed_up.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/storage/log_rescue.hpp"
-#include "core/unix_time.hpp"
+#include "core/util/unix_time.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 

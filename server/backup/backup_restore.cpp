@@ -6,11 +6,11 @@
 #include <thread>
 #include <utility>
 
-#include "core/random_number.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/storage/space_reserve.hpp"
+#include "core/util/random_number.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/database_files.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "server/backup/backup_catalog.hpp"
 
 namespace quorate {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "core/consensus/types.hpp"
-#include "core/digest.hpp"
-#include "core/error.hpp"
+#include "core/util/digest.hpp"
+#include "core/util/error.hpp"
 #include "engines/common/value_digest.hpp"
 
 namespace quorate {

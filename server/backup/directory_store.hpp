@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "core/membership.hpp"
-#include "core/random_number.hpp"
+#include "core/cluster/membership.hpp"
+#include "core/util/random_number.hpp"
 #include "server/backup/backup_store.hpp"
 
 namespace quorate {

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/storage/disk.hpp"
 
 namespace quorate {

@@ -12,10 +12,10 @@
 #include <iterator>
 #include <map>
 
-#include "core/random_number.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
+#include "core/util/random_number.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"

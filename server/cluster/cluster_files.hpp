@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"

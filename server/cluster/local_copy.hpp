@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/storage/directory_lock.hpp"
 #include "core/storage/log_rescue.hpp"
 #include "core/storage/replicated_engine.hpp"

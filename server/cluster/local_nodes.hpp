@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/coordinator.hpp"
-#include "core/executor.hpp"
+#include "core/runtime/executor.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {

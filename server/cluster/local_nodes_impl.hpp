@@ -9,11 +9,11 @@
 #include <set>
 #include <string>
 
-#include "core/growing_pool.hpp"
 #include "core/node/db_node.hpp"
 #include "core/node/witness_node.hpp"
-#include "core/repeated_events.hpp"
-#include "core/thread_executor.hpp"
+#include "core/runtime/growing_pool.hpp"
+#include "core/runtime/thread_executor.hpp"
+#include "core/telemetry/repeated_events.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/cluster_log.hpp"
 #include "server/cluster/local_nodes.hpp"

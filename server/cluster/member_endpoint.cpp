@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "config/setting_values.hpp"
-#include "core/random_number.hpp"
+#include "core/util/random_number.hpp"
 
 namespace quorate {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "server/peer/peer_options.hpp"
 
 namespace quorate {

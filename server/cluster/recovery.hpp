@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster_config.hpp"
-#include "core/error.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/util/error.hpp"
 #include "server/cluster/local_copy.hpp"
 
 namespace quorate {

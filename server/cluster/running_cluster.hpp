@@ -4,7 +4,7 @@
 
 #include <chrono>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/database.hpp"
 
 namespace quorate {

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "core/node/witness_node.hpp"
+#include "core/runtime/thread_executor.hpp"
 #include "core/storage/directory_lock.hpp"
 #include "core/storage/log_epoch.hpp"
-#include "core/thread_executor.hpp"
 #include "server/cluster/cluster_files.hpp"
 
 namespace quorate {

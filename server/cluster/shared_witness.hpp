@@ -12,7 +12,7 @@
 #include <memory>
 #include <optional>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/coordinator.hpp"
 #include "core/wire/transport.hpp"
 

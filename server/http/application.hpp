@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "server/http/http_message.hpp"
 #include "server/http/problem.hpp"
 

@@ -12,7 +12,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "core/answers.hpp"
+#include "core/data/answers.hpp"
 #include "server/http/connection_executor.hpp"
 #include "server/http/overdue_results.hpp"
 

@@ -13,7 +13,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "core/thread_executor.hpp"
+#include "core/runtime/thread_executor.hpp"
 
 namespace quorate {
 

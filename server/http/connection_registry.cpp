@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/random_number.hpp"
+#include "core/util/random_number.hpp"
 
 namespace quorate {
 namespace {

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/memory_budget.hpp"
-#include "core/request_context.hpp"
+#include "core/data/request_context.hpp"
+#include "core/util/memory_budget.hpp"
 #include "server/http/body_source.hpp"
 #include "server/http/body_stream.hpp"
 #include "server/http/header_map.hpp"

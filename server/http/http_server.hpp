@@ -7,7 +7,7 @@
 #include <string>
 
 #include "config/http_options.hpp"
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "server/http/application.hpp"
 
 namespace quorate {

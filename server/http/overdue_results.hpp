@@ -5,8 +5,8 @@
 #include <mutex>
 #include <thread>
 
-#include "core/error.hpp"
-#include "core/query.hpp"
+#include "core/data/query.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "config/http_options.hpp"
-#include "core/error.hpp"
-#include "core/memory_budget.hpp"
+#include "core/util/error.hpp"
+#include "core/util/memory_budget.hpp"
 #include "server/http/application.hpp"
 #include "server/http/http_message.hpp"
 #include "server/http/problem.hpp"

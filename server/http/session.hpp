@@ -16,8 +16,8 @@
 #include <string>
 
 #include "config/http_options.hpp"
-#include "core/memory_budget.hpp"
-#include "core/repeated_events.hpp"
+#include "core/telemetry/repeated_events.hpp"
+#include "core/util/memory_budget.hpp"
 #include "server/http/application.hpp"
 #include "server/http/connection_executor.hpp"
 #include "server/http/request_parser.hpp"

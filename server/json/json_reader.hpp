@@ -5,7 +5,7 @@
 #include <memory>
 #include <string_view>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 #include "server/json/json_value.hpp"
 #include "server/json/parameter_rows_json.hpp"
 

@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/parameter_rows.hpp"
+#include "core/data/parameter_rows.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/value.hpp"
+#include "core/data/value.hpp"
 #include "server/json/json_value.hpp"
 
 namespace quorate {

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/parameter_rows.hpp"
+#include "core/data/parameter_rows.hpp"
+#include "core/util/error.hpp"
 #include "server/json/json_value.hpp"
 
 namespace quorate {

@@ -3,9 +3,9 @@
 
 #include <string_view>
 
-#include "core/cluster_config.hpp"
-#include "core/error.hpp"
-#include "core/value.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/data/value.hpp"
+#include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
 #include "server/json/json_value.hpp"
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "core/cluster_config.hpp"
-#include "core/error.hpp"
-#include "core/query.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/data/query.hpp"
+#include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
 #include "server/json/json_value.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/value.hpp"
+#include "core/data/value.hpp"
 #include "server/json/json_writer.hpp"
 
 namespace quorate {

@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/consensus/log_store.hpp"
 
 namespace quorate::legacy {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "server/legacy/former_database.hpp"
 

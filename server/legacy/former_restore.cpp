@@ -3,10 +3,10 @@
 #include <SQLiteCpp/Column.h>
 #include <sqlite3.h>
 
-#include "core/membership.hpp"
-#include "core/running_digest.hpp"
+#include "core/cluster/membership.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
+#include "core/util/running_digest.hpp"
 #include "server/legacy/sql_runner.hpp"
 
 namespace quorate::legacy {

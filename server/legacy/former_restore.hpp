@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "server/legacy/former_tables.hpp"
 #include "server/legacy/sql_entries.hpp"
 

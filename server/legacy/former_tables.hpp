@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "core/position.hpp"
+#include "core/cluster/position.hpp"
 #include "core/wire/outcome_codec.hpp"
 
 namespace quorate::legacy {

@@ -10,9 +10,9 @@
 #include <mutex>
 #include <optional>
 
-#include "core/cluster_config.hpp"
+#include "core/cluster/cluster_config.hpp"
 #include "core/node/consensus_driver.hpp"
-#include "core/thread_executor.hpp"
+#include "core/runtime/thread_executor.hpp"
 
 namespace quorate::legacy {
 

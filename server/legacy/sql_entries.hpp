@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/transaction.hpp"
+#include "core/data/transaction.hpp"
 
 namespace quorate::legacy {
 

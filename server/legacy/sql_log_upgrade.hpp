@@ -6,8 +6,8 @@
 
 #include <functional>
 
-#include "core/cluster_config.hpp"
-#include "core/error.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate::legacy {
 

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <filesystem>
 
-#include "core/transaction.hpp"
+#include "core/data/transaction.hpp"
 
 namespace quorate::legacy {
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/handlers.hpp"
+#include "server/libsql/libsql_handlers.hpp"
 #include "server/libsql/libsql_stream.hpp"
 
 namespace quorate {

@@ -1,7 +1,7 @@
 // What statements mean to a libSQL client's connection.
 #pragma once
 
-#include "core/value.hpp"
+#include "core/data/value.hpp"
 #include "server/api/sql_words.hpp"
 
 namespace quorate {

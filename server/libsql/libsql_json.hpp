@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster_config.hpp"
-#include "core/transaction.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/data/transaction.hpp"
 #include "server/json/json_value.hpp"
 
 namespace quorate {

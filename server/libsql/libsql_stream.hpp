@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "server/api/open_transaction.hpp"
 #include "server/api/services.hpp"
 #include "server/api/sql_words.hpp"
+#include "server/api/transactions/open_transaction.hpp"
 #include "server/http/http_message.hpp"
 #include "server/libsql/libsql_json.hpp"
 

@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "config/setting_values.hpp"
-#include "core/thread_executor.hpp"
+#include "core/runtime/thread_executor.hpp"
 #include "server/peer/peer_handshake.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <cstring>
 
-#include "core/bytes.hpp"
+#include "core/data/bytes.hpp"
 #include "xxhash.h"
 
 namespace quorate {

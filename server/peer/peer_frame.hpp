@@ -12,8 +12,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/membership.hpp"
+#include "core/cluster/membership.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/membership.hpp"
+#include "core/cluster/membership.hpp"
 #include "core/wire/wire_codec.hpp"
 #include "server/tls/tls_context.hpp"
 

@@ -3,7 +3,7 @@
 #include <iterator>
 #include <utility>
 
-#include "core/transaction_limit.hpp"
+#include "core/data/transaction_limit.hpp"
 
 namespace quorate {
 

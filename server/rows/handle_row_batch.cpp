@@ -3,11 +3,11 @@
 #include <numeric>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/handlers.hpp"
 #include "server/api/services.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
+#include "server/rows/row_handlers.hpp"
 #include "server/rows/row_json.hpp"
 #include "server/rows/row_sql.hpp"
 

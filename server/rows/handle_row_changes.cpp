@@ -2,12 +2,12 @@
 #include <algorithm>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/handlers.hpp"
 #include "server/api/services.hpp"
 #include "server/http/problem.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
+#include "server/rows/row_handlers.hpp"
 #include "server/rows/row_id.hpp"
 #include "server/rows/row_json.hpp"
 #include "server/rows/row_precondition.hpp"

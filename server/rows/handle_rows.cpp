@@ -2,10 +2,10 @@
 #include <algorithm>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/handlers.hpp"
 #include "server/api/services.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
+#include "server/rows/row_handlers.hpp"
 #include "server/rows/row_id.hpp"
 #include "server/rows/row_json.hpp"
 #include "server/rows/row_page.hpp"

@@ -1,8 +1,8 @@
 // GET /v1/tables and GET /v1/tables/{table}
-#include "server/api/handlers.hpp"
 #include "server/api/services.hpp"
 #include "server/http/request_target.hpp"
 #include "server/rows/row_access.hpp"
+#include "server/rows/row_handlers.hpp"
 #include "server/rows/table_json.hpp"
 
 namespace quorate {

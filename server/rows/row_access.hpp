@@ -5,8 +5,8 @@
 #include <boost/asio/awaitable.hpp>
 #include <string>
 
-#include "core/answers.hpp"
-#include "core/table_description.hpp"
+#include "core/data/answers.hpp"
+#include "core/data/table_description.hpp"
 #include "server/api/services.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_value.hpp"

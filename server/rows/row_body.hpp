@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/table_description.hpp"
+#include "core/data/table_description.hpp"
+#include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
 #include "server/json/json_value.hpp"
 #include "server/rows/row_layout.hpp"

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/error.hpp"
-#include "core/value.hpp"
+#include "core/data/value.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "core/query.hpp"
+#include "core/data/query.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/rows/row_layout.hpp"

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/table_description.hpp"
-#include "core/value.hpp"
+#include "core/data/table_description.hpp"
+#include "core/data/value.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <limits>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/query_json.hpp"
+#include "server/api/query/query_json.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {

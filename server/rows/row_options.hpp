@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/cluster_config.hpp"
-#include "core/error.hpp"
-#include "core/query.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "core/data/query.hpp"
+#include "core/util/error.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_writer.hpp"
 

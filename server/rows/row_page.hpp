@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/error.hpp"
-#include "core/query.hpp"
+#include "core/data/query.hpp"
+#include "core/util/error.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_options.hpp"

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "core/error.hpp"
-#include "core/value.hpp"
+#include "core/data/value.hpp"
+#include "core/util/error.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

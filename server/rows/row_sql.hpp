@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/query.hpp"
-#include "core/transaction.hpp"
+#include "core/data/query.hpp"
+#include "core/data/transaction.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_precondition.hpp"
 

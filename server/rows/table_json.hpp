@@ -1,7 +1,7 @@
 // Converts tables to JSON, for GET /v1/tables and GET /v1/tables/{table}.
 #pragma once
 
-#include "core/table_description.hpp"
+#include "core/data/table_description.hpp"
 #include "server/json/json_tree.hpp"
 
 namespace quorate {

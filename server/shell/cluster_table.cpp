@@ -7,7 +7,7 @@
 #include <iostream>
 #include <thread>
 
-#include "server/client_command.hpp"
+#include "server/client/client_command.hpp"
 #include "server/shell/terminal.hpp"
 #include "server/shell/text_table.hpp"
 

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <string>
 
-#include "server/api_client.hpp"
+#include "server/client/api_client.hpp"
 
 namespace quorate {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "server/api/sql_words.hpp"
-#include "server/api_client.hpp"
+#include "server/client/api_client.hpp"
 #include "server/shell/result_printer.hpp"
 
 namespace quorate {

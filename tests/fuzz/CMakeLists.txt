@@ -7,11 +7,11 @@ if(NOT QUORATE_FUZZ)
 endif()
 
 set(codec
-  ${PROJECT_SOURCE_DIR}/core/accounts.cpp
-  ${PROJECT_SOURCE_DIR}/core/error.cpp
-  ${PROJECT_SOURCE_DIR}/core/membership.cpp
-  ${PROJECT_SOURCE_DIR}/core/parameter_rows.cpp
-  ${PROJECT_SOURCE_DIR}/core/value_bytes.cpp
+  ${PROJECT_SOURCE_DIR}/core/cluster/accounts.cpp
+  ${PROJECT_SOURCE_DIR}/core/util/error.cpp
+  ${PROJECT_SOURCE_DIR}/core/cluster/membership.cpp
+  ${PROJECT_SOURCE_DIR}/core/data/parameter_rows.cpp
+  ${PROJECT_SOURCE_DIR}/core/data/value_bytes.cpp
   ${PROJECT_SOURCE_DIR}/core/consensus/message_bounds.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/transaction_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/chunk_compression.cpp

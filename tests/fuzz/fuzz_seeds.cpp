@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "core/accounts.hpp"
+#include "core/cluster/accounts.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "core/wire/wire_codec.hpp"
 #include "server/peer/peer_frame.hpp"

@@ -15,7 +15,7 @@
 #include "core/storage/prepared_batch.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/registry.hpp"
-#include "server/api/transaction_json.hpp"
+#include "server/api/transactions/transaction_json.hpp"
 #include "server/json/json_reader.hpp"
 #include "tests/contract/ticking_clock.hpp"
 

@@ -9,7 +9,7 @@
 #include <queue>
 #include <vector>
 
-#include "core/executor.hpp"
+#include "core/runtime/executor.hpp"
 
 namespace quorate::sim {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "core/value_bytes.hpp"
+#include "core/data/value_bytes.hpp"
 
 namespace quorate {
 

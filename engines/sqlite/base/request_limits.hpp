@@ -14,9 +14,9 @@
 #include <limits>
 #include <optional>
 
-#include "core/error.hpp"
-#include "core/memory_budget.hpp"
-#include "core/query.hpp"
+#include "core/data/query.hpp"
+#include "core/util/error.hpp"
+#include "core/util/memory_budget.hpp"
 
 namespace quorate {
 

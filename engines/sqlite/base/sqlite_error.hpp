@@ -6,7 +6,7 @@
 #include <exception>
 #include <utility>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 
 struct sqlite3;
 

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "core/transaction.hpp"
+#include "core/data/transaction.hpp"
 
 struct sqlite3;
 

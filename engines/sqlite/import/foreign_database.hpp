@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "core/error.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

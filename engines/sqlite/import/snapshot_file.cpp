@@ -2,9 +2,9 @@
 
 #include <sqlite3.h>
 
-#include "core/random_number.hpp"
-#include "core/running_digest.hpp"
 #include "core/storage/paced_writeback.hpp"
+#include "core/util/random_number.hpp"
+#include "core/util/running_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
 #include "engines/sqlite/pages/copy_state.hpp"

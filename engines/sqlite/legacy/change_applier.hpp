@@ -1,6 +1,6 @@
-// Applies the changes that a leader has captured (core/changes.hpp), in the open write transaction
-// of a connection that runs no client SQL. Writes rows by key, with triggers, foreign keys and
-// CHECK constraints switched off.
+// Applies the changes that a leader has captured (core/data/changes.hpp), in the open write
+// transaction of a connection that runs no client SQL. Writes rows by key, with triggers, foreign
+// keys and CHECK constraints switched off.
 #pragma once
 
 #include <SQLiteCpp/Database.h>
@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/changes.hpp"
+#include "core/data/changes.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/legacy/row_hash.hpp"

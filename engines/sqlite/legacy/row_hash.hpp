@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/value_bytes.hpp"
+#include "core/data/value_bytes.hpp"
 #include "engines/sqlite/legacy/table_shape.hpp"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "core/maintenance.hpp"
+#include "core/data/maintenance.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {

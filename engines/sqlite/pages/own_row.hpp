@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "core/bytes.hpp"
+#include "core/data/bytes.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/bytes.hpp"
-#include "core/error.hpp"
+#include "core/data/bytes.hpp"
+#include "core/util/error.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
 
 namespace quorate {
@@ -81,7 +81,7 @@ class PageChangesReader {
   std::string_view runs_;
 };
 
-// Returns false for the rows of release 0.2 (core/changes.hpp), and for no changes at all.
+// Returns false for the rows of release 0.2 (core/data/changes.hpp), and for no changes at all.
 bool are_page_changes(std::string_view part);
 
 // Returns the summary that the last part of a batch has. Error: corrupt.

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "core/random_number.hpp"
 #include "core/storage/file.hpp"
+#include "core/util/random_number.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
 
-#include "core/accounts.hpp"
+#include "core/cluster/accounts.hpp"
 #include "core/storage/file.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/sqlite/connection/connection.hpp"

@@ -10,10 +10,10 @@
 #include <optional>
 #include <utility>
 
-#include "core/error.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/paced_writeback.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -9,7 +9,7 @@
 #include <map>
 #include <utility>
 
-#include "core/task_end.hpp"
+#include "core/runtime/task_end.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"

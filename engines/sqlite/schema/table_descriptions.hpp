@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/query.hpp"
-#include "core/table_description.hpp"
+#include "core/data/query.hpp"
+#include "core/data/table_description.hpp"
 
 namespace quorate {
 

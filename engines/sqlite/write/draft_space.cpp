@@ -5,7 +5,7 @@
 #include <cerrno>
 #include <limits>
 
-#include "core/maintenance.hpp"
+#include "core/data/maintenance.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 // Threads: the connection's. Everything here may throw SQLite::Exception.
 #pragma once
 
-#include "core/transaction.hpp"
+#include "core/data/transaction.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 

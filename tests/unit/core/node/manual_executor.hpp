@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "core/executor.hpp"
+#include "core/runtime/executor.hpp"
 
 namespace quorate {
 

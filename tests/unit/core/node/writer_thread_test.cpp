@@ -6,9 +6,9 @@
 #include <future>
 
 #include "core/node/db_node.hpp"
+#include "core/runtime/thread_executor.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/storage/snapshot_files.hpp"
-#include "core/thread_executor.hpp"
 #include "core/wire/memory_transport.hpp"
 #include "engines/memory/memory_engine.hpp"
 #include "tests/unit/temporary_directory.hpp"

@@ -4,7 +4,7 @@
 #include <sstream>
 #include <string>
 
-#include "server/api/openapi_text.hpp"
+#include "server/api/pages/openapi_text.hpp"
 #include "server/api/router.hpp"
 
 namespace quorate {

@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "server/api/query_json.hpp"
-#include "server/api/transaction_json.hpp"
+#include "server/api/query/query_json.hpp"
+#include "server/api/transactions/transaction_json.hpp"
 #include "server/http/request_id.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_reader.hpp"

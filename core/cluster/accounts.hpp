@@ -1,0 +1,138 @@
+// Who may use a cluster: users, and tokens that act for them. The log carries each change, and
+// every data node stores the result. Plain values; nothing here checks a password.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/data/rights.hpp"
+#include "core/util/error.hpp"
+#include "core/util/persistent_map.hpp"
+#include "core/util/shared_value.hpp"
+
+namespace quorate {
+
+// `read` and `write` apply to all tables that User::tables does not name. An admin may do
+// everything.
+enum class UserRole : std::uint8_t { none, read, write, admin };
+
+std::string_view to_string(UserRole role);
+std::optional<UserRole> parse_role(std::string_view text);
+std::string_view to_string(Access access);
+std::optional<Access> parse_access(std::string_view text);
+
+// 0 means no limit.
+struct UserLimits {
+  std::uint32_t requests_per_second = 0;
+  std::uint32_t concurrent_requests = 0;
+  std::uint32_t statement_time_ms = 0;
+  bool operator==(const UserLimits&) const = default;
+};
+
+struct User {
+  // See is_user_name().
+  std::string name;
+  UserRole role = UserRole::none;
+  TableAccess tables = {};
+  UserLimits limits = {};
+  // As libsodium writes it. Empty: the user has no password.
+  std::string password_hash = {};
+  bool operator==(const User&) const = default;
+
+  // Returns nullopt for an admin, who may do everything.
+  SharedValue<Rights> rights() const;
+};
+
+struct Token {
+  std::string id;
+  std::string user;
+  // Digest of the secret part, in hexadecimal digits.
+  std::string hash = {};
+  // What its owner wrote about it.
+  std::string note = {};
+  // Unix time in milliseconds. 0: never.
+  std::int64_t created_ms = 0;
+  std::int64_t expires_ms = 0;
+  bool operator==(const Token&) const = default;
+};
+
+// Users by name and tokens by id that are added or replaced, or, with nullopt, removed.
+struct AccountsChange {
+  // Of the accounts that result from it.
+  std::uint64_t version = 0;
+  // All others are removed. Release 0.2 knows only such changes.
+  bool is_whole = false;
+  std::map<std::string, std::optional<User>> users = {};
+  std::map<std::string, std::optional<Token>> tokens = {};
+  bool operator==(const AccountsChange&) const = default;
+};
+
+// Copies share their content, so neither a copy nor a change costs more with many accounts.
+class Accounts {
+ public:
+  // Counts the changes. A change fails unless it leads to the next version. 0: nobody has ever been
+  // added, so there is nobody to tell apart.
+  std::uint64_t version() const { return version_; }
+  const PersistentMap<std::string, User>& users() const { return users_; }
+  const PersistentMap<std::string, Token>& tokens() const { return tokens_; }
+  // The size of all users and tokens when they are encoded.
+  std::size_t bytes() const { return bytes_; }
+  // Whether an admin has a password, or a token that does not expire.
+  bool has_lasting_admin() const { return lasting_admins_ != 0; }
+
+  // Returns what the user who has logged in like this may do now; nullopt for an admin. Error:
+  // not_permitted, if they could not log in any more.
+  Result<SharedValue<Rights>> rights_of(const Login& login) const;
+
+  void apply(const AccountsChange& change);
+  // Returns the change that leads here from that version: a whole one, unless the version is
+  // recent.
+  AccountsChange change_since(std::optional<std::uint64_t> version) const;
+
+ private:
+  bool is_lasting_admin(const std::string& name) const;
+  void set_user(const std::string& name, const std::optional<User>& user);
+  void set_token(const std::string& id, const std::optional<Token>& token);
+  void count_lasting(const Token& token, int step);
+
+  std::uint64_t version_ = 0;
+  PersistentMap<std::string, User> users_;
+  PersistentMap<std::string, Token> tokens_;
+  // The latest changes, by version.
+  PersistentMap<std::uint64_t, AccountsChange> recent_;
+  // For each user who has any, the number of tokens that do not expire.
+  PersistentMap<std::string, int> lasting_tokens_;
+  int lasting_admins_ = 0;
+  std::size_t bytes_ = 0;
+};
+
+// Returns true for 1 to 64 letters, digits, '-', '_', '.' and '@'.
+bool is_user_name(std::string_view text);
+
+std::string encode(const AccountsChange& change);
+// Empty text stands for no accounts at all. Error: corrupt.
+Result<AccountsChange> decode_accounts_change(std::string_view bytes);
+
+// Encodes them as a whole change.
+std::string encode(const Accounts& accounts);
+// Returns the accounts after an encoded change. Error: corrupt.
+Result<Accounts> decode_accounts(std::string_view bytes, Accounts before = {});
+
+// For storage that keeps each user and token by itself.
+std::string encode(const User& user);
+std::string encode(const Token& token);
+// Joins such records to what encode(Accounts) returns.
+std::string join_accounts(std::uint64_t version, const std::vector<std::string>& users,
+                          const std::vector<std::string>& tokens);
+
+// Checks an encoded change to the current accounts, and returns the payload of its log entry, which
+// is a whole change if `needs_whole`. Errors: precondition_failed (somebody else has changed the
+// accounts), limit_exceeded, corrupt.
+Result<std::string> accounts_entry(const Accounts& current, std::string_view change,
+                                   bool needs_whole);
+
+}  // namespace quorate

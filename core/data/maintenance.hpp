@@ -1,0 +1,27 @@
+// VACUUM and REINDEX of the whole database. They cannot be split, so only their deadline limits
+// them, and other writes wait.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+#include "core/data/transaction.hpp"
+
+namespace quorate {
+
+// Whether it is VACUUM or REINDEX alone, or VACUUM after PRAGMA auto_vacuum.
+bool is_maintenance(const Transaction& transaction);
+
+// How far the latest VACUUM in this process has come. It reads, writes and sends each page, and
+// each of these is a step.
+struct VacuumProgress {
+  std::atomic<std::uint64_t> steps = 0;
+  // An estimate; 0 if it has not begun.
+  std::atomic<std::uint64_t> all_steps = 0;
+
+  void step() { steps.fetch_add(1, std::memory_order_relaxed); }
+};
+
+inline VacuumProgress vacuum_progress;
+
+}  // namespace quorate

@@ -1,0 +1,105 @@
+// A read and its result.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/data/rights.hpp"
+#include "core/data/value.hpp"
+#include "core/util/memory_budget.hpp"
+#include "core/util/shared_value.hpp"
+
+namespace quorate {
+
+// local: this node's data as it is. leader: the leader's data as it is. linearizable: every write
+// acknowledged before the read began is visible (read-index, Raft thesis §6.4).
+enum class ReadConsistency { local, leader, linearizable };
+
+using Deadline = std::chrono::steady_clock::time_point;
+
+enum class QueryKind : std::uint8_t {
+  // Runs `sql`.
+  statement,
+  // Describes tables, as rows in the format of core/data/table_description.hpp.
+  schema,
+};
+
+struct Query {
+  QueryKind kind = QueryKind::statement;
+  // Exactly one read-only statement. For a schema query, the name of a table, or empty for all
+  // tables.
+  std::string sql;
+  Parameters parameters;
+  // A longer result is cut off there and marked as truncated.
+  std::size_t max_rows = 100'000;
+  // A larger result fails with result_too_large.
+  std::size_t max_bytes = 64UL * 1024 * 1024;
+  // The statement is interrupted at this time and fails with statement_timeout.
+  Deadline deadline = Deadline::max();
+  // Once set, the statement is interrupted in the same way.
+  std::shared_ptr<const std::atomic<bool>> is_abandoned = {};
+  // What it may read. Without them, it may read everything that clients can read.
+  SharedValue<Rights> rights = {};
+  // If the accounts have changed since, the node that runs it replaces the rights.
+  SharedValue<Login> login = {};
+  // For a database that replicates itself: any of its copies may answer that has reached this
+  // index. nullopt: it must be the one with all commits.
+  std::optional<std::uint64_t> min_index = {};
+  // Statements that see the same moment. Of these, only `sql`, `parameters` and `max_rows` count.
+  std::vector<Query> others = {};
+};
+
+struct QueryResult {
+  std::vector<std::string> columns;
+  // Declared column types in upper case; "" for expressions without one.
+  std::vector<std::string> types;
+  std::vector<Row> rows;
+  // max_rows was reached, and there was at least one more row.
+  bool truncated = false;
+  // Applied index that the read saw.
+  std::uint64_t index = 0;
+  // Approximate upper bound of its length as JSON; 0 if unknown.
+  std::size_t written_bytes = 0;
+  // Memory taken by the result, including its JSON form.
+  MemoryShare memory = {};
+  // Of Query::others, in the same order.
+  std::vector<QueryResult> others = {};
+};
+
+// The start of a result that is read in chunks.
+struct ResultHead {
+  std::vector<std::string> columns;
+  // As in QueryResult.
+  std::vector<std::string> types;
+  // Applied index that the read saw.
+  std::uint64_t index = 0;
+};
+
+// A chunk of such a result.
+struct ResultChunk {
+  std::vector<Row> rows;
+  bool last = false;
+  // Only in the last chunk: max_rows was reached, and there was at least one more row.
+  bool truncated = false;
+  // Memory taken by the chunk, including its JSON form.
+  MemoryShare memory = {};
+};
+
+// A chunk ends with the row that reaches one of the first three limits.
+struct ChunkLimits {
+  std::size_t rows = 1'000;
+  // Bytes of values.
+  std::size_t bytes = 128UL * 1024;
+  // From this time on, a chunk ends as soon as it has a row.
+  Deadline enough = Deadline::max();
+  // The statement is interrupted at this time and fails with statement_timeout.
+  Deadline deadline = Deadline::max();
+};
+
+}  // namespace quorate

@@ -1,0 +1,115 @@
+// A client's transaction and its result.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/data/consistency_mode.hpp"
+#include "core/data/parameter_rows.hpp"
+#include "core/data/rights.hpp"
+#include "core/data/value.hpp"
+#include "core/util/digest.hpp"
+#include "core/util/error.hpp"
+#include "core/util/memory_budget.hpp"
+#include "core/util/shared_value.hpp"
+
+namespace quorate {
+
+// Makes a statement answer as it did before. A transaction over several requests is run again with
+// each of them, from its beginning.
+struct Repetition {
+  // What 'now' means, in milliseconds since 1970, and what the random numbers begin with.
+  std::int64_t clock_ms = 0;
+  std::uint64_t seed = 0;
+  // See answer_digest(). nullopt: it has not been answered yet, so the transaction is only tried:
+  // its changes are undone.
+  std::optional<Digest> answer = {};
+  // The answer was an error. The statement has changed nothing, and the transaction went on.
+  bool has_failed = false;
+  bool operator==(const Repetition&) const = default;
+};
+
+struct Statement {
+  // Exactly one SQL statement, in UTF-8.
+  std::string sql;
+  Parameters parameters;
+  // Used instead of `parameters`: the statement is run once with each row, and returns one result
+  // for all.
+  ParameterRows rows = {};
+  // Exact number of rows that the statement must affect, or a SELECT must return. Like
+  // allow_no_rows, it applies to each run.
+  std::optional<std::int64_t> expect_rows = {};
+  // An UPDATE or DELETE that affects no row is not a conflict.
+  bool allow_no_rows = false;
+  // With another answer, the transaction fails with version_conflict. The result of a statement
+  // that was answered before has no rows and no columns.
+  std::optional<Repetition> repetition = {};
+};
+
+// Makes a transaction happen only once, however often it is sent. Its outcome is stored under the
+// key, in the same database transaction as its changes. A transaction that fails stores nothing and
+// leaves the key free.
+struct IdempotencyKey {
+  // 1 to 255 bytes.
+  std::string key;
+  // Digest of the request. The key is only valid for this request.
+  Digest request;
+  // How long the outcome is kept, in transaction time (core/data/transaction_time.hpp).
+  std::int64_t keep_us = 0;
+  bool operator==(const IdempotencyKey&) const = default;
+};
+
+struct Transaction {
+  // Unique; assigned by the coordinator.
+  std::string id;
+  std::vector<Statement> statements;
+  // Foreign keys neither refuse nor change anything while it runs, which is needed to rebuild a
+  // table. Every reference in the database is checked at its end.
+  bool checks_references_at_end = false;
+  // Strengthens the cluster's mode for this transaction.
+  std::optional<ConsistencyMode> mode = {};
+  // Forwarded by another process, which may retry it, so every node remembers its outcome.
+  bool forwarded = false;
+  std::optional<IdempotencyKey> key = {};
+  // What it may do. Without them, it may do everything that clients can do.
+  SharedValue<Rights> rights = {};
+  // If the accounts have changed since, the leader replaces the rights.
+  SharedValue<Login> login = {};
+};
+
+// Whether it has a statement that was not answered yet.
+inline bool is_only_tried(const Transaction& transaction) {
+  const std::optional<Repetition>* const last =
+      transaction.statements.empty() ? nullptr : &transaction.statements.back().repetition;
+  return last != nullptr && *last && !(*last)->answer;
+}
+
+struct StatementResult {
+  // Changed by the INSERT, UPDATE or DELETE itself, not by triggers or cascades.
+  std::int64_t rows_affected = 0;
+  // Last row id inserted by the transaction so far; 0 if it has inserted nothing.
+  std::int64_t last_insert_id = 0;
+  // Returned by SELECT and RETURNING.
+  std::vector<std::string> columns;
+  std::vector<Row> rows;
+  // Declared types of the columns, if they are known. Not kept under an idempotency key.
+  std::vector<std::string> types = {};
+  bool operator==(const StatementResult&) const = default;
+};
+
+// Of an error, only the code and the constraint count.
+Digest answer_digest(const Result<StatementResult>& answer);
+
+struct TransactionResult {
+  std::vector<StatementResult> statements;
+  // Memory taken by the result, including its JSON form.
+  MemoryShare memory = {};
+  bool operator==(const TransactionResult&) const = default;
+};
+
+// Transactions in the order in which they run.
+using Batch = std::vector<Transaction>;
+
+}  // namespace quorate

@@ -1,0 +1,158 @@
+#include "core/runtime/growing_pool.hpp"
+
+#include <pthread.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/runtime/task_end.hpp"
+
+namespace quorate {
+namespace {
+
+// Nice value of replaced threads: they get about a tenth of the usual share of a busy processor.
+constexpr int kLowPriority = 10;
+
+}  // namespace
+
+GrowingPool::GrowingPool(Options options) : options_(std::move(options)) {
+  const std::lock_guard lock(mutex_);
+  for (std::size_t i = 0; i < options_.threads; ++i) add_worker();
+  supervisor_ = std::thread([this] { supervise(); });
+}
+
+GrowingPool::~GrowingPool() {
+  stop();
+}
+
+void GrowingPool::post(Task task) {
+  bool needs_look = false;
+  {
+    const std::lock_guard lock(mutex_);
+    if (stopped_) return;
+    tasks_.push_back(std::move(task));
+    // An idle thread that is about to take an earlier task still counts as idle.
+    needs_look = tasks_.size() > idle_ && !std::exchange(is_watching_, true);
+  }
+  needs_look ? look_.notify_one() : wake_.notify_one();
+}
+
+void GrowingPool::post_at(std::int64_t when_us, Task task) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (stopped_) return;
+    timers_.emplace(when_us, std::move(task));
+    is_watching_ = true;
+  }
+  look_.notify_one();
+}
+
+void GrowingPool::stop() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopped_ = true;
+  }
+  wake_.notify_all();
+  look_.notify_all();
+  if (supervisor_.joinable()) supervisor_.join();
+  // No workers are added from here on.
+  for (Worker& worker : workers_) {
+    if (worker.thread.joinable()) worker.thread.join();
+  }
+  // Destroying a dropped task may post another one, so that must happen outside the lock.
+  std::deque<Task> dropped;
+  std::multimap<std::int64_t, Task> dropped_timers;
+  {
+    const std::lock_guard lock(mutex_);
+    dropped.swap(tasks_);
+    dropped_timers.swap(timers_);
+  }
+}
+
+void GrowingPool::add_worker() {
+  Worker& worker = workers_.emplace_back();
+  worker.thread = std::thread([this, &worker] { run(worker); });
+  pthread_setname_np(worker.thread.native_handle(), options_.name.substr(0, 15).c_str());
+}
+
+void GrowingPool::run(Worker& self) {
+  std::unique_lock lock(mutex_);
+  self.id = gettid();
+  task_end = &self.must_end;
+  while (!stopped_ && !self.is_replaced) {
+    if (tasks_.empty()) {
+      ++idle_;
+      wake_.wait(lock);
+      --idle_;
+      continue;
+    }
+    Task task = std::move(tasks_.front());
+    tasks_.pop_front();
+    self.busy_since_us = now_us();
+    lock.unlock();
+    task();
+    task = nullptr;
+    lock.lock();
+    self.busy_since_us = 0;
+  }
+  self.has_ended = true;
+  if (self.is_replaced) --replaced_;
+}
+
+// Sleeps until a task finds no idle thread, then checks every few milliseconds while tasks are
+// waiting.
+void GrowingPool::supervise() {
+  std::unique_lock lock(mutex_);
+  while (!stopped_) {
+    is_watching_ = !tasks_.empty() || !timers_.empty();
+    if (!is_watching_) look_.wait(lock);
+    is_watching_ = true;
+    if (!stopped_) look_.wait_until(lock, deadline_at(now_us() + to_us(options_.patience) / 2));
+    post_due_timers();
+    replace_busy_workers();
+  }
+}
+
+void GrowingPool::post_due_timers() {
+  while (!timers_.empty() && timers_.begin()->first <= now_us()) {
+    tasks_.push_back(std::move(timers_.begin()->second));
+    timers_.erase(timers_.begin());
+    wake_.notify_one();
+  }
+}
+
+// Ends only a few tasks at a time, so that no more are lost than necessary. Threads that were
+// replaced first come first in the list.
+void GrowingPool::end_long_tasks() {
+  std::size_t left = options_.ended_at_once;
+  for (Worker& worker : workers_) {
+    if (left != 0 && worker.is_replaced && !worker.must_end.exchange(true)) --left;
+  }
+}
+
+void GrowingPool::replace_busy_workers() {
+  std::erase_if(workers_, [](Worker& worker) {
+    if (worker.has_ended) worker.thread.join();
+    return worker.has_ended;
+  });
+  if (tasks_.empty()) return;
+  const std::int64_t long_ago = now_us() - to_us(options_.patience);
+  std::size_t missing = 0;
+  for (Worker& worker : workers_) {
+    if (worker.is_replaced || worker.busy_since_us == 0 || worker.busy_since_us > long_ago)
+      continue;
+    if (replaced_ == options_.most_replaced) {
+      end_long_tasks();
+      break;
+    }
+    worker.is_replaced = true;
+    ++replaced_;
+    ++missing;
+    setpriority(PRIO_PROCESS, static_cast<id_t>(worker.id), kLowPriority);
+  }
+  for (; missing != 0; --missing) add_worker();
+}
+
+}  // namespace quorate

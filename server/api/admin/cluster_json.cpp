@@ -1,0 +1,72 @@
+#include "server/api/admin/cluster_json.hpp"
+
+namespace quorate {
+
+namespace {
+
+std::string legacy_role(const std::string& role) {
+  if (role == "leader") return "master";
+  return role == "follower" ? "backup" : role;
+}
+
+JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
+  JsonTree json{{"id", node.id},
+                {"role", legacy_roles ? legacy_role(node.role) : node.role},
+                {"preferred_leader", node.preferred_leader},
+                {"state", node.state}};
+  const auto add_known = [&json](const char* name, const std::string& value) {
+    if (!value.empty()) json[name] = value;
+  };
+  add_known("detail", node.detail);
+  add_known("url", node.url);
+  add_known("peer", node.peer);
+  json["instance"] = node.instance;
+  json["out_of_dual_write"] = node.out;
+  add_known("engine", node.engine);
+  add_known("engine_version", node.engine_version);
+  add_known("version", node.version);
+  json["match_index"] = node.match_index;
+  json["applied_index"] = node.applied_index;
+  json["lag"] = node.lag;
+  add_known("digest", node.digest);
+  if (node.disk_free_bytes != 0) json["disk_free_bytes"] = node.disk_free_bytes;
+  if (node.last_contact_ms) json["last_contact_ms"] = *node.last_contact_ms;
+  json["preferred_master"] = node.preferred_leader;
+  return json;
+}
+
+JsonTree to_json(const VerifyReport::Node& node) {
+  if (node.error) return {{"id", node.id}, {"not_compared", node.error->message}};
+  JsonTree tables = JsonTree::object();
+  for (const auto& [name, table] : node.content.tables)
+    tables[name] = {{"rows", table.rows}, {"digest", to_string(table.digest)}};
+  return {{"id", node.id},
+          {"digest", to_string(node.chain)},
+          {"schema", to_string(node.content.schema)},
+          {"tables", std::move(tables)}};
+}
+
+}  // namespace
+
+JsonTree to_json(const ClusterStatus& status, bool legacy_roles) {
+  JsonTree nodes = JsonTree::array();
+  for (const NodeStatus& node : status.nodes) nodes.push_back(to_json(node, legacy_roles));
+  return {{"cluster_id", status.cluster_id},
+          {"mode", to_string(status.mode)},
+          {"term", status.term},
+          {"commit_index", status.commit_index},
+          {"leader", status.leader.empty() ? JsonTree() : JsonTree(status.leader)},
+          {"source", status.source},
+          {"nodes", std::move(nodes)}};
+}
+
+JsonTree to_json(const VerifyReport& report) {
+  JsonTree nodes = JsonTree::array();
+  for (const VerifyReport::Node& node : report.nodes) nodes.push_back(to_json(node));
+  return {{"equal", report.equal},
+          {"index", report.index},
+          {"differences", report.differences},
+          {"nodes", std::move(nodes)}};
+}
+
+}  // namespace quorate

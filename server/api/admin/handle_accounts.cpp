@@ -1,0 +1,376 @@
+// /v1/users[/{name}] and /v1/tokens[/{id}]
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <functional>
+#include <limits>
+
+#include "core/util/unix_time.hpp"
+#include "server/access/secrets.hpp"
+#include "server/api/admin/admin_handlers.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/http/await_result.hpp"
+#include "server/http/request_target.hpp"
+#include "server/json/json_tree.hpp"
+#include "server/json/request_fields.hpp"
+
+namespace quorate {
+
+namespace {
+
+constexpr std::chrono::milliseconds kLookTime{5};
+constexpr std::size_t kMinPasswordBytes = 8;
+constexpr std::size_t kMaxPasswordBytes = 1'024;
+constexpr std::size_t kMaxNoteBytes = 200;
+constexpr std::int64_t kMaxLimit = std::numeric_limits<std::uint32_t>::max();
+
+// --- the accounts as JSON ---
+
+JsonTree to_json(const User& user) {
+  JsonTree tables = JsonTree::object();
+  for (const auto& [table, access] : user.tables) tables[table] = to_string(access);
+  return {{"name", user.name},
+          {"role", to_string(user.role)},
+          {"tables", std::move(tables)},
+          {"has_password", !user.password_hash.empty()},
+          {"limits",
+           {{"requests_per_second", user.limits.requests_per_second},
+            {"concurrent_requests", user.limits.concurrent_requests},
+            {"statement_time_ms", user.limits.statement_time_ms}}}};
+}
+
+JsonTree to_json(const Token& token) {
+  JsonTree json{{"id", token.id},
+                {"user", token.user},
+                {"note", token.note},
+                {"created_ms", token.created_ms}};
+  json["expires_ms"] = token.expires_ms == 0 ? JsonTree(nullptr) : JsonTree(token.expires_ms);
+  return json;
+}
+
+template <typename Account>
+JsonTree to_json(const PersistentMap<std::string, Account>& all) {
+  JsonTree list = JsonTree::array();
+  all.for_each([&](const std::string&, const Account& each) {
+    list.push_back(to_json(each));
+    return true;
+  });
+  return list;
+}
+
+// --- requests ---
+
+Result<TableAccess> decode_tables(const JsonPointer& place, JsonValue& value) {
+  Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  TableAccess tables;
+  for (JsonMember& member : **object) {
+    const Result<std::string> text = expect_string(place.at(member.name), member.value);
+    if (!text) return fail(text);
+    const std::optional<Access> access = parse_access(*text);
+    if (!access) return malformed(place.at(member.name), "must be none, read or write.");
+    if (!tables.emplace(member.name, *access).second)
+      return malformed(place, "names the table " + member.name + " twice.");
+  }
+  return tables;
+}
+
+Result<UserLimits> decode_limits(const JsonPointer& place, JsonValue& value) {
+  Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  UserLimits limits;
+  for (JsonMember& member : **object) {
+    std::uint32_t* const limit = member.name == "requests_per_second" ? &limits.requests_per_second
+                                 : member.name == "concurrent_requests"
+                                     ? &limits.concurrent_requests
+                                 : member.name == "statement_time_ms" ? &limits.statement_time_ms
+                                                                      : nullptr;
+    if (limit == nullptr) {
+      return unknown_field(place, member.name,
+                           "requests_per_second, concurrent_requests, statement_time_ms");
+    }
+    const auto number = expect_integer(place.at(member.name), member.value, 0, kMaxLimit);
+    if (!number) return fail(number);
+    *limit = static_cast<std::uint32_t>(*number);
+  }
+  return limits;
+}
+
+struct UserRequest {
+  User user;
+  // Without one, the user keeps the password that there is.
+  std::optional<std::string> password;
+};
+
+Result<UserRequest> decode_user(JsonValue& body) {
+  const JsonPointer root;
+  Result<JsonValue::Object*> object = expect_object(root, body);
+  if (!object) return fail(object);
+  UserRequest request;
+  std::optional<UserRole> role;
+  std::optional<Error> error;
+  for (JsonMember& member : **object) {
+    const JsonPointer place = root.at(member.name);
+    if (member.name == "role") {
+      const Result<std::string> text = expect_string(place, member.value);
+      if (!text) return fail(text);
+      role = parse_role(*text);
+      if (!role) return malformed(place, "must be none, read, write or admin.");
+    } else if (member.name == "tables") {
+      store(decode_tables(place, member.value), request.user.tables, error);
+    } else if (member.name == "limits") {
+      store(decode_limits(place, member.value), request.user.limits, error);
+    } else if (member.name == "password") {
+      store(expect_string(place, member.value), request.password, error);
+    } else {
+      return unknown_field(root, member.name, "role, tables, limits, password");
+    }
+    if (error) return fail(std::move(*error));
+  }
+  if (!role) return malformed(root, "needs the field \"role\".");
+  request.user.role = *role;
+  if (request.password && (request.password->size() < kMinPasswordBytes ||
+                           request.password->size() > kMaxPasswordBytes)) {
+    return malformed(root.at("password"), "must have " + std::to_string(kMinPasswordBytes) +
+                                              " to " + std::to_string(kMaxPasswordBytes) +
+                                              " bytes.");
+  }
+  return request;
+}
+
+struct TokenRequest {
+  std::string user;
+  std::string note;
+  std::int64_t expires_in_s = 0;
+};
+
+Result<TokenRequest> decode_token(JsonValue& body) {
+  const JsonPointer root;
+  Result<JsonValue::Object*> object = expect_object(root, body);
+  if (!object) return fail(object);
+  TokenRequest request;
+  std::optional<Error> error;
+  for (JsonMember& member : **object) {
+    const JsonPointer place = root.at(member.name);
+    if (member.name == "user") {
+      store(expect_string(place, member.value), request.user, error);
+    } else if (member.name == "note") {
+      store(expect_string(place, member.value), request.note, error);
+    } else if (member.name == "expires_in_s") {
+      store(expect_integer(place, member.value, 1, kMaxLimit), request.expires_in_s, error);
+    } else {
+      return unknown_field(root, member.name, "user, note, expires_in_s");
+    }
+    if (error) return fail(std::move(*error));
+  }
+  if (request.user.empty()) return malformed(root, "needs the field \"user\".");
+  if (request.note.size() > kMaxNoteBytes)
+    return malformed(root.at("note"),
+                     "must have at most " + std::to_string(kMaxNoteBytes) + " bytes.");
+  return request;
+}
+
+Result<JsonValue> read_request(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) return fail(parameters);
+  return read_json(request.body, services.json_limits);
+}
+
+// --- changes ---
+
+// Whoever takes away the last way in for an admin would lock everybody out.
+Result<void> check_admin_remains(const Accounts& accounts) {
+  if (accounts.has_lasting_admin()) return {};
+  return fail(ErrorCode::malformed_request,
+              "There must always be an admin with a password or with a token that does not expire. "
+              "Create the first user as an admin with a password.");
+}
+
+using SharedAccounts = std::shared_ptr<const Accounts>;
+
+template <typename Condition>
+boost::asio::awaitable<void> wait_until(Condition is_met, Deadline deadline) {
+  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  while (!is_met() && std::chrono::steady_clock::now() < deadline) {
+    pause.expires_after(kLookTime);
+    co_await pause.async_wait(boost::asio::use_awaitable);
+  }
+}
+
+// Waits for a leader, because this process may just have been started.
+boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Services& services) {
+  SharedAccounts known;
+  const auto look = [&] { return (known = services.database.known_accounts()) != nullptr; };
+  co_await wait_until(look, deadline_after(services.limits.default_timeout));
+  if (known) co_return known;
+  co_return fail(ErrorCode::node_unavailable,
+                 "This process has not heard from a leader yet, so it does not know the users.");
+}
+
+using Change = std::function<Result<AccountsChange>(const Accounts&)>;
+
+// Applies the change to the latest accounts, and again if somebody else changes them meanwhile.
+// Returns once this process knows the result.
+boost::asio::awaitable<Result<std::uint64_t>> change_accounts(const Services& services,
+                                                              const HttpRequest& request,
+                                                              Change change) {
+  const Deadline deadline = deadline_after(services.limits.default_timeout);
+  while (true) {
+    const Result<SharedAccounts> known = co_await known_accounts(services);
+    if (!known) co_return fail(known);
+    // After the accounts were read, so that a change that ends the client's rights is not missed.
+    if (auto permitted = co_await check_still_permitted(services, request); !permitted)
+      co_return fail(permitted);
+    Accounts next = **known;
+    Result<AccountsChange> changed = change(next);
+    if (!changed) co_return fail(changed);
+    changed->version = next.version() + 1;
+    next.apply(*changed);
+    const Result<void> remains =
+        services.authenticator.has_admin_token() ? Result<void>{} : check_admin_remains(next);
+    if (!remains) co_return fail(remains);
+    auto start = [&](Database::Callback<std::uint64_t> done) {
+      services.database.set_accounts(next, {.deadline = deadline, .context = request.context},
+                                     std::move(done));
+    };
+    const Result<std::uint64_t> index =
+        co_await await_result<std::uint64_t>(deadline, std::move(start));
+    const bool is_outdated = !index && index.error().code == ErrorCode::precondition_failed;
+    if (!index && !is_outdated) co_return index;
+    const auto has_followed = [&] {
+      const SharedAccounts now = services.database.known_accounts();
+      return now && now->version() > (*known)->version();
+    };
+    co_await wait_until(has_followed, deadline);
+    if (!is_outdated || std::chrono::steady_clock::now() >= deadline) co_return index;
+  }
+}
+
+std::unexpected<Error> no_user(const std::string& name) {
+  return fail(ErrorCode::not_found, "There is no user " + name + ".");
+}
+
+HttpResponse answer_with(const JsonTree& json, std::optional<std::uint64_t> index = {},
+                         unsigned status = 200) {
+  return {.status = status, .index = index, .body = to_text(json)};
+}
+
+}  // namespace
+
+HandlerResult get_users(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) co_return fail(parameters);
+  const Result<SharedAccounts> accounts = co_await known_accounts(services);
+  if (!accounts) co_return fail(accounts);
+  co_return answer_with({{"users", to_json((*accounts)->users())}});
+}
+
+HandlerResult get_user(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) co_return fail(parameters);
+  const std::string name = percent_decoded(request.path_arguments.front());
+  const Result<SharedAccounts> accounts = co_await known_accounts(services);
+  if (!accounts) co_return fail(accounts);
+  const User* user = (*accounts)->users().find(name);
+  if (user == nullptr) co_return no_user(name);
+  co_return answer_with(to_json(*user));
+}
+
+HandlerResult put_user(const Services& services, const HttpRequest& request) {
+  Result<JsonValue> body = read_request(services, request);
+  if (!body) co_return fail(body);
+  Result<UserRequest> decoded = decode_user(*body);
+  if (!decoded) co_return fail(decoded);
+  User& user = decoded->user;
+  user.name = percent_decoded(request.path_arguments.front());
+  if (!is_user_name(user.name)) {
+    co_return fail(ErrorCode::malformed_request,
+                   "A user's name has 1 to 64 letters, digits, '-', '_', '.' and '@'.");
+  }
+  if (decoded->password) {
+    const Result<SharedAccounts> known = co_await known_accounts(services);
+    if (!known) co_return fail(known);
+    const User* former = (*known)->users().find(user.name);
+    auto hash = co_await services.authenticator.hash(
+        *decoded->password, former == nullptr ? "" : former->password_hash);
+    if (!hash) co_return fail(hash);
+    user.password_hash = std::move(*hash);
+  }
+  bool is_new = false;
+  const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
+    const User* former = accounts.users().find(user.name);
+    is_new = former == nullptr;
+    if (!is_new && !decoded->password) user.password_hash = former->password_hash;
+    return AccountsChange{.users = {{user.name, user}}};
+  };
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  if (!index) co_return fail(index);
+  co_return answer_with(to_json(user), *index, is_new ? 201 : 200);
+}
+
+HandlerResult delete_user(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) co_return fail(parameters);
+  const std::string name = percent_decoded(request.path_arguments.front());
+  const auto change = [&name](const Accounts& accounts) -> Result<AccountsChange> {
+    if (accounts.users().find(name) == nullptr) return no_user(name);
+    AccountsChange removal{.users = {{name, std::nullopt}}};
+    accounts.tokens().for_each([&](const std::string& id, const Token& token) {
+      if (token.user == name) removal.tokens.emplace(id, std::nullopt);
+      return true;
+    });
+    return removal;
+  };
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  if (!index) co_return fail(index);
+  co_return answer_with({{"removed", name}, {"index", *index}}, *index);
+}
+
+HandlerResult get_tokens(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) co_return fail(parameters);
+  const Result<SharedAccounts> accounts = co_await known_accounts(services);
+  if (!accounts) co_return fail(accounts);
+  co_return answer_with({{"tokens", to_json((*accounts)->tokens())}});
+}
+
+HandlerResult post_token(const Services& services, const HttpRequest& request) {
+  Result<JsonValue> body = read_request(services, request);
+  if (!body) co_return fail(body);
+  const Result<TokenRequest> decoded = decode_token(*body);
+  if (!decoded) co_return fail(decoded);
+  const std::string secret = random_secret();
+  const std::int64_t now_ms = unix_ms();
+  const Token token{
+      .id = random_id(),
+      .user = decoded->user,
+      .hash = secret_digest(secret),
+      .note = decoded->note,
+      .created_ms = now_ms,
+      .expires_ms = decoded->expires_in_s == 0 ? 0 : now_ms + 1'000 * decoded->expires_in_s};
+  const auto change = [&token](const Accounts& accounts) -> Result<AccountsChange> {
+    if (accounts.users().find(token.user) == nullptr) return no_user(token.user);
+    return AccountsChange{.tokens = {{token.id, token}}};
+  };
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  if (!index) co_return fail(index);
+  JsonTree json = to_json(token);
+  json["token"] = make_token(token.id, secret);
+  co_return answer_with(json, *index, 201);
+}
+
+HandlerResult delete_token(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) co_return fail(parameters);
+  const std::string id = percent_decoded(request.path_arguments.front());
+  const auto change = [&id](const Accounts& accounts) -> Result<AccountsChange> {
+    if (accounts.tokens().find(id) == nullptr)
+      return fail(ErrorCode::not_found, "There is no token " + id + ".");
+    return AccountsChange{.tokens = {{id, std::nullopt}}};
+  };
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  if (!index) co_return fail(index);
+  co_return answer_with({{"removed", id}, {"index", *index}}, *index);
+}
+
+}  // namespace quorate

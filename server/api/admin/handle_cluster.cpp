@@ -1,0 +1,184 @@
+// GET /v1/cluster, PUT /v1/cluster/mode, POST /v1/cluster/verify, POST /v1/cluster/leader,
+// POST and DELETE /v1/cluster/nodes[/{id}]
+#include <algorithm>
+#include <array>
+#include <span>
+
+#include "config/setting_values.hpp"
+#include "server/api/admin/admin_handlers.hpp"
+#include "server/api/admin/cluster_json.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/http/await_result.hpp"
+#include "server/http/request_target.hpp"
+#include "server/json/json_reader.hpp"
+#include "server/json/json_tree.hpp"
+#include "server/json/request_fields.hpp"
+
+namespace quorate {
+
+namespace {
+
+struct ClusterRequest {
+  std::optional<ConsistencyMode> mode;
+  std::optional<std::string> node;
+  std::optional<std::string> peer;
+  std::chrono::milliseconds timeout;
+};
+
+// Fields that a request must have. The only other field allowed is timeout_ms.
+using Needs = std::span<const std::string_view>;
+
+constexpr std::string_view kMode = "mode";
+constexpr std::string_view kNode = "node";
+constexpr std::string_view kPeer = "peer";
+constexpr std::array kNeedsMode{kMode};
+constexpr std::array kNeedsNode{kNode};
+constexpr std::array kNeedsNodeAndPeer{kNode, kPeer};
+
+Result<ClusterRequest> decode_cluster_request(JsonValue& body, const CoreLimits& limits,
+                                              Needs needs) {
+  const JsonPointer root;
+  Result<JsonValue::Object*> object = expect_object(root, body);
+  if (!object) return fail(object);
+  std::string known;
+  for (const std::string_view field : needs) known.append(field).append(", ");
+  known += "timeout_ms";
+  const auto takes = [needs](std::string_view field) {
+    return std::ranges::find(needs, field) != needs.end();
+  };
+  ClusterRequest request{.mode = {}, .node = {}, .peer = {}, .timeout = limits.default_timeout};
+  std::optional<Error> error;
+  for (JsonMember& member : **object) {
+    if (member.name == kMode && takes(kMode)) {
+      store(expect_mode(root.at(member.name), member.value), request.mode, error);
+    } else if (member.name == kNode && takes(kNode)) {
+      store(expect_string(root.at(member.name), member.value), request.node, error);
+    } else if (member.name == kPeer && takes(kPeer)) {
+      store(expect_string(root.at(member.name), member.value), request.peer, error);
+    } else if (member.name == "timeout_ms") {
+      store(expect_timeout(root.at(member.name), member.value, limits), request.timeout, error);
+    } else {
+      return unknown_field(root, member.name, known);
+    }
+    if (error) return fail(std::move(*error));
+  }
+  const auto missing = [&](std::string_view field) {
+    return malformed(root, "needs the field \"" + std::string(field) + "\".");
+  };
+  if (takes(kMode) && !request.mode) return missing(kMode);
+  if (takes(kNode) && !request.node) return missing(kNode);
+  if (takes(kPeer) && !request.peer) return missing(kPeer);
+  return request;
+}
+
+Result<ClusterRequest> read_cluster_request(const Services& services, const HttpRequest& request,
+                                            Needs needs) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) return fail(parameters);
+  const std::string_view text = request.body.empty() ? std::string_view("{}") : request.body;
+  Result<JsonValue> body = read_json(text, services.json_limits);
+  if (!body) return fail(body);
+  return decode_cluster_request(*body, services.limits, needs);
+}
+
+HttpResponse changed(std::uint64_t index, const JsonTree& body) {
+  return {.index = index, .body = to_text(body)};
+}
+
+}  // namespace
+
+HandlerResult get_cluster(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) co_return fail(parameters);
+  const Deadline deadline = deadline_after(services.limits.default_timeout);
+  auto start = [&services, &request, deadline](Database::Callback<ClusterStatus> done) {
+    services.database.status({.deadline = deadline, .context = request.context}, std::move(done));
+  };
+  const Result<ClusterStatus> status =
+      co_await await_result<ClusterStatus>(deadline, std::move(start));
+  if (!status) co_return fail(status);
+  co_return HttpResponse{.body = to_text(to_json(*status, services.legacy_roles))};
+}
+
+HandlerResult put_cluster_mode(const Services& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services, request, kNeedsMode);
+  if (!decoded) co_return fail(decoded);
+  const ConsistencyMode mode = *decoded->mode;
+  const Deadline deadline = deadline_after(decoded->timeout);
+  auto start = [&services, &request, mode, deadline](Database::Callback<std::uint64_t> done) {
+    services.database.set_mode(mode, {.deadline = deadline, .context = request.context},
+                               std::move(done));
+  };
+  const Result<std::uint64_t> index =
+      co_await await_result<std::uint64_t>(deadline, std::move(start));
+  if (!index) co_return fail(index);
+  co_return changed(*index, {{"mode", to_string(mode)}, {"index", *index}});
+}
+
+HandlerResult post_cluster_verify(const Services& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services, request, {});
+  if (!decoded) co_return fail(decoded);
+  const Deadline deadline = deadline_after(decoded->timeout);
+  auto start = [&services, &request, deadline](Database::Callback<VerifyReport> done) {
+    services.database.verify({.deadline = deadline, .context = request.context}, std::move(done));
+  };
+  const Result<VerifyReport> report =
+      co_await await_result<VerifyReport>(deadline, std::move(start));
+  if (!report) co_return fail(report);
+  co_return changed(report->index, to_json(*report));
+}
+
+HandlerResult post_cluster_leader(const Services& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services, request, kNeedsNode);
+  if (!decoded) co_return fail(decoded);
+  const std::string node = *decoded->node;
+  const Deadline deadline = deadline_after(decoded->timeout);
+  auto start = [&services, &request, &node, deadline](Database::Callback<std::uint64_t> done) {
+    services.database.transfer_leadership(node, {.deadline = deadline, .context = request.context},
+                                          std::move(done));
+  };
+  const Result<std::uint64_t> index =
+      co_await await_result<std::uint64_t>(deadline, std::move(start));
+  if (!index) co_return fail(index);
+  co_return HttpResponse{.body = to_text(JsonTree{{"leader", node}})};
+}
+
+HandlerResult post_cluster_nodes(const Services& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services, request, kNeedsNodeAndPeer);
+  if (!decoded) co_return fail(decoded);
+  const std::string& node = *decoded->node;
+  const std::string& peer = *decoded->peer;
+  const JsonPointer root;
+  if (!is_node_id(node))
+    co_return malformed(root.at(kNode), "must be 1 to 64 letters, digits, '-', '_' and '.'.");
+  if (!parse_listen_address(peer)) co_return malformed(root.at(kPeer), "must be HOST:PORT.");
+  const Deadline deadline = deadline_after(decoded->timeout);
+  auto start = [&](Database::Callback<std::uint64_t> done) {
+    services.cluster.add_node(node, peer, deadline, std::move(done));
+  };
+  const Result<std::uint64_t> index =
+      co_await await_result<std::uint64_t>(deadline, std::move(start));
+  if (!index) co_return fail(index);
+  HttpResponse response = changed(*index, {{"added", node}, {"index", *index}});
+  response.status = 201;
+  co_return response;
+}
+
+HandlerResult delete_cluster_node(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {});
+  if (!parameters) co_return fail(parameters);
+  const std::string node = percent_decoded(request.path_arguments.front());
+  const Deadline deadline = deadline_after(services.limits.default_timeout);
+  auto start = [&services, &request, &node, deadline](Database::Callback<std::uint64_t> done) {
+    services.database.change_member({.member = {.id = node}, .remove = true},
+                                    {.deadline = deadline, .context = request.context},
+                                    std::move(done));
+  };
+  const Result<std::uint64_t> index =
+      co_await await_result<std::uint64_t>(deadline, std::move(start));
+  if (!index) co_return fail(index);
+  co_return changed(*index, {{"removed", node}, {"index", *index}});
+}
+
+}  // namespace quorate

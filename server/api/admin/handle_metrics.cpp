@@ -1,0 +1,237 @@
+// GET /metrics, in the Prometheus text format
+#include <spdlog/fmt/fmt.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+
+#include "core/telemetry/histogram.hpp"
+#include "core/telemetry/statement_times.hpp"
+#include "core/util/version.hpp"
+#include "server/api/admin/admin_handlers.hpp"
+#include "server/api/services.hpp"
+#include "server/tls/tls_context.hpp"
+
+namespace quorate {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Forms of statements that have a metric of their own.
+constexpr std::size_t kStatements = 50;
+
+struct NodeMetric {
+  std::string_view name;
+  std::string_view help;
+  std::uint64_t (*value)(const NodeCounts& node);
+};
+
+constexpr auto kNodeMetrics = std::to_array<NodeMetric>({
+    {"quorate_node_serves", "1 if the node has content that may be read.",
+     [](const NodeCounts& node) -> std::uint64_t { return node.serves ? 1 : 0; }},
+    {"quorate_node_leads", "1 if the node is the leader.",
+     [](const NodeCounts& node) -> std::uint64_t { return node.leads ? 1 : 0; }},
+    {"quorate_node_term", "The term of the consensus.",
+     [](const NodeCounts& node) { return node.term; }},
+    {"quorate_node_commit_index", "The last log entry that the node knows to be decided.",
+     [](const NodeCounts& node) { return node.commit_index; }},
+    {"quorate_node_applied_index", "The last log entry that is in the node's content.",
+     [](const NodeCounts& node) { return node.applied_index; }},
+    {"quorate_node_lag_entries", "Decided entries that the node has not applied.",
+     [](const NodeCounts& node) {
+       return node.commit_index - std::min(node.commit_index, node.applied_index);
+     }},
+    {"quorate_node_log_bytes", "About what the retained log takes on the disk.",
+     [](const NodeCounts& node) { return node.log_bytes; }},
+    {"quorate_node_queued_writes", "Transactions that wait to be prepared.",
+     [](const NodeCounts& node) { return node.queued_writes; }},
+    {"quorate_node_streams", "Results being streamed.",
+     [](const NodeCounts& node) { return node.streams; }},
+});
+
+void append_nodes(std::string& out, const std::vector<NodeCounts>& nodes) {
+  for (const NodeMetric& metric : kNodeMetrics) {
+    append_metric_head(out, metric.name, "gauge", metric.help);
+    for (const NodeCounts& node : nodes) {
+      fmt::format_to(std::back_inserter(out), "{}{{node=\"{}\"}} {}\n", metric.name, node.id,
+                     metric.value(node));
+    }
+  }
+}
+
+void append_transactions(std::string& out, const CoreCounts& counts) {
+  append_metric_head(
+      out, "quorate_transactions_total", "counter",
+      "Transactions that this process was asked for: applied, or by the code of their problem.");
+  fmt::format_to(std::back_inserter(out), "quorate_transactions_total{{result=\"applied\"}} {}\n",
+                 counts.decided);
+  for (std::size_t code = 0; code < kErrorCodes; ++code) {
+    if (counts.refused[code] == 0) continue;
+    fmt::format_to(std::back_inserter(out), "quorate_transactions_total{{result=\"{}\"}} {}\n",
+                   to_string(static_cast<ErrorCode>(code)), counts.refused[code]);
+  }
+}
+
+void append_gauge(std::string& out, std::string_view name, std::string_view help, double value) {
+  append_metric_head(out, name, name.ends_with("_total") ? "counter" : "gauge", help);
+  fmt::format_to(std::back_inserter(out), "{} {}\n", name, value);
+}
+
+// The names are those that Prometheus's own libraries use.
+void append_process(std::string& out, std::chrono::steady_clock::duration uptime) {
+  append_metric_head(out, "quorate_build_info", "gauge", "Always 1; its label tells the version.");
+  fmt::format_to(std::back_inserter(out), "quorate_build_info{{version=\"{}\"}} 1\n", kVersion);
+  const double seconds = std::chrono::duration<double>(uptime).count();
+  append_gauge(out, "quorate_uptime_seconds", "Since the process began to serve.", seconds);
+  rusage used{};
+  getrusage(RUSAGE_SELF, &used);
+  const auto to_seconds = [](const timeval& time) {
+    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+  };
+  append_gauge(out, "process_cpu_seconds_total", "Processor time, of the user and the system.",
+               to_seconds(used.ru_utime) + to_seconds(used.ru_stime));
+  std::size_t pages = 0;
+  std::ifstream("/proc/self/statm") >> pages >> pages;
+  append_gauge(out, "process_resident_memory_bytes", "Memory in use.",
+               static_cast<double>(pages) * static_cast<double>(sysconf(_SC_PAGESIZE)));
+  std::error_code unknown;
+  const fs::directory_iterator files("/proc/self/fd", unknown);
+  append_gauge(out, "process_open_fds", "Open files and connections.",
+               static_cast<double>(std::distance(begin(files), end(files))));
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  append_gauge(out, "process_max_fds", "How many there may be.",
+               static_cast<double>(limit.rlim_cur));
+}
+
+std::uint64_t size_of(const std::string& file) {
+  std::error_code missing;
+  const std::uintmax_t size = fs::file_size(file, missing);
+  return missing ? 0 : size;
+}
+
+void append_disks(std::string& out, const std::vector<NodeConfig>& nodes) {
+  std::string sizes;
+  std::string free;
+  for (const NodeConfig& node : nodes) {
+    // The database is on another server.
+    if (node.log.empty() || node.database.empty()) continue;
+    fmt::format_to(std::back_inserter(sizes), "quorate_node_database_bytes{{node=\"{}\"}} {}\n",
+                   node.id, size_of(node.database) + size_of(node.database + "-wal"));
+    std::error_code unknown;
+    const fs::space_info space = fs::space(node.log, unknown);
+    if (unknown) continue;
+    fmt::format_to(std::back_inserter(free), "quorate_node_disk_free_bytes{{node=\"{}\"}} {}\n",
+                   node.id, space.available);
+  }
+  if (sizes.empty()) return;
+  append_metric_head(out, "quorate_node_database_bytes", "gauge",
+                     "What the database and its write-ahead log take on the disk.");
+  out += sizes;
+  append_metric_head(out, "quorate_node_disk_free_bytes", "gauge", "Free space for the log.");
+  out += free;
+}
+
+// As the leader sees the others. Only its process has these, so that each node is counted once.
+void append_cluster(std::string& out, const ClusterStatus& cluster,
+                    const std::vector<NodeCounts>& own) {
+  const bool leads = std::ranges::any_of(own, &NodeCounts::leads);
+  if (!leads) return;
+  const auto append = [&](std::string_view name, std::string_view help, auto value) {
+    append_metric_head(out, name, "gauge", help);
+    for (const NodeStatus& node : cluster.nodes) {
+      fmt::format_to(std::back_inserter(out), "{}{{node=\"{}\"}} {}\n", name, node.id, value(node));
+    }
+  };
+  append("quorate_cluster_node_up", "1 if the node is running, as its leader sees it.",
+         [](const NodeStatus& node) { return node.state == "running" ? 1 : 0; });
+  append("quorate_cluster_node_lag_entries", "Decided entries that the node has not applied.",
+         [](const NodeStatus& node) { return node.lag; });
+}
+
+void append_writes(std::string& out) {
+  const WriteHistograms& writes = write_histograms();
+  append_metric_head(out, "quorate_log_sync_duration_seconds", "histogram",
+                     "How long the disk took to make a part of the log durable.");
+  append_histogram(out, "quorate_log_sync_duration_seconds", "", writes.log_syncs);
+  append_metric_head(out, "quorate_commit_duration_seconds", "histogram",
+                     "How long a batch took on the leader, from its first statement on.");
+  append_histogram(out, "quorate_commit_duration_seconds", "", writes.commits);
+  append_metric_head(out, "quorate_batch_transactions", "histogram",
+                     "Transactions that were made durable together.");
+  append_histogram(out, "quorate_batch_transactions", "", writes.batches);
+}
+
+void append_backup(std::string& out, const BackupKeeper& backup) {
+  append_gauge(out, "quorate_backup_failures_total",
+               "Attempts to keep the backup up to date that failed.",
+               static_cast<double>(backup.failures));
+  // Another process keeps it.
+  if (backup.complete_since_ms == 0) return;
+  append_gauge(out, "quorate_backup_index", "The last log entry in the backup.",
+               static_cast<double>(backup.index));
+  append_gauge(out, "quorate_backup_complete_timestamp_seconds",
+               "Everything that was written before this time is in the backup.",
+               static_cast<double>(backup.complete_since_ms) / 1e3);
+}
+
+std::string label_text(std::string_view text) {
+  std::string label;
+  for (const char c : text) {
+    if (c == '"' || c == '\\') label += '\\';
+    c == '\n' ? label += "\\n" : label += c;
+  }
+  return label;
+}
+
+void append_certificates(std::string& out, const std::set<std::string>& files) {
+  if (files.empty()) return;
+  constexpr std::string_view kName = "quorate_certificate_expiry_timestamp_seconds";
+  append_metric_head(out, kName, "gauge", "When the certificate expires; 0 if it cannot be read.");
+  for (const std::string& file : files)
+    fmt::format_to(std::back_inserter(out), "{}{{file=\"{}\"}} {}\n", kName, label_text(file),
+                   certificate_end_s(file));
+}
+
+void append_statements(std::string& out) {
+  const auto longest = statement_times().longest(kStatements);
+  if (longest.empty()) return;
+  const auto append = [&](std::string_view name, std::string_view help, auto value) {
+    append_metric_head(out, name, "counter", help);
+    for (const StatementTimes::Entry* each : longest) {
+      fmt::format_to(std::back_inserter(out), "{}{{statement=\"{}\"}} {}\n", name,
+                     label_text(each->form), value(*each));
+    }
+  };
+  append("quorate_statement_runs_total", "Runs of clients' statements, without their values.",
+         [](const StatementTimes::Entry& each) { return each.runs.load(); });
+  append(
+      "quorate_statement_seconds_total", "How long these have taken together.",
+      [](const StatementTimes::Entry& each) { return static_cast<double>(each.total_us) / 1e6; });
+}
+
+}  // namespace
+
+HandlerResult get_metrics(const Services& services, const HttpRequest&) {
+  HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
+  std::string& out = response.body;
+  append_process(out, std::chrono::steady_clock::now() - services.began);
+  services.metrics.append(out);
+  const CoreCounts counts = services.database.counts();
+  append_transactions(out, counts);
+  append_nodes(out, counts.nodes);
+  append_disks(out, services.cluster.config().nodes);
+  append_cluster(out, services.database.known_status(), counts.nodes);
+  append_writes(out);
+  append_statements(out);
+  append_certificates(out, services.certificates);
+  if (services.backup_keeper) append_backup(out, *services.backup_keeper);
+  co_return response;
+}
+
+}  // namespace quorate

@@ -1,0 +1,56 @@
+// Implements POST /v1/ingest: turns an upload into a sequence of transactions, one for each chunk.
+// While a transaction is being committed, the next chunk is read as far as it has arrived. No more
+// than that is ever in memory, and the order is preserved.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/data/answers.hpp"
+#include "server/api/ingest/ingest_options.hpp"
+#include "server/api/ingest/ingest_reader.hpp"
+#include "server/api/services.hpp"
+#include "server/http/http_message.hpp"
+
+namespace quorate {
+
+// Runs on the connection's strand. The services and the request must outlive it.
+class Ingest {
+ public:
+  // An empty key means that there is none.
+  Ingest(const Services& services, const HttpRequest& request, IngestOptions options,
+         std::string key);
+
+  // Commits the next chunk. Returns nullopt at the end of the upload. After an error, only use this
+  // object to report it; the chunks committed before remain.
+  boost::asio::awaitable<Result<std::optional<WriteReceipt>>> step();
+
+  // Rows and transactions committed so far.
+  std::uint64_t rows() const { return rows_; }
+  std::uint64_t transactions() const { return transactions_; }
+  // Returns the additional members of an ingestion's problem response.
+  std::string problem_members() const;
+
+ private:
+  bool look();
+  boost::asio::awaitable<void> read();
+  boost::asio::awaitable<Result<WriteReceipt>> decide(IngestChunk chunk);
+  Transaction transaction_of(ParameterRows rows) const;
+
+  const Services& services_;
+  const HttpRequest& request_;
+  const IngestOptions options_;
+  const std::string key_;
+  IngestReader reader_;
+  // The next chunk, if it has been read.
+  std::optional<IngestChunk> chunk_;
+  // Why there is no next chunk.
+  std::optional<IngestFailure> failure_;
+  std::optional<std::uint64_t> failed_line_;
+  std::uint64_t rows_ = 0;
+  std::uint64_t transactions_ = 0;
+};
+
+}  // namespace quorate

@@ -1,0 +1,30 @@
+// The query parameters of POST /v1/ingest.
+#pragma once
+
+#include <chrono>
+#include <optional>
+
+#include "core/cluster/cluster_config.hpp"
+#include "core/data/transaction.hpp"
+#include "server/http/http_message.hpp"
+#include "server/json/json_reader.hpp"
+
+namespace quorate {
+
+inline constexpr std::size_t kIngestRows = 10'000;
+
+struct IngestOptions {
+  // The statement, without its rows.
+  Statement statement;
+  std::optional<ConsistencyMode> mode = {};
+  // Applies to each transaction separately.
+  std::chrono::milliseconds timeout;
+  // nullopt puts all rows into a single transaction.
+  std::optional<std::size_t> rows_per_transaction = kIngestRows;
+};
+
+// Errors: malformed_request, limit_exceeded.
+Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits& json_limits,
+                                    const CoreLimits& limits);
+
+}  // namespace quorate

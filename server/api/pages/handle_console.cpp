@@ -1,0 +1,54 @@
+// GET /console and GET /console/{file}
+#include <algorithm>
+
+#include "server/api/pages/page_handlers.hpp"
+#include "server/console/console_files.hpp"
+
+namespace quorate {
+
+namespace {
+
+// The page runs and loads nothing but its own files, talks to nobody else, and cannot be shown
+// inside of another page.
+constexpr std::string_view kPolicy =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self'; "
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+    "require-trusted-types-for 'script'; trusted-types 'none'";
+
+std::string_view content_type(std::string_view name) {
+  if (name.ends_with(".html")) return "text/html; charset=utf-8";
+  return name.ends_with(".css") ? "text/css" : "text/javascript";
+}
+
+Result<HttpResponse> answer_file(const HttpRequest& request, std::string_view name) {
+  const auto file = std::ranges::find(console_files(), name, &ConsoleFile::name);
+  if (file == console_files().end())
+    return fail(ErrorCode::not_found, "The console has no such file.");
+  HttpResponse response{.content_type = content_type(name)};
+  // Browsers ask each time whether they have the present one, because all files must be of the same
+  // version.
+  response.headers = {{"ETag", std::string(file->tag)},
+                      {"Cache-Control", "no-cache"},
+                      {"Content-Security-Policy", std::string(kPolicy)},
+                      {"Referrer-Policy", "no-referrer"},
+                      {"X-Content-Type-Options", "nosniff"}};
+  if (request.headers.find("If-None-Match").contains(file->tag)) {
+    response.status = 304;
+    return response;
+  }
+  response.headers.emplace_back("Content-Encoding", "gzip");
+  response.body = file->content;
+  return response;
+}
+
+}  // namespace
+
+HandlerResult get_console(const Services&, const HttpRequest& request) {
+  co_return answer_file(request, "index.html");
+}
+
+HandlerResult get_console_file(const Services&, const HttpRequest& request) {
+  co_return answer_file(request, request.path_arguments.front());
+}
+
+}  // namespace quorate

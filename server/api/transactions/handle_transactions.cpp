@@ -1,0 +1,141 @@
+// POST /v1/transactions, GET /v1/transactions/{key}, GET /v1/stream
+#include "server/api/handler_tools.hpp"
+#include "server/api/idempotency.hpp"
+#include "server/api/services.hpp"
+#include "server/api/transactions/transaction_handlers.hpp"
+#include "server/api/transactions/transaction_json.hpp"
+#include "server/api/transactions/transaction_stream.hpp"
+#include "server/http/await_result.hpp"
+#include "server/http/request_target.hpp"
+
+namespace quorate {
+
+namespace {
+
+// Size of the response to a small transaction, with room to spare.
+constexpr std::size_t kReceiptBytes = 512;
+constexpr const char* kSubprotocol = "quorate";
+
+Result<TransactionRequest> take_transaction(const Services& services, const HttpRequest& request,
+                                            JsonValue body) {
+  Result<TransactionRequest> decoded = decode_transaction(body, services.limits);
+  if (!decoded) return decoded;
+  const Result<void> mode = check_mode(services, decoded->transaction);
+  if (!mode) return fail(mode);
+  const Result<void> key = take_idempotency_key(request, services.limits, decoded->transaction);
+  if (!key) return fail(key);
+  return decoded;
+}
+
+Result<SharedSlots::Slot> take_turn(const Services& services, const HttpRequest& request) {
+  SharedSlots::Slot turn =
+      services.ingests.take(client_name(request), services.http_limits.ingests);
+  if (turn) return turn;
+  return fail(ErrorCode::overloaded, "Too many uploads are in progress. Retry shortly.");
+}
+
+// Runs a transaction for each line of the body.
+HandlerResult post_stream(const Services& services, const HttpRequest& request,
+                          IntegerStyle integers) {
+  Result<std::string> key = upload_key_of(request);
+  if (!key) co_return fail(key);
+  Result<SharedSlots::Slot> turn = take_turn(services, request);
+  if (!turn) co_return fail(turn);
+  HttpResponse response{.content_type = "application/x-ndjson"};
+  response.stream = std::make_unique<TransactionStream>(
+      services, request, *request.upload, std::move(*turn),
+      co_await boost::asio::this_coro::executor, integers, std::move(*key));
+  co_return response;
+}
+
+// Browsers let every page open a WebSocket to any server, and do not ask the server first.
+Result<void> check_origin(const Services& services, const HttpRequest& request) {
+  const std::string_view origin = request.headers.find("Origin");
+  const std::string_view host = request.headers.find("Host");
+  const bool is_own =
+      origin.ends_with(host) && origin.substr(0, origin.size() - host.size()).ends_with("://");
+  if (origin.empty() || is_own || services.settings.now().cors.allows(origin)) return {};
+  return fail(ErrorCode::not_permitted,
+              "Pages of " + std::string(origin) + " may not connect: see --cors-origins.");
+}
+
+}  // namespace
+
+HandlerResult post_transaction(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {"integers"});
+  if (!parameters) co_return fail(parameters);
+  const Result<IntegerStyle> integers = integer_style(request);
+  if (!integers) co_return fail(integers);
+  if (request.upload != nullptr) co_return co_await post_stream(services, request, *integers);
+  Result<JsonValue> body =
+      co_await read_body(request.body, services.json_limits, transaction_rows(services.limits));
+  if (!body) co_return fail(body);
+  Result<TransactionRequest> decoded = take_transaction(services, request, std::move(*body));
+  if (!decoded) co_return fail(decoded);
+
+  // Writing to the server's log may take long.
+  const After after = services.settings.now().log_requests ? After::more : After::response;
+  Result<WriteReceipt> receipt = co_await write_transaction(
+      services, std::move(decoded->transaction),
+      {.deadline = deadline_after(decoded->timeout), .context = request.context}, after);
+  if (!receipt) co_return fail(receipt);
+
+  HttpResponse response{.index = receipt->index};
+  response.body.reserve(kReceiptBytes);
+  append_receipt(response.body, *receipt, *integers);
+  response.memory = std::move(receipt->result.memory);
+  co_return response;
+}
+
+HandlerResult get_stream(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {"integers"});
+  if (!parameters) co_return fail(parameters);
+  const Result<IntegerStyle> integers = integer_style(request);
+  if (!integers) co_return fail(integers);
+  if (!equal_ignoring_case(request.headers.find("Upgrade"), "websocket") || !request.http_1_1)
+    co_return fail(ErrorCode::malformed_request, "Connect to this path with a WebSocket.");
+  if (auto allowed = check_origin(services, request); !allowed) co_return fail(allowed);
+  Result<SharedSlots::Slot> turn = take_turn(services, request);
+  if (!turn) co_return fail(turn);
+  HttpResponse response{.status = 101};
+  response.web_socket = [&services, &request, turn = std::move(*turn), style = *integers,
+                         strand = co_await boost::asio::this_coro::executor](BodySource& source) {
+    return std::make_unique<TransactionStream>(services, request, source, turn, strand, style, "");
+  };
+  // A browser takes no answer that does not choose one of the protocols that it has offered.
+  if (request.headers.joined("Sec-WebSocket-Protocol").contains(kSubprotocol))
+    response.headers.emplace_back("Sec-WebSocket-Protocol", kSubprotocol);
+  co_return response;
+}
+
+HandlerResult get_transaction(const Services& services, const HttpRequest& request) {
+  const Result<void> parameters = check_query_parameters(request, {"integers"});
+  if (!parameters) co_return fail(parameters);
+  const Result<IntegerStyle> integers = integer_style(request);
+  if (!integers) co_return fail(integers);
+  const std::string key = percent_decoded(request.path_arguments.front());
+  const Result<void> valid = check_idempotency_key(key);
+  if (!valid) co_return fail(valid);
+
+  const Deadline deadline = deadline_after(services.limits.default_timeout);
+  auto start = [&services, &request, &key, deadline](Database::Callback<KeyState> done) {
+    services.database.find_key(key, {.deadline = deadline, .context = request.context},
+                               std::move(done));
+  };
+  Result<KeyState> state = co_await await_result<KeyState>(deadline, std::move(start));
+  if (!state) {
+    // This is the outcome of the transaction, not of this request.
+    state.error().outcome = Outcome::unknown;
+    co_return fail(state);
+  }
+  if (state->state == KeyState::State::unknown) {
+    co_return fail(ErrorCode::not_found,
+                   "No transaction is known under the Idempotency-Key \"" + key +
+                       "\": none was committed, or its outcome is not kept any more.");
+  }
+  HttpResponse response;
+  append_key_state(response.body, key, *state, *integers);
+  co_return response;
+}
+
+}  // namespace quorate

@@ -1,0 +1,255 @@
+#include "server/api/transactions/transaction_stream.hpp"
+
+#include <algorithm>
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "core/util/random_number.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/idempotency.hpp"
+#include "server/api/transactions/transaction_json.hpp"
+#include "server/http/overdue_results.hpp"
+#include "server/http/problem.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::size_t kMostPendingBytes = 4UL * 1024 * 1024;
+// What is ready is sent at the latest when it has this size.
+constexpr std::size_t kChunkBytes = 64UL * 1024;
+// If lines wait for each other longer than this, fewer are begun at once.
+constexpr std::chrono::milliseconds kMostQueueTime{250};
+// The core usually keeps the deadline itself.
+constexpr std::chrono::seconds kGrace{1};
+
+Result<TransactionRequest> decode_line(const Services& services, std::string_view line,
+                                       std::string key) {
+  Result<JsonValue> json = read_json(line, services.json_limits, transaction_rows(services.limits));
+  if (!json) return fail(json);
+  if (auto* const object = json->as<JsonValue::Object>()) {
+    const auto given = std::ranges::find(*object, "idempotency_key", &JsonMember::name);
+    if (given != object->end()) {
+      auto* const text = given->value.as<std::string>();
+      if (text == nullptr)
+        return fail(ErrorCode::malformed_request, "/idempotency_key must be a string.");
+      if (auto valid = check_idempotency_key(*text); !valid) return fail(valid);
+      key = std::move(*text);
+      object->erase(given);
+    }
+  }
+  Result<TransactionRequest> request =
+      decode_transaction(*json, services.limits, "idempotency_key");
+  if (!request) return request;
+  if (auto valid = check_mode(services, request->transaction); !valid) return fail(valid);
+  if (!key.empty()) give_key(request->transaction, std::move(key), services.limits);
+  return request;
+}
+
+Error stopping() {
+  return {.code = ErrorCode::shutting_down, .message = "The server is stopping."};
+}
+
+}  // namespace
+
+// The outcomes that the core has reported, on any thread.
+struct TransactionStream::Arrivals {
+  explicit Arrivals(const boost::asio::any_io_executor& strand) : wake(strand) {}
+
+  boost::asio::steady_timer wake;
+  std::mutex mutex;
+  // Guarded by mutex. With the numbers of their transactions.
+  std::vector<std::pair<std::uint64_t, Result<WriteReceipt>>> outcomes;
+  // Guarded by mutex. The stream waits for `wake`.
+  bool is_awaited = false;
+};
+
+TransactionStream::TransactionStream(const Services& services, const HttpRequest& request,
+                                     BodySource& source, SharedSlots::Slot turn,
+                                     const boost::asio::any_io_executor& strand,
+                                     IntegerStyle integers, std::string key)
+    : services_(services),
+      request_(request),
+      turn_(std::move(turn)),
+      integers_(integers),
+      key_(std::move(key)),
+      sequence_(random_number() | 1),
+      lines_(source),
+      arrivals_(std::make_shared<Arrivals>(strand)) {
+  source.end_on_stop();
+}
+
+TransactionStream::~TransactionStream() = default;
+
+// Reads as long as something has arrived, so that the transactions that are sent together are
+// committed together. It waits for the client only when every outcome has been sent.
+boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string& out) {
+  while (true) {
+    collect();
+    append_outcomes(out);
+    if (out.size() >= kChunkBytes) co_return Progress::more;
+    if (services_.stopping && !lines_.is_over()) failure_ = stopping();
+    const bool may_read = has_room() && !lines_.is_over() && failure_.message.empty();
+    if (may_read && begin_lines()) continue;
+    const bool is_idle = pending_.empty() && out.empty();
+    if (may_read && (is_idle || lines_.is_ready())) {
+      co_await read();
+    } else if (!out.empty()) {
+      co_return Progress::more;
+    } else if (pending_.empty()) {
+      co_return end(out);
+    } else {
+      co_await wait();
+    }
+  }
+}
+
+bool TransactionStream::has_room() const {
+  const std::size_t share = services_.limits.queue_transactions / services_.http_limits.ingests;
+  return pending_.empty() ||
+         (services_.database.keeps_sequences() && pending_.size() < std::min(window_, share) &&
+          pending_bytes_ + pending_.size() * outcome_bytes_ < kMostPendingBytes);
+}
+
+// A transaction's time runs while it waits behind the stream's other ones, and so does that of
+// other clients. Its results take memory until they are sent.
+void TransactionStream::adjust_window(const Pending& done, Deadline now,
+                                      std::size_t outcome_bytes) {
+  const Deadline::duration took = now - *done.begun_at;
+  if (*done.outcome) fastest_ = std::min(fastest_, took);
+  const bool is_late =
+      took > (done.deadline - *done.begun_at) / 4 || (took - kMostQueueTime) / 4 > fastest_;
+  window_ = is_late ? window_ / 2 : std::min(window_ + 1, services_.limits.queue_transactions);
+  outcome_bytes_ = std::max(outcome_bytes, outcome_bytes_ - outcome_bytes_ / 16);
+}
+
+// Begins the transactions that have arrived. Returns false if there is none.
+bool TransactionStream::begin_lines() {
+  bool has_begun = false;
+  while (has_room()) {
+    const Result<std::optional<std::string_view>> line = lines_.take();
+    if (!line) failure_ = line.error();
+    if (!line || !*line) break;
+    if ((*line)->find_first_not_of(" \t\r") == std::string_view::npos) continue;
+    begin(**line);
+    has_begun = true;
+  }
+  return has_begun;
+}
+
+void TransactionStream::begin(std::string_view line) {
+  const std::uint64_t number = first_ + pending_.size();
+  Pending& pending = pending_.emplace_back(Pending{.line = lines_.number(), .bytes = line.size()});
+  pending_bytes_ += line.size();
+  std::string key = key_.empty() ? "" : key_ + "#" + std::to_string(number);
+  Result<TransactionRequest> request = decode_line(services_, line, std::move(key));
+  if (!request) {
+    pending.outcome = fail(request);
+    return;
+  }
+  pending.has_key = request->transaction.key.has_value();
+  pending.deadline = deadline_after(request->timeout);
+  pending.begun_at = pending.deadline - request->timeout;
+  services_.database.write(
+      std::move(request->transaction),
+      {.deadline = pending.deadline, .context = request_.context, .sequence = sequence_},
+      [arrivals = arrivals_, number](Result<WriteReceipt> outcome) {
+        bool is_awaited = false;
+        {
+          const std::lock_guard lock(arrivals->mutex);
+          arrivals->outcomes.emplace_back(number, std::move(outcome));
+          is_awaited = std::exchange(arrivals->is_awaited, false);
+        }
+        if (is_awaited)
+          boost::asio::post(arrivals->wake.get_executor(), [arrivals] { arrivals->wake.cancel(); });
+      });
+}
+
+void TransactionStream::collect() {
+  std::vector<std::pair<std::uint64_t, Result<WriteReceipt>>> outcomes;
+  {
+    const std::lock_guard lock(arrivals_->mutex);
+    outcomes.swap(arrivals_->outcomes);
+  }
+  for (auto& [number, outcome] : outcomes) {
+    // It may have been overdue.
+    if (number >= first_) pending_[number - first_].outcome = std::move(outcome);
+  }
+}
+
+void TransactionStream::append_outcomes(std::string& out) {
+  const Deadline now = std::chrono::steady_clock::now();
+  while (!pending_.empty() && pending_.front().outcome && out.size() < kChunkBytes) {
+    const Pending& pending = pending_.front();
+    const std::size_t before = out.size();
+    if (*pending.outcome) {
+      append_outcome(out, **pending.outcome, integers_);
+      ++applied_;
+    } else {
+      std::string members = ",\"line\":";
+      append_json_integer(members, pending.line);
+      Error error = pending.outcome->error();
+      if (pending.has_key) doubt_if_retryable(error);
+      out += "{\"error\":";
+      out += problem_response(error, request_.context.id, members).body;
+      out += '}';
+    }
+    out += '\n';
+    // A line that has not run tells nothing about the others.
+    if (pending.begun_at) adjust_window(pending, now, out.size() - before);
+    pending_bytes_ -= pending.bytes;
+    pending_.pop_front();
+    ++first_;
+  }
+}
+
+boost::asio::awaitable<void> TransactionStream::read() {
+  const Result<std::size_t> bytes = co_await lines_.read();
+  if (!bytes) {
+    failure_ = services_.stopping ? stopping() : bytes.error();
+    co_return;
+  }
+  // Tokens, users and rights may have changed meanwhile.
+  if (*bytes == 0) co_return;
+  const Result<void> permitted = co_await check_still_permitted(services_, request_);
+  if (!permitted) failure_ = permitted.error();
+}
+
+// Waits for an outcome.
+boost::asio::awaitable<void> TransactionStream::wait() {
+  {
+    const std::lock_guard lock(arrivals_->mutex);
+    if (!arrivals_->outcomes.empty()) co_return;
+    arrivals_->is_awaited = true;
+  }
+  const Deadline overdue_at = pending_.front().deadline + kGrace;
+  arrivals_->wake.expires_at(overdue_at);
+  co_await arrivals_->wake.async_wait(boost::asio::as_tuple(boost::asio::use_awaitable));
+  if (std::chrono::steady_clock::now() >= overdue_at)
+    pending_.front().outcome = fail(no_response(true));
+}
+
+BodyStream::Progress TransactionStream::end(std::string& out) const {
+  const std::uint64_t all = first_ - 1;
+  if (!failure_.message.empty()) {
+    // It stands where the next transaction's outcome would, and that one may have a key.
+    Error error = failure_;
+    error.outcome = Outcome::unknown;
+    out += "{\"error\":";
+    out += problem_response(error, request_.context.id).body;
+    out += "}\n";
+    return Progress::cut;
+  }
+  out += "{\"end\":true,\"applied\":";
+  append_json_integer(out, applied_);
+  out += ",\"failed\":";
+  append_json_integer(out, all - applied_);
+  out += "}\n";
+  return Progress::end;
+}
+
+}  // namespace quorate

@@ -1,0 +1,276 @@
+#include "server/app/api.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <boost/asio/ip/address.hpp>
+#include <exception>
+#include <utility>
+
+#include "server/api/router.hpp"
+#include "server/app/request_log.hpp"
+#include "server/app/request_span.hpp"
+#include "server/http/accepted_media.hpp"
+#include "server/http/request_id.hpp"
+
+namespace quorate {
+
+namespace {
+
+constexpr std::string_view kJson = "application/json";
+constexpr std::string_view kMergePatch = "application/merge-patch+json";
+constexpr std::string_view kOctets = "application/octet-stream";
+constexpr std::string_view kSql = "application/sql";
+constexpr std::string_view kLines = "application/x-ndjson";
+// Path that a node requests if it was given another node's client port by mistake
+// (server/peer/peer_handshake.hpp).
+constexpr std::string_view kPeerPath = "/v1/peer";
+
+// Returns the address in its usual form, without the port that some proxies add; empty if it is
+// none.
+std::string plain_address(std::string text) {
+  if (text.starts_with('['))
+    text = text.substr(1, text.find(']') - 1);
+  else if (std::ranges::count(text, ':') == 1)
+    text.resize(text.find(':'));
+  boost::system::error_code error;
+  const auto address = boost::asio::ip::make_address(text, error);
+  if (error) return "";
+  if (address.is_v6() && address.to_v6().is_v4_mapped())
+    return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, address.to_v6())
+        .to_string();
+  return address.to_string();
+}
+
+// Returns the client's address. Each proxy appends the address that it was called from, so the last
+// one that is no trusted proxy's is the first that can be believed.
+std::string client_of(const HttpRequest& request, const std::vector<std::string>& proxies) {
+  const auto is_trusted = [&proxies](const std::string& address) {
+    return std::ranges::find(proxies, address) != proxies.end();
+  };
+  std::string client = request.peer;
+  std::string chain = is_trusted(client) ? request.headers.joined("X-Forwarded-For") : "";
+  while (is_trusted(client) && !chain.empty()) {
+    const std::size_t comma = chain.rfind(',');
+    std::string last = comma == std::string::npos ? chain : chain.substr(comma + 1);
+    std::erase(last, ' ');
+    last = plain_address(std::move(last));
+    if (last.empty()) break;
+    client = std::move(last);
+    chain.resize(comma == std::string::npos ? 0 : comma);
+  }
+  return client;
+}
+
+// Checks the body of a request for this route before it is parsed as JSON. Returns nullopt if it is
+// fine.
+std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& request) {
+  const std::string& request_id = request.context.id;
+  if (route.body == RouteBody::none ||
+      (route.body == RouteBody::optional_json && request.body.empty())) {
+    if (request.body.empty()) return std::nullopt;
+    return problem_response(
+        Error{.code = ErrorCode::malformed_request, .message = "This request takes no body."},
+        request_id);
+  }
+  if (!request.headers.find("Content-Encoding").empty()) {
+    return problem_response(HttpProblem::unsupported_media_type,
+                            "A Content-Encoding is not supported.", request_id);
+  }
+  const std::string_view content_type = request.headers.find("Content-Type");
+  // Many clients of libSQL do not name it, or call it text. Web pages of others could do the same,
+  // to write without being asked for their origin first, but then the browser names that.
+  const bool is_libsql = route.body == RouteBody::libsql;
+  if (request.upload != nullptr && route.body == RouteBody::json_or_ndjson) return std::nullopt;
+  const bool is_json = is_libsql || route.body == RouteBody::json ||
+                       route.body == RouteBody::json_or_ndjson ||
+                       route.body == RouteBody::optional_json;
+  const bool is_vague = request.headers.count("Content-Type") == 0 ||
+                        (is_libsql && is_media_type("text/plain", content_type));
+  if (is_json && is_vague && request.headers.count("Origin") == 0) return std::nullopt;
+  if (route.body == RouteBody::file || route.body == RouteBody::ndjson) {
+    const std::string_view wanted = route.body == RouteBody::file ? kOctets : kLines;
+    if (is_media_type(wanted, content_type)) return std::nullopt;
+    return problem_response(HttpProblem::unsupported_media_type,
+                            "The Content-Type must be " + std::string(wanted) + ".", request_id);
+  }
+  if (route.body == RouteBody::sql) {
+    if (is_media_type(kSql, content_type)) return std::nullopt;
+    return problem_response(HttpProblem::unsupported_media_type,
+                            "The Content-Type must be application/sql, in UTF-8.", request_id);
+  }
+  const bool takes_patch = route.body == RouteBody::merge_patch;
+  if (is_media_type(kJson, content_type) ||
+      (takes_patch && is_media_type(kMergePatch, content_type)))
+    return std::nullopt;
+  return problem_response(
+      HttpProblem::unsupported_media_type,
+      takes_patch
+          ? "The Content-Type must be application/json or application/merge-patch+json, in UTF-8."
+          : "The Content-Type must be application/json, in UTF-8.",
+      request_id);
+}
+
+HttpResponse method_not_allowed(const HttpRequest& request) {
+  const std::string detail = request.path + " takes " + request.allowed_methods + ".";
+  HttpResponse response =
+      problem_response(HttpProblem::method_not_allowed, detail, request.context.id);
+  response.headers.emplace_back("Allow", request.allowed_methods);
+  return response;
+}
+
+// A write with an Idempotency-Key may have been sent, and applied, before.
+HttpResponse refusal(const HttpRequest& request, Error error) {
+  if (outcome_unseen(request) == Outcome::unknown) doubt_if_retryable(error);
+  return problem_response(error, request.context.id);
+}
+
+std::unexpected<Error> unexpected_error(const HttpRequest& request,
+                                        const std::exception& exception) {
+  spdlog::error("request {} {} {}: {}", request.context.id, to_string(request.method), request.path,
+                exception.what());
+  return std::unexpected(
+      Error{.code = ErrorCode::internal,
+            .message = "Unexpected server error: " + std::string(exception.what()),
+            .outcome = Outcome::unknown});
+}
+
+// A page cannot give a WebSocket an Authorization header, but names of protocols.
+void take_token_of_web_socket(HttpRequest& request) {
+  constexpr std::string_view kPrefix = "bearer.";
+  if (request.headers.find("Upgrade").empty() || request.headers.count("Authorization") != 0)
+    return;
+  const std::string offered = request.headers.joined("Sec-WebSocket-Protocol");
+  const std::size_t begin = offered.find(kPrefix);
+  if (begin == std::string::npos) return;
+  const std::string token = offered.substr(begin + kPrefix.size());
+  request.headers.add("Authorization", "Bearer " + token.substr(0, token.find_first_of(", ")));
+}
+
+}  // namespace
+
+BodyPlan Api::route(HttpRequest& request) const {
+  RouteMatch match = find_route(api_routes(), request.method, request.path);
+  request.route = match.route;
+  request.path_arguments = std::move(match.path_arguments);
+  request.allowed_methods = std::move(match.allow);
+  const HttpLimits& limits = services_.http_limits;
+  const RouteBody body = match.route == nullptr ? RouteBody::none : match.route->body;
+  if (body == RouteBody::file) return {.max_bytes = limits.restore_bytes, .is_upload = true};
+  if (body == RouteBody::ndjson) return {.max_bytes = limits.ingest_bytes, .is_upload = true};
+  const bool takes_lines = body == RouteBody::json_or_ndjson;
+  return {.max_bytes = limits.body_bytes,
+          .max_ndjson_bytes = takes_lines ? limits.ingest_bytes : 0};
+}
+
+boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
+  begin(request);
+  std::optional<HttpResponse> response = answer_without_route(request);
+  if (!response && request.route->needs != Permission::none) {
+    Authenticator& authenticator = services_.authenticator;
+    const Permission needed = request.route->needs;
+    std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);
+    if (!identity) identity = co_await authenticator.identify(request, needed);
+    response = admit(request, std::move(*identity));
+  }
+  if (!response) response = check_body(*request.route, request);
+  if (!response) {
+    Result<HttpResponse> result = fail(ErrorCode::internal, "");
+    try {
+      result = co_await request.route->handler(services_, request);
+    } catch (const std::exception& exception) {
+      result = unexpected_error(request, exception);
+    }
+    response = result ? std::move(*result) : refusal(request, std::move(result.error()));
+  }
+  complete(*response, request);
+  co_return std::move(*response);
+}
+
+// Returns nullopt if there is a route for the request.
+std::optional<HttpResponse> Api::answer_without_route(const HttpRequest& request) const {
+  if (!request.allowed_methods.empty() && services_.settings.now().cors.is_preflight(request))
+    return CorsPolicy::answer_preflight(request.allowed_methods);
+  if (request.route != nullptr) return std::nullopt;
+  if (!request.allowed_methods.empty()) return method_not_allowed(request);
+  const std::string detail =
+      request.path == kPeerPath
+          ? "This port is for clients. Nodes reach one another at the port of --peer-listen."
+          : "There is nothing at " + request.path + ". /openapi.yaml lists all paths.";
+  return problem_response(Error{.code = ErrorCode::not_found, .message = detail},
+                          request.context.id);
+}
+
+// Returns the response if this client may not send this request.
+std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Found identity) const {
+  if (!identity) return std::move(identity.error());
+  RequestContext& context = request.context;
+  context.user = identity->user;
+  if (auto permitted = check_permission(*identity, request.route->needs); !permitted) {
+    permitted.error().outcome = outcome_unseen(request);
+    return problem_response(permitted.error(), context.id);
+  }
+  context.rights = std::move(identity->rights);
+  context.login = std::move(identity->login);
+  auto slot =
+      services_.quota.begin(context.user, identity->limits, std::chrono::steady_clock::now());
+  if (!slot) return refusal(request, std::move(slot.error()));
+  request.slot = std::move(*slot);
+  return std::nullopt;
+}
+
+HttpResponse Api::reject(HttpRequest& request, const Error& error) const {
+  begin(request);
+  // A request that was cut off may have arrived whole before.
+  Error unseen = error;
+  unseen.outcome = outcome_unseen(request);
+  HttpResponse response = problem_response(unseen, request.context.id);
+  complete(response, request);
+  response.close = true;
+  return response;
+}
+
+HttpResponse Api::reject(HttpRequest& request, HttpProblem problem, std::string_view detail) const {
+  begin(request);
+  // Of a connection that is refused, nothing has been read.
+  const bool is_unread = problem == HttpProblem::too_many_connections;
+  HttpResponse response = problem_response(problem, detail, request.context.id,
+                                           is_unread ? Outcome::unknown : outcome_unseen(request));
+  complete(response, request);
+  response.close = true;
+  return response;
+}
+
+void Api::begin(HttpRequest& request) const {
+  take_token_of_web_socket(request);
+  request.client = client_of(request, services_.settings.now().trusted_proxies);
+  request.context.id = choose_request_id(request.headers.find("X-Request-Id"));
+  const std::string_view trace = request.headers.find("traceparent");
+  const bool is_good = request.headers.count("traceparent") == 1 && is_trace_parent(trace);
+  request.context.trace = is_good ? trace : "";
+  begin_span(request, services_.trace_one_in);
+}
+
+void Api::complete(HttpResponse& response, const HttpRequest& request) const {
+  if (!response.index) response.index = services_.database.applied_index();
+  // If the memory budget is exhausted, the response is sent anyway, because it may report a
+  // committed write. Further results are rejected until memory is free again.
+  response.memory.shrink_to(response.body.capacity());
+  [[maybe_unused]] const bool is_counted = response.memory.grow_to(response.body.capacity());
+  response.headers.emplace_back("X-Request-Id", request.context.id);
+  services_.settings.now().cors.complete(response, request);
+}
+
+void Api::note(const CompletedRequest& answered) const {
+  services_.metrics.count(answered.request.route, answered.response.status, answered.duration,
+                          answered.bytes);
+  log_request(answered, services_.settings.now().log_requests);
+  end_span(answered);
+  const HttpRequest& request = answered.request;
+  const bool changes_cluster =
+      request.route != nullptr && request.route->needs == Permission::admin &&
+      request.method != HttpMethod::get && request.method != HttpMethod::head;
+  if (changes_cluster) services_.authenticator.note_change(request, answered.response);
+}
+
+}  // namespace quorate

@@ -1,0 +1,45 @@
+#include "server/app/request_span.hpp"
+
+#include <atomic>
+#include <chrono>
+
+#include "core/runtime/executor.hpp"
+#include "core/telemetry/spans.hpp"
+#include "server/api/router.hpp"
+
+namespace quorate {
+
+void begin_span(HttpRequest& request, std::size_t one_in) {
+  if (!spans().has_receiver()) return;
+  static std::atomic<std::size_t> count = 0;
+  std::string& trace = request.context.trace;
+  if (trace.empty() ? count++ % one_in != 0 : !is_sampled(trace)) return;
+  const std::string trace_id =
+      trace.empty() ? new_span_id() + new_span_id() : std::string(trace_id_of(trace));
+  if (!trace.empty()) request.client_span = span_id_of(trace);
+  trace = "00-" + trace_id + "-" + new_span_id() + "-01";
+}
+
+void end_span(const CompletedRequest& answered) {
+  const HttpRequest& request = answered.request;
+  const RequestContext& context = request.context;
+  if (!spans().wants(context)) return;
+  const std::int64_t now_us = to_us(std::chrono::steady_clock::now());
+  const std::string method(to_string(request.method));
+  const std::string route(request.route == nullptr ? "" : request.route->path);
+  const unsigned status = answered.response.status;
+  spans().add({.name = route.empty() ? method : method + " " + route,
+               .begin_us = now_us - answered.duration.count(),
+               .end_us = now_us,
+               .attributes = {{"http.request.method", method},
+                              {"http.route", route},
+                              {"http.response.status_code", std::int64_t{status}},
+                              {"quorate.request_id", context.id}},
+               .trace_id = std::string(trace_id_of(context.trace)),
+               .parent_id = request.client_span,
+               .id = std::string(span_id_of(context.trace)),
+               .is_request = true,
+               .has_failed = status >= 500});
+}
+
+}  // namespace quorate

@@ -1,0 +1,101 @@
+#include <array>
+
+#include "server/api/admin/admin_handlers.hpp"
+#include "server/api/ingest/ingest_handlers.hpp"
+#include "server/api/pages/page_handlers.hpp"
+#include "server/api/query/query_handlers.hpp"
+#include "server/api/router.hpp"
+#include "server/api/transactions/transaction_handlers.hpp"
+#include "server/libsql/libsql_handlers.hpp"
+#include "server/rows/row_handlers.hpp"
+
+namespace quorate {
+namespace {
+
+// A handler of rows looks up the table's columns first, and they may change before its statement
+// runs. Nothing has been written then.
+template <auto handler>
+HandlerResult with_current_columns(const Services& services, const HttpRequest& request) {
+  constexpr int kMostAttempts = 4;
+  for (int attempt = 1;; ++attempt) {
+    Result<HttpResponse> response = co_await handler(services, request);
+    const bool may_have_changed = !response && response.error().code == ErrorCode::sql_error &&
+                                  response.error().message.contains("column");
+    if (!may_have_changed || attempt == kMostAttempts) co_return response;
+  }
+}
+
+}  // namespace
+
+std::span<const Route> api_routes() {
+  static constexpr auto kRoutes = std::to_array<Route>({
+      {HttpMethod::post, "/v1/transactions", post_transaction, RouteBody::json_or_ndjson,
+       Permission::user},
+      {HttpMethod::post, "/v1/transactions/interactive", post_interactive, RouteBody::json,
+       Permission::user},
+      {HttpMethod::get, "/v1/transactions/{key}", get_transaction, RouteBody::none,
+       Permission::user},
+      {HttpMethod::get, "/v1/stream", get_stream, RouteBody::none, Permission::user},
+      {HttpMethod::post, "/v1/scripts", post_script, RouteBody::sql, Permission::user},
+      {HttpMethod::post, "/v1/ingest", post_ingest, RouteBody::ndjson, Permission::user},
+      {HttpMethod::post, "/v1/query", answer_query, RouteBody::json, Permission::user},
+      {HttpMethod::post, "/v1/queries", answer_query, RouteBody::json, Permission::user},
+      {HttpMethod::get, "/v1/query", answer_query, RouteBody::none, Permission::user},
+      {HttpMethod::get, "/v1/tables", get_tables, RouteBody::none, Permission::user},
+      {HttpMethod::get, "/v1/tables/{table}", get_table, RouteBody::none, Permission::user},
+      {HttpMethod::get, "/v1/tables/{table}/rows", with_current_columns<get_rows>, RouteBody::none,
+       Permission::user},
+      {HttpMethod::post, "/v1/tables/{table}/rows", with_current_columns<post_row>, RouteBody::json,
+       Permission::user},
+      {HttpMethod::post, "/v1/tables/{table}/batch", with_current_columns<post_row_batch>,
+       RouteBody::json, Permission::user},
+      {HttpMethod::get, "/v1/tables/{table}/rows/{id}", with_current_columns<get_row>,
+       RouteBody::none, Permission::user},
+      {HttpMethod::put, "/v1/tables/{table}/rows/{id}", with_current_columns<put_row>,
+       RouteBody::json, Permission::user},
+      {HttpMethod::patch, "/v1/tables/{table}/rows/{id}", with_current_columns<patch_row>,
+       RouteBody::merge_patch, Permission::user},
+      {HttpMethod::del, "/v1/tables/{table}/rows/{id}", with_current_columns<delete_row>,
+       RouteBody::none, Permission::user},
+      {HttpMethod::post, "/v1/execute", post_libsql_execute, RouteBody::libsql, Permission::user},
+      {HttpMethod::post, "/v1/batch", post_libsql_batch, RouteBody::libsql, Permission::user},
+      {HttpMethod::get, "/v2", get_libsql, RouteBody::none, Permission::none},
+      {HttpMethod::post, "/v2/pipeline", post_libsql_pipeline, RouteBody::libsql, Permission::user},
+      {HttpMethod::get, "/v3", get_libsql, RouteBody::none, Permission::none},
+      {HttpMethod::post, "/v3/pipeline", post_libsql_pipeline, RouteBody::libsql, Permission::user},
+      {HttpMethod::post, "/v3/cursor", post_libsql_cursor, RouteBody::libsql, Permission::user},
+      {HttpMethod::get, "/v1/users", get_users, RouteBody::none, Permission::admin},
+      {HttpMethod::get, "/v1/users/{name}", get_user, RouteBody::none, Permission::admin},
+      {HttpMethod::put, "/v1/users/{name}", put_user, RouteBody::json, Permission::admin},
+      {HttpMethod::del, "/v1/users/{name}", delete_user, RouteBody::none, Permission::admin},
+      {HttpMethod::get, "/v1/tokens", get_tokens, RouteBody::none, Permission::admin},
+      {HttpMethod::post, "/v1/tokens", post_token, RouteBody::json, Permission::admin},
+      {HttpMethod::del, "/v1/tokens/{id}", delete_token, RouteBody::none, Permission::admin},
+      {HttpMethod::get, "/v1/cluster", get_cluster, RouteBody::none, Permission::status},
+      {HttpMethod::put, "/v1/cluster/mode", put_cluster_mode, RouteBody::json, Permission::admin},
+      {HttpMethod::post, "/v1/cluster/leader", post_cluster_leader, RouteBody::json,
+       Permission::admin},
+      {HttpMethod::post, "/v1/cluster/nodes", post_cluster_nodes, RouteBody::json,
+       Permission::admin},
+      {HttpMethod::del, "/v1/cluster/nodes/{id}", delete_cluster_node, RouteBody::none,
+       Permission::admin},
+      {HttpMethod::post, "/v1/cluster/verify", post_cluster_verify, RouteBody::optional_json,
+       Permission::admin},
+      {HttpMethod::get, "/v1/backup", get_backup, RouteBody::none, Permission::all_tables},
+      {HttpMethod::post, "/v1/restore", post_restore, RouteBody::file, Permission::admin},
+      {HttpMethod::get, "/v1/vacuum", get_vacuum, RouteBody::none, Permission::admin},
+      {HttpMethod::post, "/v1/vacuum", post_vacuum, RouteBody::optional_json, Permission::admin},
+      {HttpMethod::get, "/healthz", get_healthz, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/readyz", get_readyz, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/metrics", get_metrics, RouteBody::none, Permission::status},
+      {HttpMethod::get, "/openapi.yaml", get_openapi, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/docs", get_docs, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/docs/redoc.js", get_docs_script, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/console", get_console, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/console/{file}", get_console_file, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/problems/{code}", get_problem, RouteBody::none, Permission::none},
+  });
+  return kRoutes;
+}
+
+}  // namespace quorate

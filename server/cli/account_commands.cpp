@@ -1,0 +1,192 @@
+#include "server/cli/account_commands.hpp"
+
+#include <CLI/CLI.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+#include <cstdint>
+#include <cstdlib>
+#include <ctime>
+#include <iomanip>
+#include <iostream>
+#include <limits>
+#include <map>
+#include <memory>
+
+#include "server/access/secrets.hpp"
+#include "server/client/client_command.hpp"
+
+namespace quorate {
+namespace {
+
+struct Flags : ServerFlags {
+  std::string name;
+  std::string role;
+  std::vector<std::string> tables;
+  bool has_password = false;
+  // By name in the API.
+  std::map<std::string, std::uint32_t> limits;
+  std::string note;
+  std::int64_t expires_in_s = 0;
+};
+using FlagsPtr = std::shared_ptr<Flags>;
+
+int finish(const Result<JsonTree>& answer, const std::function<void(const JsonTree&)>& print) {
+  if (!answer) return report_failure(answer.error().message);
+  print(*answer);
+  return EXIT_SUCCESS;
+}
+
+void print_user(const JsonTree& user) {
+  std::cout << user.value("name", "") << ": " << user.value("role", "");
+  for (const auto& [table, access] : user["tables"].items())
+    std::cout << ", " << table << "=" << access.get<std::string>();
+  for (const auto& [name, limit] : user["limits"].items()) {
+    if (limit != 0) std::cout << ", " << name << " " << limit;
+  }
+  std::cout << (user.value("has_password", false) ? "\n" : ", no password\n");
+}
+
+std::string path_of(const std::string& collection, const std::string& name) {
+  return "/v1/" + collection + "/" + boost::urls::encode(name, boost::urls::unreserved_chars);
+}
+
+// A right may be given before there is a table. More often, the name is wrong.
+void warn_of_names(Flags& flags, const JsonTree& tables) {
+  for (const auto& [name, access] : tables.items()) {
+    const Result<JsonTree> table = flags.server.send("GET", path_of("tables", name));
+    if (!table && table.error().code == ErrorCode::not_found)
+      std::cerr << "quorate: there is no table " << name << " yet\n";
+    if (table && table->value("kind", "") == "view")
+      std::cerr << "quorate: " << name
+                << " is a view, and has no rights of its own: those to its tables count\n";
+  }
+}
+
+int set_user(Flags& flags) {
+  const std::string path = path_of("users", flags.name);
+  const Result<JsonTree> former = flags.server.send("GET", path);
+  if (!former && former.error().code != ErrorCode::not_found)
+    return report_failure(former.error().message);
+  JsonTree body{{"role", flags.role}, {"tables", JsonTree::object()}};
+  body["limits"] = former ? (*former)["limits"] : JsonTree::object();
+  for (const auto& [name, limit] : flags.limits) body["limits"][name] = limit;
+  for (const std::string& table : flags.tables) {
+    const std::size_t equals = table.rfind('=');
+    if (equals == std::string::npos)
+      return report_failure("--table needs NAME=none, read or write.");
+    body["tables"][table.substr(0, equals)] = table.substr(equals + 1);
+  }
+  if (flags.has_password) body["password"] = read_password(flags.name);
+  const int status = finish(flags.server.send("PUT", path, body), print_user);
+  if (status == EXIT_SUCCESS) warn_of_names(flags, body["tables"]);
+  return status;
+}
+
+int list_users(Flags& flags) {
+  return finish(flags.server.send("GET", "/v1/users"), [](const JsonTree& answer) {
+    for (const JsonTree& user : answer["users"]) print_user(user);
+  });
+}
+
+int create_token(Flags& flags) {
+  JsonTree body{{"user", flags.name}, {"note", flags.note}};
+  if (flags.expires_in_s != 0) body["expires_in_s"] = flags.expires_in_s;
+  return finish(flags.server.send("POST", "/v1/tokens", body),
+                [](const JsonTree& token) { std::cout << token.value("token", "") << "\n"; });
+}
+
+int list_tokens(Flags& flags) {
+  return finish(flags.server.send("GET", "/v1/tokens"), [](const JsonTree& answer) {
+    for (const JsonTree& token : answer["tokens"]) {
+      std::cout << token.value("id", "") << " " << token.value("user", "") << " "
+                << token.value("note", "");
+      if (token["expires_ms"].is_number()) {
+        const std::time_t expires = token["expires_ms"].get<std::int64_t>() / 1'000;
+        std::cout << " (until " << std::put_time(std::gmtime(&expires), "%F %T UTC") << ")";
+      }
+      std::cout << "\n";
+    }
+  });
+}
+
+int remove(Flags& flags, const std::string& collection, const std::string& name) {
+  return finish(flags.server.send("DELETE", path_of(collection, name)), [](const JsonTree& answer) {
+    std::cout << "removed " << answer.value("removed", "") << "\n";
+  });
+}
+
+CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& description,
+                      std::function<int()>& chosen, std::function<int(Flags&)> run,
+                      FlagsPtr flags) {
+  return add_client_command(
+      parent, name, description, chosen, [run = std::move(run), flags] { return run(*flags); },
+      flags);
+}
+
+}  // namespace
+
+void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& user = *app.add_subcommand("user", "Decide who may use a cluster, and for what");
+  user.require_subcommand(1);
+  add_command(user, "list", "List the users", chosen, list_users, std::make_shared<Flags>());
+  const auto set_flags = std::make_shared<Flags>();
+  CLI::App& set = add_command(user, "set", "Create a user, or replace their rights", chosen,
+                              set_user, set_flags);
+  set.add_option("name", set_flags->name, "The user's name.")->type_name("NAME")->required();
+  set.add_option(
+         "--role", set_flags->role,
+         "What they may do with all tables: none, read or write; an admin may do everything.")
+      ->type_name("ROLE")
+      ->required();
+  set.add_option("--table", set_flags->tables,
+                 "Another right to one table: none, read or write. Give it once for each.")
+      ->type_name("NAME=RIGHT")
+      ->allow_extra_args(false);
+  set.add_flag("--password", set_flags->has_password,
+               "Ask for a new password, or read it from a pipe.");
+  const auto add_limit = [&](const std::string& option, const std::string& name,
+                             const std::string& description) {
+    set.add_option_function<std::uint32_t>(
+           option, [set_flags, name](std::uint32_t limit) { set_flags->limits[name] = limit; },
+           description + " 0: no limit. Without this, it stays as it is.")
+        ->type_name("N");
+  };
+  add_limit("--requests-per-second", "requests_per_second", "How many requests they may send.");
+  add_limit("--concurrent-requests", "concurrent_requests", "How many may run at once.");
+  add_limit("--statement-time-ms", "statement_time_ms", "How long each statement may run.");
+  const auto removed = std::make_shared<Flags>();
+  add_command(
+      user, "remove", "Remove a user and their tokens", chosen,
+      [](Flags& flags) { return remove(flags, "users", flags.name); }, removed)
+      .add_option("name", removed->name, "The user's name.")
+      ->type_name("NAME")
+      ->required();
+
+  CLI::App& token =
+      *app.add_subcommand("token", "Create, list and revoke tokens that act for a user");
+  token.require_subcommand(1);
+  add_command(token, "list", "List the tokens", chosen, list_tokens, std::make_shared<Flags>());
+  const auto created = std::make_shared<Flags>();
+  CLI::App& create = add_command(token, "create", "Create a token, and print it once", chosen,
+                                 create_token, created);
+  create.add_option("user", created->name, "The user for whom it acts.")
+      ->type_name("USER")
+      ->required();
+  create.add_option("--note", created->note, "What it is for.")->type_name("TEXT");
+  create.add_option("--expires-in-s", created->expires_in_s, "After how long it expires.")
+      ->type_name("SECONDS")
+      ->check(CLI::Range(std::int64_t{1}, std::int64_t{std::numeric_limits<std::uint32_t>::max()}));
+  const auto revoked = std::make_shared<Flags>();
+  add_command(
+      token, "revoke", "Revoke a token", chosen,
+      [](Flags& flags) {
+        const std::optional<TokenText> whole = parse_token(flags.name);
+        return remove(flags, "tokens", whole ? std::string(whole->id) : flags.name);
+      },
+      revoked)
+      .add_option("id", revoked->name, "Its id, as `quorate token list` shows it, or the token.")
+      ->type_name("ID")
+      ->required();
+}
+
+}  // namespace quorate

@@ -1,0 +1,269 @@
+#include "server/cli/backup_commands.hpp"
+
+#include <spdlog/spdlog.h>
+#include <sys/stat.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdlib>
+#include <ctime>
+#include <filesystem>
+#include <iomanip>
+#include <iostream>
+#include <limits>
+#include <memory>
+#include <sstream>
+
+#include "server/backup/backup_restore.hpp"
+#include "server/cli/backup_history.hpp"
+#include "server/shell/progress.hpp"
+
+namespace quorate {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Flags {
+  std::string from;
+  std::string cluster_id;
+  std::string to;
+  std::string since;
+  std::string table;
+  std::string database;
+  std::string directory = fs::temp_directory_path();
+};
+
+int report(const std::string& message) {
+  std::cerr << "quorate: " << message << "\n";
+  return EXIT_FAILURE;
+}
+
+std::string no_backup(const Flags& flags) {
+  return "There is no backup at " + flags.from +
+         ", or none that this user may read. A server that has just started needs a moment for its "
+         "first one.";
+}
+
+// An index, or a time in UTC such as 2026-05-01T12:30:00Z.
+Result<BackupMoment> parse_moment(const std::string& text) {
+  BackupMoment moment;
+  if (text.empty()) return moment;
+  if (text.find_first_not_of("0123456789") == std::string::npos) {
+    moment.index = std::strtoull(text.c_str(), nullptr, 10);
+    return moment;
+  }
+  std::string form = text;
+  std::ranges::replace(form, 'T', ' ');
+  std::istringstream input(form);
+  std::tm time{};
+  input >> std::get_time(&time, "%Y-%m-%d %H:%M:%S");
+  std::string rest;
+  if (!input.fail()) std::getline(input, rest);
+  if (input.fail() && !input.eof())
+    return fail(ErrorCode::malformed_request,
+                text + " is neither an index nor a time in UTC like 2026-05-01T12:30:00Z.");
+  if (rest.ends_with('Z')) rest.pop_back();
+  // To the end of that second, if it has no fraction.
+  int ms = 999;
+  if (rest.starts_with('.') && rest.find_first_not_of("0123456789", 1) == std::string::npos) {
+    rest.resize(4, '0');
+    ms = std::atoi(rest.c_str() + 1);
+    rest.clear();
+  }
+  if (!rest.empty())
+    return fail(ErrorCode::malformed_request,
+                text + " is no time in UTC like 2026-05-01T12:30:00Z.");
+  const int day = time.tm_mday;
+  moment.time_ms = static_cast<std::int64_t>(::timegm(&time)) * 1'000 + ms;
+  if (time.tm_mday != day) return fail(ErrorCode::malformed_request, text + " is no valid date.");
+  return moment;
+}
+
+struct Source {
+  std::unique_ptr<BackupStore> store;
+  BackupCatalog catalog;
+  BackupMoment moment;
+};
+
+Result<Source> open_source(const Flags& flags) {
+  // What is restored has the hashes of passwords, too.
+  ::umask(0077);
+  const Result<BackupMoment> moment = parse_moment(flags.to);
+  if (!moment) return fail(moment);
+  auto store = BackupStore::open(flags.from);
+  if (!store) return fail(store);
+  auto catalogs = read_catalogs(**store);
+  if (!catalogs) return fail(catalogs);
+  if (!flags.cluster_id.empty())
+    std::erase_if(*catalogs, [&](const auto& each) { return each.cluster_id != flags.cluster_id; });
+  if (catalogs->empty()) return fail(ErrorCode::not_found, no_backup(flags));
+  if (catalogs->size() > 1) {
+    std::string ids;
+    for (const BackupCatalog& each : *catalogs) ids += " " + each.cluster_id;
+    return fail(ErrorCode::malformed_request,
+                "There are backups of several clusters. Choose one with --cluster-id:" + ids);
+  }
+  return Source{
+      .store = std::move(*store), .catalog = std::move(catalogs->front()), .moment = *moment};
+}
+
+int list_backups(const Flags& flags) {
+  auto store = BackupStore::open(flags.from);
+  if (!store) return report(store.error().message);
+  const auto catalogs = read_catalogs(**store);
+  if (!catalogs) return report(catalogs.error().message);
+  if (catalogs->empty()) return report(no_backup(flags));
+  for (const BackupCatalog& catalog : *catalogs) {
+    std::cout << "cluster " << catalog.cluster_id << "\n";
+    for (const BackupSnapshot& snapshot : catalog.snapshots) {
+      const auto logs = catalog.logs_after(snapshot);
+      std::cout << "  snapshot of " << time_text(snapshot.time_ms) << ", index " << snapshot.index;
+      if (!snapshot.has_all_parts)
+        std::cout << "; cannot be used, because files are missing";
+      else if (!logs.empty())
+        std::cout << "; every moment up to " << time_text(logs.back().time_ms) << ", index "
+                  << logs.back().last;
+      std::cout << "\n";
+    }
+  }
+  return EXIT_SUCCESS;
+}
+
+int show_history(const Flags& flags) {
+  const Result<BackupMoment> since = parse_moment(flags.since);
+  if (!since) return report(since.error().message);
+  const Result<Source> source = open_source(flags);
+  if (!source) return report(source.error().message);
+  if (since->index || source->moment.index) return report("--since and --to must be times here.");
+  const auto shown =
+      print_history(*source->store, source->catalog, since->time_ms.value_or(0) / 1'000 * 1'000,
+                    source->moment.time_ms.value_or(std::numeric_limits<std::int64_t>::max()),
+                    flags.table, std::cout);
+  return shown ? EXIT_SUCCESS : report(shown.error().message);
+}
+
+// Shows how far restore_node() or verify_backup() is, and warns if the backup may lack something.
+template <typename Work>
+Result<RestoredNode> show_progress(const char* what, const Work& work) {
+  Progress progress(what, 100);
+  Result<RestoredNode> restored = work(
+      [&progress](std::uint64_t done, std::uint64_t total) { progress.show(done * 100 / total); });
+  progress.clear();
+  if (restored && !restored->damage.empty())
+    std::cerr << "quorate: " << restored->damage << " An older snapshot was used instead.\n";
+  if (restored && restored->is_after_end) {
+    std::cerr << "quorate: The backup has nothing after index " << restored->index
+              << ". If that is surprising, try again in a few seconds: what is written follows "
+                 "later.\n";
+  }
+  return restored;
+}
+
+int verify(const Flags& flags) {
+  spdlog::set_level(spdlog::level::off);
+  const Result<Source> source = open_source(flags);
+  if (!source) return report(source.error().message);
+  const auto restored = show_progress("reading", [&](const OnRead& on_read) {
+    return verify_backup(*source->store, source->catalog, source->moment, flags.directory, on_read);
+  });
+  if (!restored) return report(restored.error().message);
+  std::cout << "index " << restored->index << " was restored"
+            << (restored->digest ? ", and is equal to what the cluster had\n"
+                                 : "; the cluster's digest of that moment is not known, only every "
+                                   "few seconds\n");
+  return restored->damage.empty() ? EXIT_SUCCESS
+                                  : report("Restart the cluster's leader to get a new snapshot.");
+}
+
+int restore(const Flags& flags) {
+  const NodeConfig node{.id = "n1",
+                        .preferred_leader = true,
+                        .database = flags.database,
+                        .log = flags.database + "-log"};
+  if (!fs::path(node.database).has_filename()) return report("--db must name a file.");
+  for (const std::string& file : {node.database, node.database + "-wal", node.database + "-state",
+                                  node.database + "-state-wal", node.log}) {
+    if (fs::exists(fs::symlink_status(file)))
+      return report(file + " exists. Give a path where there is nothing yet.");
+  }
+  spdlog::set_level(spdlog::level::off);
+  const Result<Source> source = open_source(flags);
+  if (!source) return report(source.error().message);
+  if (const fs::path directory = fs::path(flags.database).parent_path(); !directory.empty()) {
+    std::error_code error;
+    fs::create_directories(directory, error);
+    if (error) return report("Cannot create " + directory.string() + ": " + error.message() + ".");
+  }
+  const auto restored = show_progress("restoring", [&](const OnRead& on_read) {
+    return restore_node(*source->store, source->catalog, source->moment, node, on_read);
+  });
+  if (!restored) return report(restored.error().message);
+  std::cout << flags.database << " has the content of index " << restored->index
+            << ". Read it with sqlite3, or serve it as a new cluster: quorate serve --db "
+            << flags.database
+            << "\nTo have more nodes, give each one a --db of its own behind it.\n";
+  return EXIT_SUCCESS;
+}
+
+CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& description,
+                      std::function<int()>& chosen, int (*run)(const Flags&),
+                      const std::shared_ptr<Flags>& flags) {
+  CLI::App& command = *parent.add_subcommand(name, description);
+  command
+      .add_option("--from", flags->from,
+                  "The directory or s3://BUCKET/PREFIX that `quorate serve --backup-to` names.")
+      ->envname("QUORATE_BACKUP_TO")
+      ->type_name("DIR|URL")
+      ->required();
+  command.callback([&chosen, run, flags] { chosen = [run, flags] { return run(*flags); }; });
+  return command;
+}
+
+void add_moment(CLI::App& command, Flags& flags) {
+  command
+      .add_option("--to", flags.to,
+                  "The last moment to include: an index, or a time in UTC such as "
+                  "2026-05-01T12:30:00Z. By default, everything.")
+      ->type_name("TIME|INDEX")
+      // Perhaps from a variable that is not set.
+      ->check([](const std::string& text) { return text.empty() ? "It is empty." : ""; });
+  command
+      .add_option("--cluster-id", flags.cluster_id, "The cluster, if there are backups of several.")
+      ->type_name("ID");
+}
+
+}  // namespace
+
+void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& backup = *app.add_subcommand(
+      "backup", "List the backups that `quorate serve --backup-to` keeps, and verify them");
+  backup.require_subcommand(1);
+  add_command(backup, "list", "Show which moments can be restored", chosen, list_backups,
+              std::make_shared<Flags>());
+  const auto shown = std::make_shared<Flags>();
+  CLI::App& history =
+      add_command(backup, "log", "List what was changed when, to find the moment before a mistake",
+                  chosen, show_history, shown);
+  add_moment(history, *shown);
+  history.add_option("--since", shown->since, "The first moment to list, as a time.")
+      ->type_name("TIME");
+  history.add_option("--table", shown->table, "List the changes of this table only.")
+      ->type_name("NAME");
+  const auto verified = std::make_shared<Flags>();
+  CLI::App& check =
+      add_command(backup, "verify", "Restore a backup, and compare it with what the cluster had",
+                  chosen, verify, verified);
+  add_moment(check, *verified);
+  check.add_option("--directory", verified->directory, "Where to restore it; removed afterwards.")
+      ->type_name("DIR")
+      ->default_str(verified->directory);
+  const auto restored = std::make_shared<Flags>();
+  CLI::App& command =
+      add_command(app, "restore", "Go back to any moment that a backup covers, as a new cluster",
+                  chosen, restore, restored);
+  add_moment(command, *restored);
+  command.add_option("--db", restored->database, "The database to create.")
+      ->type_name("PATH")
+      ->required();
+}
+
+}  // namespace quorate

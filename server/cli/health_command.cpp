@@ -1,0 +1,38 @@
+#include "server/cli/health_command.hpp"
+
+#include <chrono>
+#include <cstdlib>
+#include <ostream>
+#include <string>
+
+#include "config/setting_values.hpp"
+#include "server/http/http_fetch.hpp"
+
+namespace quorate {
+namespace {
+
+// Docker ends a check after three seconds in our image, and would not say why.
+constexpr std::chrono::seconds kPatience{2};
+
+std::string own_url(const HttpOptions& options) {
+  std::string host = options.address;
+  if (is_any_address(host)) host = host.contains(':') ? "::1" : "127.0.0.1";
+  if (host.contains(':')) host = "[" + host + "]";
+  return (options.tls.certificate.empty() ? "http://" : "https://") + host + ":" +
+         std::to_string(options.port);
+}
+
+}  // namespace
+
+int run_health(const HttpOptions& options, std::ostream& errors) {
+  const std::string url = own_url(options);
+  const Result<FetchedResponse> response =
+      fetch({.url = url + "/healthz", .trusts_any_certificate = true, .time = kPatience});
+  if (response && response->status == 200) return EXIT_SUCCESS;
+  errors << "quorate: " << url << ": "
+         << (response ? "status " + std::to_string(response->status) : response.error().message)
+         << "\n";
+  return EXIT_FAILURE;
+}
+
+}  // namespace quorate

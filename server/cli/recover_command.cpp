@@ -1,0 +1,117 @@
+#include "server/cli/recover_command.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <iostream>
+
+#include "server/cluster/cluster_files.hpp"
+#include "server/cluster/copy_report.hpp"
+#include "server/cluster/recovery.hpp"
+#include "server/legacy/former_database.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr int kConfigurationMistake = 2;
+
+int refuse(const std::string& why, int code = EXIT_FAILURE) {
+  std::cerr << "quorate: " << why << std::endl;
+  return code;
+}
+
+// Finds a copy by the path of its database or, if unambiguous, by its node id.
+const LocalCopy* find_kept(const std::vector<LocalCopy>& copies, const std::string& keep) {
+  const auto by_path = std::ranges::find_if(
+      copies, [&](const LocalCopy& copy) { return copy.node.database == keep; });
+  if (by_path != copies.end()) return &*by_path;
+  if (std::ranges::count(copies, keep, &LocalCopy::id) != 1) return nullptr;
+  return &*std::ranges::find(copies, keep, &LocalCopy::id);
+}
+
+bool is_confirmed(const LocalCopy& kept, std::istream& in, std::ostream& out) {
+  out << "To keep the copy of " << kept.id << " and move the others aside, type " << kept.id << ": "
+      << std::flush;
+  std::string typed;
+  return std::getline(in, typed) && typed == kept.id;
+}
+
+void tell_what_is_next(const Recovered& recovered, std::ostream& out) {
+  out << "The copy of " << recovered.node << " is now the beginning of cluster "
+      << recovered.cluster_id << ".\n";
+  if (!recovered.set_aside.empty()) {
+    out << "What it replaces was moved, and can be deleted once you are sure:\n";
+    for (const std::string& directory : recovered.set_aside) out << "  " << directory << "\n";
+  }
+  out << "\nNext:\n"
+         "  1. Start this node as usual: the same options, with `serve` in place of `recover`.\n"
+         "  2. On other machines, move each node's database and log away (a witness has only a "
+         "log), and start\n"
+         "     it as usual. It joins as a new node and gets everything from this one.\n"
+         "  3. Look at GET /v1/cluster: all nodes should be running.\n";
+}
+
+int finish(const LocalCopy& kept, const std::vector<LocalCopy>& copies, std::ostream& out) {
+  const Result<Index> dropped = trust_recovered_copy(kept.node);
+  if (dropped.value_or(0) != 0) {
+    out << "The last " << *dropped
+        << " of its log entries do not fit this copy, which was changed outside Quorate. They were "
+           "not applied.\n";
+  }
+  const Result<Recovered> recovered = dropped ? finish_recovery(kept, copies) : fail(dropped);
+  if (!recovered) {
+    return refuse(
+        recovered.error().message +
+        ". The recovery is not finished. Once the cause is mended, run the same command again.");
+  }
+  tell_what_is_next(*recovered, out);
+  return EXIT_SUCCESS;
+}
+
+}  // namespace
+
+int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& out) {
+  for (const NodeConfig& node : options.cluster.nodes) {
+    if (!legacy::is_former_database(node)) continue;
+    return refuse(node.database +
+                  " was written by Quorate 0.1. Upgrade it first, with `quorate serve`.");
+  }
+  const auto found = find_copies(options.cluster.nodes);
+  if (!found) {
+    const bool is_mistake = found.error().code != ErrorCode::io_error;
+    return refuse(found.error().message, is_mistake ? kConfigurationMistake : EXIT_FAILURE);
+  }
+  const std::vector<LocalCopy>& copies = *found;
+  const LocalCopy* kept = find_kept(copies, options.keep);
+  const auto begun = std::ranges::find_if(
+      copies, [](const LocalCopy& copy) { return is_being_recovered(copy.node); });
+  if (begun != copies.end()) {
+    if (kept == &*begun) return finish(*kept, copies, out);
+    return refuse(check_none_is_being_recovered({begun->node}).error().message);
+  }
+
+  if (!options.keep.empty() && kept == nullptr)
+    return refuse("--keep names none of the copies: " + options.keep + ".", kConfigurationMistake);
+  report_copies(copies, out);
+  if (kept == nullptr) {
+    out << "Nothing was changed. To go on with one of these copies, add --keep and its node's "
+           "id.\n";
+    return EXIT_SUCCESS;
+  }
+  if (kept->error) return refuse("This copy cannot be kept. " + kept->error->message);
+  std::string cluster_id = options.cluster.cluster_id;
+  if (cluster_id == kept->meta.cluster_id) {
+    return refuse("--cluster-id names the former cluster, " + cluster_id +
+                      ". Give the new one another id, here and where you start its nodes.",
+                  kConfigurationMistake);
+  }
+  if (cluster_id.empty()) cluster_id = new_cluster_id();
+  if (!options.yes && (::isatty(STDIN_FILENO) == 0 || !is_confirmed(*kept, in, out)))
+    return refuse("Nothing was changed. Confirm with --yes.");
+  if (auto done = begin_recovery(*kept, cluster_id, options.without_log); !done)
+    return refuse(done.error().message + ". Nothing was changed.");
+  return finish(*kept, copies, out);
+}
+
+}  // namespace quorate

@@ -1,0 +1,294 @@
+#include "server/cli/serve_command.hpp"
+
+#include <pthread.h>
+#include <spdlog/spdlog.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <condition_variable>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <functional>
+#include <iostream>
+#include <mutex>
+#include <stop_token>
+#include <thread>
+
+#include "core/telemetry/statement_times.hpp"
+#include "core/util/memory_budget.hpp"
+#include "server/access/first_admin.hpp"
+#include "server/app/access_options.hpp"
+#include "server/app/api.hpp"
+#include "server/app/spare_memory.hpp"
+#include "server/backup/restore_upload.hpp"
+#include "server/cluster/cluster_member.hpp"
+#include "server/cluster/embedded_cluster.hpp"
+#include "server/cluster/shared_cluster.hpp"
+#include "server/http/http_server.hpp"
+#include "server/legacy/sql_log_upgrade.hpp"
+#include "server/telemetry/logging.hpp"
+#include "server/telemetry/trace_exporter.hpp"
+
+namespace quorate {
+
+namespace {
+
+constexpr int kConfigurationMistake = 2;
+// Time to send the last responses, once every request has been completed or given up.
+constexpr std::chrono::milliseconds kLastAnswers{1'000};
+
+int report(const Error& error) {
+  std::cerr << "quorate: " << error.message << std::endl;
+  const bool is_configuration = error.code == ErrorCode::identity_mismatch ||
+                                error.code == ErrorCode::not_found ||
+                                error.code == ErrorCode::malformed_request;
+  return is_configuration ? kConfigurationMistake : EXIT_FAILURE;
+}
+
+// Raises the limit on open files and returns how many connections to accept. Every connection is a
+// file descriptor, and the usual limit of 1024 is meant for programs that use select(). Clients
+// must leave some descriptors for databases, logs and peer connections, because nodes go down
+// without them.
+std::size_t fit_to_file_limit(std::size_t connections) {
+  // Enough for 100 streams and 64 long queries on each of three nodes.
+  constexpr rlim_t kOwnFiles = 1'200;
+  rlimit limit{};
+  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return connections;
+  limit.rlim_cur = limit.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &limit);
+  const rlim_t most = limit.rlim_max - std::min(kOwnFiles, limit.rlim_max / 2);
+  if (connections <= most) return connections;
+  spdlog::warn(
+      "at most {} connections are accepted, not {}: this process may open only {} files (see "
+      "ulimit -Hn)",
+      most, connections, limit.rlim_max);
+  return most;
+}
+
+sigset_t awaited_signals() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, signal);
+  return signals;
+}
+
+// All threads inherit the mask, so only sigwait() below receives these signals.
+void block_awaited_signals() {
+  const sigset_t signals = awaited_signals();
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  std::signal(SIGPIPE, SIG_IGN);
+}
+
+bool is_ending_signal_pending() {
+  sigset_t pending;
+  sigpending(&pending);
+  return sigismember(&pending, SIGTERM) == 1 || sigismember(&pending, SIGINT) == 1;
+}
+
+// SIGHUP asks for a reload, or says that the terminal is gone that the process was started from.
+void wait_for_ending_signal(const std::function<void()>& reload) {
+  const bool has_terminal = isatty(STDERR_FILENO) != 0;
+  const sigset_t signals = awaited_signals();
+  int signal = 0;
+  while (sigwait(&signals, &signal) == 0 && signal == SIGHUP) {
+    if (has_terminal && isatty(STDERR_FILENO) == 0) break;
+    reload();
+  }
+  spdlog::info("received SIG{}: finishing what is in flight", sigabbrev_np(signal));
+  // A second Ctrl-C ends the process immediately.
+  sigset_t interrupt;
+  sigemptyset(&interrupt);
+  sigaddset(&interrupt, SIGINT);
+  pthread_sigmask(SIG_UNBLOCK, &interrupt, nullptr);
+}
+
+void announce(const RunningCluster& cluster, const HttpServer& server) {
+  bool has_content = false;
+  for (const NodeConfig& node : cluster.config().nodes) {
+    // The URI of a database that replicates itself may hold a password.
+    has_content = has_content || node.log.empty();
+    if (node.log.empty()) continue;
+    spdlog::info("node {}: {}, log {}", node.id, node.witness ? "a witness" : node.database,
+                 node.log);
+    has_content = has_content || !node.witness;
+  }
+  std::cout << "listening on " << server.url() << std::endl;
+  // With TLS, it takes an authority and a login that only the user knows.
+  if (!has_content || server.url().starts_with("https:")) return;
+  std::cout << "try: curl " << server.url() << R"(/v1/query -H 'Content-Type: application/json' )"
+            << R"(-d '{"sql":"SELECT 1 + 1 AS two"}')" << std::endl;
+}
+
+// The order matters: stop accepting requests, complete those in progress, stop the nodes, then
+// close the connections.
+void shut_down(Services& services, HttpServer& server, RunningCluster& cluster,
+               std::chrono::milliseconds time_to_finish) {
+  services.stopping = true;
+  server.begin_stop();
+  if (!server.wait_for_connections(time_to_finish)) {
+    spdlog::warn("some requests were not finished in time");
+  }
+  if (services.backup_keeper) services.backup_keeper->finish();
+  if (!cluster.stop(time_to_finish))
+    spdlog::warn("some accepted writes were left without an answer");
+  server.wait_for_connections(kLastAnswers);
+  server.stop();
+}
+
+// Ends the process when the time is up. SQLite cannot interrupt some of its functions, and a thread
+// that is running one, or waits for a disk that hangs, cannot be joined. Nothing is lost, because
+// every acknowledged write is durable.
+class ShutdownWatchdog {
+ public:
+  explicit ShutdownWatchdog(std::chrono::milliseconds time)
+      : thread_([time](const std::stop_token& stopped) {
+          std::mutex mutex;
+          std::unique_lock lock(mutex);
+          std::condition_variable_any wake;
+          if (wake.wait_for(lock, stopped, time, [] { return false; }) || stopped.stop_requested())
+            return;
+          spdlog::warn(
+              "a statement or a disk does not come to an end: exiting without waiting for it");
+          std::_Exit(EXIT_SUCCESS);
+        }) {}
+
+ private:
+  std::jthread thread_;
+};
+
+Result<std::unique_ptr<RunningCluster>> open_cluster(const ClusterConfig& config) {
+  if (const auto engine = find_shared_engine(config.engine))
+    return SharedCluster::open(config, *engine);
+  if (config.member.id.empty()) return EmbeddedCluster::open(config);
+  return ClusterMember::open(config);
+}
+
+// Prints the token once: it is stored nowhere.
+void announce_admin(const std::string& token) {
+  std::cout << "new cluster: log in as its admin with this token, which is not shown again\n"
+            << token << std::endl;
+}
+
+LiveSettings::Values live_settings(const ServeConfig& config) {
+  return {.cors = CorsPolicy(config.http.cors_origins),
+          .log_requests = config.http.log_requests,
+          .trusted_proxies = config.http.trusted_proxies};
+}
+
+// Takes over what may change while the server runs, and names the rest.
+void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& settings) {
+  auto loaded = read_config();
+  if (!loaded) {
+    for (const std::string& error : loaded.error()) spdlog::error("SIGHUP: {}", error);
+    return spdlog::error("SIGHUP: the configuration has errors, so nothing was changed");
+  }
+  for (const std::string& warning : loaded->warnings) spdlog::warn("{}", warning);
+  for (const Setting& setting : serve_settings()) {
+    const std::vector<std::string>& values = loaded->given[setting.name].values;
+    if (given[setting.name].values == values) continue;
+    if (!setting.is_live) {
+      spdlog::warn("SIGHUP: the change of {} needs a restart", setting.name);
+      continue;
+    }
+    given[setting.name].values = values;
+    spdlog::info("SIGHUP: {} was changed", setting.name);
+  }
+  settings.replace(live_settings(loaded->config));
+  set_log_level(loaded->config.log_level);
+  statement_times().set_slow(loaded->config.log_slow);
+}
+
+}  // namespace
+
+int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
+  ServeConfig& config = loaded.config;
+  set_up_logging(config.log_level, config.log_format);
+  for (const std::string& warning : loaded.warnings) spdlog::warn("{}", warning);
+  block_awaited_signals();
+  // Databases and logs hold everything, and the hashes of passwords.
+  umask(0077);
+  config.http.limits.connections = fit_to_file_limit(config.http.limits.connections);
+  result_memory().set_limit(config.cluster.limits.result_memory_bytes);
+  const SpareMemory spare_memory;
+  statement_times().set_slow(config.log_slow);
+  statement_times().report_slow([](const auto& statement, std::chrono::microseconds took) {
+    spdlog::warn("slow statement: {} ms: {}", took.count() / 1'000, statement.form);
+  });
+  std::optional<TraceExporter> traces;
+  if (!config.trace.to.empty()) {
+    const NodeId& node = config.cluster.member.id;
+    traces.emplace(
+        config.trace.to,
+        node.empty() ? config.http.address + ":" + std::to_string(config.http.port) : node);
+  }
+  Result<AccessOptions> access = access_options(config);
+  if (!access) return report(access.error());
+  if (auto upgraded = legacy::upgrade_sql_logs(config.cluster, is_ending_signal_pending);
+      !upgraded) {
+    if (upgraded.error().code != ErrorCode::shutting_down) return report(upgraded.error());
+    spdlog::info("{}", upgraded.error().message);
+    return EXIT_SUCCESS;
+  }
+  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(config.cluster);
+  if (!cluster) return report(cluster.error());
+  RestoreUpload::remove_leftovers(config.cluster);
+  HttpMetrics metrics;
+  const AuditLog audit(config.audit_log);
+  Authenticator authenticator((*cluster)->database(), audit, std::move(*access));
+  if (find_shared_engine(config.cluster.engine) && authenticator.needs_first_user()) {
+    return report({.code = ErrorCode::malformed_request,
+                   .message = "Other machines can reach --listen, and there are no users for this "
+                              "engine: give --admin-token-file, or --insecure."});
+  }
+  UserQuota quota;
+  LiveSettings settings(live_settings(config));
+  Services services{
+      .cluster = **cluster,
+      .database = (*cluster)->database(),
+      .dialect = config.cluster.engine == "postgres" ? SqlDialect::postgres : SqlDialect::sqlite,
+      .limits = config.cluster.limits,
+      .json_limits = {.depth = config.http.limits.json_depth,
+                      .values = config.http.limits.json_values},
+      .http_limits = config.http.limits,
+      .settings = settings,
+      .metrics = metrics,
+      .authenticator = authenticator,
+      .quota = quota,
+      .trace_one_in = config.trace.one_in,
+      .legacy_roles = config.legacy_roles};
+  services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
+  services.certificates.erase("");
+  if (!config.backup.to.empty()) {
+    auto store = BackupStore::open(config.backup.to);
+    if (!store) return report(store.error());
+    services.backup_keeper =
+        std::make_unique<BackupKeeper>(**cluster, std::move(*store), config.backup);
+  }
+  const Api api(services);
+  Result<std::unique_ptr<HttpServer>> server = HttpServer::start(config.http, api);
+  if (!server) return report(server.error());
+
+  announce(**cluster, **server);
+  std::jthread first_admin;
+  if (authenticator.needs_first_user()) {
+    first_admin = std::jthread([&database = services.database](const std::stop_token& stop) {
+      create_first_admin(database, stop, announce_admin);
+    });
+  }
+  wait_for_ending_signal([&] { reload(read_config, loaded.given, settings); });
+  first_admin = {};
+  const ShutdownWatchdog deadline(2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
+  shut_down(services, **server, **cluster, config.http.timeouts.shutdown);
+  // Requests for metrics used it until now, and it uses the cluster.
+  services.backup_keeper.reset();
+  // Ended before the server, because late responses still need the server's io_context.
+  services.restore_check = {};
+  cluster->reset();
+  spdlog::info("stopped");
+  return EXIT_SUCCESS;
+}
+
+}  // namespace quorate

@@ -1,0 +1,123 @@
+#include "server/cli/sql_command.hpp"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <clocale>
+#include <csignal>
+#include <cstdlib>
+#include <iostream>
+#include <memory>
+
+#include "server/client/client_command.hpp"
+#include "server/shell/line_editor.hpp"
+#include "server/shell/sql_shell.hpp"
+#include "server/shell/terminal.hpp"
+
+namespace quorate {
+namespace {
+
+struct Flags : ServerFlags {
+  std::string sql;
+  std::string format = "table";
+};
+
+std::atomic<bool>* cancelled = nullptr;
+volatile std::sig_atomic_t last_signal = 0;
+
+// Lets the signal cancel the request, so that the shell can say what was applied.
+void cancel_on(int signal, std::atomic<bool>& is_cancelled) {
+  cancelled = &is_cancelled;
+  struct sigaction action{};
+  ::sigaction(signal, nullptr, &action);
+  // A job in the background, or under nohup, must go on.
+  if (action.sa_handler == SIG_IGN && (signal != SIGINT || ::isatty(STDIN_FILENO) == 0)) return;
+  action.sa_handler = [](int received) {
+    last_signal = received;
+    *cancelled = true;
+  };
+  // Without SA_RESTART, it also ends the line that is being typed.
+  ::sigaction(signal, &action, nullptr);
+}
+
+std::string history_file() {
+  const char* const home = std::getenv("HOME");
+  return home == nullptr ? "" : std::string(home) + "/.quorate_history";
+}
+
+int talk(ApiClient& server, SqlShell& shell) {
+  std::cout << "Connected to " << server.url() << ". SQL ends with a semicolon; .help shows more."
+            << std::endl;
+  LineEditor editor(history_file(),
+                    [&shell](std::string_view text) { return shell.completions(text); });
+  while (!shell.has_ended()) {
+    const std::optional<std::string> line = editor.read(shell.prompt(), server.is_cancelled);
+    if (server.is_cancelled) {
+      shell.cancel();
+      // Ctrl-C may come right after the end of a line.
+      std::cout << (line ? "cancelled\n" : "\n");
+    } else if (!line) {
+      std::cout << "\n";
+      break;
+    } else {
+      shell.printer.width = terminal_width();
+      shell.take_line(*line);
+    }
+  }
+  return EXIT_SUCCESS;
+}
+
+int run_script(const ApiClient& server, SqlShell& shell, std::istream& input) {
+  for (std::string line; std::getline(input, line) && !shell.has_ended();) {
+    if (server.is_cancelled || !shell.take_line(line)) return EXIT_FAILURE;
+  }
+  if (server.is_cancelled) return EXIT_FAILURE;
+  if (input.bad()) return report_failure("The rest of the input cannot be read.");
+  if (!shell.finish()) return EXIT_FAILURE;
+  if (std::cout.flush()) return EXIT_SUCCESS;
+  return report_failure("The result cannot be written.");
+}
+
+int run_sql(Flags& flags) {
+  // For the width of characters.
+  std::setlocale(LC_CTYPE, "C.UTF-8");
+  const Result<JsonTree> cluster = flags.server.learn_nodes();
+  if (!cluster) return report_failure(cluster.error().message);
+  const JsonTree& nodes = (*cluster)["nodes"];
+  const bool is_postgres = !nodes.empty() && nodes[0].value("engine", "") == "postgres";
+  const bool is_interactive = flags.sql.empty() && ::isatty(STDIN_FILENO) != 0;
+  SqlShell shell(flags.server, is_postgres ? SqlDialect::postgres : SqlDialect::sqlite, std::cout,
+                 std::cerr, is_interactive);
+  shell.printer.format = *parse_result_format(flags.format);
+  shell.printer.width = terminal_width();
+  cancel_on(SIGINT, flags.server.is_cancelled);
+  if (is_interactive) return talk(flags.server, shell);
+  for (const int signal : {SIGTERM, SIGHUP}) cancel_on(signal, flags.server.is_cancelled);
+  std::istringstream given(flags.sql);
+  const int status = run_script(flags.server, shell, flags.sql.empty() ? std::cin : given);
+  if (flags.server.is_cancelled) {
+    // The calling shell stops its own script only if this process ends by the signal.
+    std::cout.flush();
+    ::signal(last_signal, SIG_DFL);
+    ::raise(last_signal);
+  }
+  return status;
+}
+
+}  // namespace
+
+void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
+  const auto flags = std::make_shared<Flags>();
+  CLI::App& command = add_client_command(
+      app, "sql", "Run SQL: a shell, one statement, or a script from a pipe", chosen,
+      [flags] { return run_sql(*flags); }, flags);
+  command.add_option("sql", flags->sql, "What to run. Without it, the shell starts.")
+      ->type_name("SQL");
+  command.add_option("--format", flags->format, "How results are printed: table, csv or json.")
+      ->type_name("FORMAT")
+      ->default_str(flags->format)
+      ->check(CLI::IsMember({"table", "csv", "json"}));
+}
+
+}  // namespace quorate

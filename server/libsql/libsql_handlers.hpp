@@ -1,0 +1,15 @@
+// The handlers for the libSQL protocol.
+#pragma once
+
+#include "server/api/router.hpp"
+
+namespace quorate {
+
+// GET /v2 and /v3 tell clients that this version of the protocol is spoken.
+HandlerResult get_libsql(const Services& services, const HttpRequest& request);
+HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& request);
+HandlerResult post_libsql_cursor(const Services& services, const HttpRequest& request);
+HandlerResult post_libsql_execute(const Services& services, const HttpRequest& request);
+HandlerResult post_libsql_batch(const Services& services, const HttpRequest& request);
+
+}  // namespace quorate

@@ -1,0 +1,77 @@
+#include "server/migrations/migration_markers.hpp"
+
+#include <algorithm>
+#include <array>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "server/migrations/migration_words.hpp"
+
+namespace quorate {
+namespace {
+
+using Words = std::vector<std::string>;
+
+// No marker is longer, and a comment can be as long as its file.
+constexpr std::size_t kMaxMarkerBytes = 400;
+
+bool is_among(std::string_view word, std::span<const std::string_view> words) {
+  return std::ranges::find(words, word) != words.end();
+}
+
+// `words` start with the name of the tool.
+MigrationMarker read_annotation(const Words& words) {
+  constexpr std::array<std::string_view, 4> kOptions{"notransaction", "transaction", "true",
+                                                     "false"};
+  std::string command;
+  for (const std::string& word : std::span(words).subspan(1)) {
+    if (!is_among(word, kOptions)) command += word;
+  }
+  if (command == "up") return MigrationMarker::up;
+  if (command == "down") return MigrationMarker::down;
+  if (command == "statementbegin") return MigrationMarker::statement_begin;
+  if (command == "statementend") return MigrationMarker::statement_end;
+  // NO TRANSACTION and ENVSUB OFF.
+  if (command == "no" || command == "envsuboff") return MigrationMarker::none;
+  return MigrationMarker::unsupported;
+}
+
+MigrationMarker read_heading(Words words) {
+  constexpr std::array<std::string_view, 9> kFillers{
+      "migration", "migrations", "migrate", "goose", "script", "section", "sql", "begin", "start"};
+  std::erase_if(words, [&](const std::string& word) { return is_among(word, kFillers); });
+  if (words.empty()) return MigrationMarker::none;
+  if (words[0] == "up" || words[0] == "upgrade")
+    return words.size() == 1 ? MigrationMarker::up_heading : MigrationMarker::up_remark;
+  const bool is_down = words[0] == "down" || words[0] == "downgrade";
+  if (std::ranges::all_of(words, is_down_word))
+    return is_down ? MigrationMarker::down_heading : MigrationMarker::undo_heading;
+  return is_down ? MigrationMarker::down_remark : MigrationMarker::none;
+}
+
+}  // namespace
+
+MigrationMarker read_marker(std::string_view comment) {
+  comment = comment.substr(0, kMaxMarkerBytes);
+  const Words words = words_of(comment);
+  if (words.empty()) return MigrationMarker::none;
+  const std::string_view before(comment.begin(), std::ranges::find_if(comment, is_in_word));
+  const std::string_view after = comment.substr(before.size() + words[0].size());
+  const bool is_tool = words[0] == "goose" || words[0] == "migrate" || words[0] == "micrate";
+  if (is_tool && before.contains('+')) return read_annotation(words);
+  const std::size_t colon = after.find_first_not_of(" \t");
+  if (is_tool && words.size() > 1 && after[colon] == ':') {
+    // "-- Migrate: users to accounts" is prose.
+    const bool is_prose = after[colon + 1] == ' ' && words[1] != "up" && words[1] != "down";
+    if (!is_prose) return read_annotation(words);
+  }
+  if (before.ends_with('!') && words == Words{"ups"}) return MigrationMarker::up;
+  if (before.ends_with('!') && words == Words{"downs"}) return MigrationMarker::down;
+  if ((before.ends_with('@') && words[0] == "undo") ||
+      words == Words{"create", "above", "drop", "below"})
+    return MigrationMarker::divider;
+  return read_heading(words);
+}
+
+}  // namespace quorate

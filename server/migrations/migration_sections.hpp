@@ -1,0 +1,17 @@
+// Finds the Up section of a migration file that also holds the way down.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "core/sql/sql_gaps.hpp"
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+// Returns the SQL to apply: the Up section, or all of a file without sections. Each statement stays
+// on its line. Error: it is not certain where the way down begins; the message starts with "Line".
+// docs/migrations.md lists the markers.
+Result<std::string> up_section(std::string_view file, SqlDialect dialect);
+
+}  // namespace quorate

@@ -1,0 +1,57 @@
+#include "server/telemetry/logging.hpp"
+
+#include <spdlog/pattern_formatter.h>
+#include <spdlog/sinks/stdout_color_sinks.h>
+#include <spdlog/spdlog.h>
+
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "server/json/json_writer.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr const char* kTime = "%Y-%m-%dT%H:%M:%S.%eZ";
+
+class JsonFormatter final : public spdlog::formatter {
+ public:
+  void format(const spdlog::details::log_msg& message, spdlog::memory_buf_t& line) override {
+    line.append(std::string_view(R"({"time":")"));
+    time_.format(message, line);
+    const auto level = spdlog::level::to_string_view(message.level);
+    std::string rest = R"(","level":")";
+    rest.append(level.data(), level.size()).append(R"(","message":)");
+    append_json_string(rest, {message.payload.data(), message.payload.size()});
+    rest += "}\n";
+    line.append(rest);
+  }
+
+  std::unique_ptr<spdlog::formatter> clone() const override {
+    return std::make_unique<JsonFormatter>();
+  }
+
+ private:
+  spdlog::pattern_formatter time_{kTime, spdlog::pattern_time_type::utc, ""};
+};
+
+}  // namespace
+
+void set_up_logging(const std::string& level, const std::string& format) {
+  auto logger = spdlog::stderr_color_mt("quorate");
+  if (format == "json") {
+    logger->set_formatter(std::make_unique<JsonFormatter>());
+  } else {
+    logger->set_pattern(std::string(kTime) + " %^%l%$ %v", spdlog::pattern_time_type::utc);
+  }
+  logger->flush_on(spdlog::level::warn);
+  spdlog::set_default_logger(std::move(logger));
+  set_log_level(level);
+}
+
+void set_log_level(const std::string& level) {
+  spdlog::set_level(spdlog::level::from_str(level));
+}
+
+}  // namespace quorate

@@ -1,0 +1,138 @@
+#include "core/cluster/accounts.hpp"
+
+#include <doctest/doctest.h>
+
+#include "core/wire/wire_codec.hpp"
+
+namespace quorate {
+namespace {
+
+Accounts sample() {
+  AccountsChange all{.version = 7, .is_whole = true};
+  all.users["ada"] = User{.name = "ada", .role = UserRole::admin, .password_hash = "$argon2id$x"};
+  all.users["app"] = User{.name = "app",
+                          .role = UserRole::read,
+                          .tables = {{"orders", Access::write}, {"Salaries", Access::none}},
+                          .limits = {.requests_per_second = 5, .statement_time_ms = 100}};
+  all.tokens["t1"] = Token{
+      .id = "t1", .user = "app", .hash = "00ff", .note = "n", .created_ms = 1, .expires_ms = 2};
+  Accounts accounts;
+  accounts.apply(all);
+  return accounts;
+}
+
+AccountsChange adding(const Accounts& accounts, const Token& token) {
+  return {.version = accounts.version() + 1, .tokens = {{token.id, token}}};
+}
+
+TEST_CASE("accounts keep every field, and damaged ones are refused") {
+  const AccountsChange removal{.version = 8,
+                               .users = {{"app", std::nullopt}, {"bob", User{.name = "bob"}}},
+                               .tokens = {{"t1", std::nullopt}}};
+  for (const AccountsChange& change : {sample().change_since(std::nullopt), removal}) {
+    const std::string bytes = encode(change);
+    CHECK(decode_accounts_change(bytes) == change);
+    for (std::size_t size = 1; size < bytes.size(); ++size)
+      CHECK_FALSE(decode_accounts(bytes.substr(0, size)));
+  }
+  CHECK(decode_accounts("")->version() == 0);
+}
+
+TEST_CASE("records that are stored one by one join to the whole") {
+  const Accounts all = sample();
+  CHECK(join_accounts(7, {encode(*all.users().find("ada")), encode(*all.users().find("app"))},
+                      {encode(*all.tokens().find("t1"))}) == encode(all));
+}
+
+TEST_CASE("a process that is a little behind gets only what it lacks") {
+  Accounts accounts = sample();
+  std::vector<Accounts> versions;
+  for (int i = 0; i < 100; ++i) {
+    versions.push_back(accounts);
+    AccountsChange change = adding(accounts, {.id = "n" + std::to_string(i), .user = "ada"});
+    if (i % 3 == 0) change.tokens["n" + std::to_string(i - 1)].reset();
+    accounts.apply(change);
+  }
+  versions.push_back(accounts);
+  for (const Accounts& former : versions) {
+    const AccountsChange change = accounts.change_since(former.version());
+    CHECK(change.is_whole == (accounts.version() - former.version() > 64));
+    const Accounts followed = decode_accounts(encode(change), former).value();
+    CHECK(encode(followed) == encode(accounts));
+    CHECK(followed.bytes() == accounts.bytes());
+  }
+  CHECK(accounts.change_since(accounts.version()).tokens.empty());
+  CHECK(accounts.change_since(accounts.version() + 1).is_whole);
+}
+
+TEST_CASE("an admin lasts with a password or a token that does not expire") {
+  Accounts accounts = sample();
+  CHECK(accounts.has_lasting_admin());
+  accounts.apply({.users = {{"ada", User{.name = "ada", .role = UserRole::admin}}}});
+  accounts.apply(adding(accounts, {.id = "a", .user = "ada", .expires_ms = 1}));
+  accounts.apply(adding(accounts, {.id = "b", .user = "app"}));
+  CHECK_FALSE(accounts.has_lasting_admin());
+  accounts.apply(adding(accounts, {.id = "c", .user = "ada"}));
+  accounts.apply(adding(accounts, {.id = "d", .user = "ada"}));
+  accounts.apply({.tokens = {{"c", std::nullopt}}});
+  CHECK(accounts.has_lasting_admin());
+  accounts.apply({.users = {{"ada", std::nullopt}}, .tokens = {{"d", std::nullopt}}});
+  CHECK_FALSE(accounts.has_lasting_admin());
+}
+
+TEST_CASE("whoever could not log in any more is refused") {
+  const Accounts accounts = sample();
+  const auto rights = accounts.users().find("app")->rights();
+  CHECK(accounts.rights_of({.user = "ada"}).value() == std::nullopt);
+  CHECK(accounts.rights_of({.user = "ada", .password = "id$x"}).value() == std::nullopt);
+  CHECK(accounts.rights_of({.user = "app", .token = "t1"}).value() == rights);
+  for (const Login& login :
+       {Login{}, Login{.user = "eve"}, Login{.user = "app", .token = "t2"},
+        Login{.user = "ada", .token = "t1"}, Login{.user = "ada", .password = "id$y"}}) {
+    const auto refused = accounts.rights_of(login);
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error().code == ErrorCode::not_permitted);
+  }
+}
+
+TEST_CASE("a change of the accounts must follow the latest version, and stay within the limits") {
+  const auto refusal = [](const AccountsChange& change, bool needs_whole) {
+    const auto entry = accounts_entry(sample(), encode(change), needs_whole);
+    return entry ? std::nullopt : std::optional(entry.error().code);
+  };
+  CHECK(refusal({.version = 7}, false) == ErrorCode::precondition_failed);
+  const AccountsChange large = adding(sample(), {.id = "t", .note = std::string(2'000'000, 'x')});
+  CHECK(refusal(large, false) == std::nullopt);
+  CHECK(refusal(large, true) == ErrorCode::limit_exceeded);
+  CHECK(refusal(adding(sample(), {.id = "t", .note = std::string(17UL << 20, 'x')}), false) ==
+        ErrorCode::limit_exceeded);
+  const User wide{.name = "w", .tables = {{std::string(2'000'000, 'x'), Access::read}}};
+  CHECK(refusal({.version = 8, .users = {{"w", wide}}}, false) == ErrorCode::limit_exceeded);
+}
+
+TEST_CASE("nodes of release 0.2 get all accounts with each change") {
+  const std::string change = encode(adding(sample(), {.id = "t2", .user = "ada"}));
+  const auto next = std::make_shared<const Accounts>(decode_accounts(change, sample()).value());
+  CHECK(accounts_entry(sample(), change, false) == change);
+  CHECK(accounts_entry(sample(), change, true) == encode(*next));
+  const auto sent_in = [&](std::uint8_t version) {
+    const Call call{.body = AccountsCall{.accounts = change, .result = next}};
+    const Message received = decode_message(encode(Message{.body = call}, version)).value();
+    return std::get<AccountsCall>(std::get<Call>(received.body).body).accounts;
+  };
+  CHECK(sent_in(15) == encode(*next));
+  CHECK(sent_in(16) == change);
+}
+
+TEST_CASE("the right to a table counts before that of the role") {
+  const Rights rights = *sample().users().find("app")->rights();
+  CHECK(rights.on("ORDERS") == Access::write);
+  CHECK(rights.on("salaries") == Access::none);
+  CHECK(rights.on("items") == Access::read);
+  CHECK_FALSE(rights.everywhere(Access::read));
+  CHECK(rights.statement_time_ms == 100);
+  CHECK_FALSE(sample().users().find("ada")->rights());
+}
+
+}  // namespace
+}  // namespace quorate

@@ -1,0 +1,103 @@
+#include "core/runtime/growing_pool.hpp"
+
+#include <doctest/doctest.h>
+
+#include <atomic>
+#include <future>
+#include <memory>
+#include <thread>
+#include <vector>
+
+#include "core/runtime/task_end.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::seconds kTimeout{20};
+
+TEST_CASE("tasks that do not end leave the pool its threads") {
+  GrowingPool pool({.name = "pool", .threads = 2});
+  std::promise<void> release;
+  const std::shared_future<void> released = release.get_future().share();
+  std::atomic<int> ended = 0;
+  for (int i = 0; i < 20; ++i) {
+    pool.post([released, &ended] {
+      released.wait();
+      ++ended;
+    });
+  }
+  std::promise<int> done;
+  pool.post([&] { done.set_value(ended); });
+  std::future<int> result = done.get_future();
+  const bool is_done = result.wait_for(kTimeout) == std::future_status::ready;
+  CHECK(is_done);
+  if (is_done) CHECK(result.get() == 0);
+  release.set_value();
+  pool.stop();
+  CHECK(ended == 20);
+}
+
+TEST_CASE("a task does not wait for one that was posted right before it to an idle thread") {
+  for (int i = 0; i < 100; ++i) {
+    GrowingPool pool({.name = "pool"});
+    std::promise<void> release;
+    const std::shared_future<void> released = release.get_future().share();
+    std::promise<void> first;
+    std::promise<void> done;
+    pool.post([&] { first.set_value(); });
+    first.get_future().wait();
+    // By now, the thread is usually idle.
+    std::this_thread::sleep_for(std::chrono::microseconds(100));
+    pool.post([released] { released.wait(); });
+    pool.post([&] { done.set_value(); });
+    const bool is_done = done.get_future().wait_for(kTimeout) == std::future_status::ready;
+    release.set_value();
+    pool.stop();
+    REQUIRE(is_done);
+  }
+}
+
+TEST_CASE("when too many tasks take long, those that have run for longest are asked to end") {
+  GrowingPool pool({.name = "pool", .threads = 2});
+  std::atomic<bool> is_over = false;
+  std::atomic<int> ended = 0;
+  for (int i = 0; i < 200; ++i) {
+    pool.post([&] {
+      while (!is_over && !must_task_end())
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+      ++ended;
+    });
+  }
+  std::promise<int> done;
+  pool.post([&] { done.set_value(ended); });
+  std::future<int> result = done.get_future();
+  const bool is_done = result.wait_for(kTimeout) == std::future_status::ready;
+  CHECK(is_done);
+  if (is_done) CHECK(result.get() < 200);
+  is_over = true;
+  pool.stop();
+}
+
+TEST_CASE("the pool runs each task once, drops what waits when it stops, and knows the time") {
+  GrowingPool pool({.name = "pool", .threads = 2});
+  std::atomic<int> runs = 0;
+  std::promise<void> all;
+  for (int i = 0; i < 1'000; ++i) {
+    pool.post([&] {
+      if (++runs == 1'000) all.set_value();
+    });
+  }
+  REQUIRE(all.get_future().wait_for(kTimeout) == std::future_status::ready);
+  std::promise<std::int64_t> timer;
+  const std::int64_t when = pool.now_us() + 30'000;
+  pool.post_at(when, [&] { timer.set_value(pool.now_us()); });
+  std::future<std::int64_t> fired = timer.get_future();
+  REQUIRE(fired.wait_for(kTimeout) == std::future_status::ready);
+  CHECK(fired.get() >= when);
+  pool.stop();
+  pool.post([&] { ++runs; });
+  CHECK(runs == 1'000);
+}
+
+}  // namespace
+}  // namespace quorate
