@@ -11,6 +11,7 @@
 #include "core/cluster/membership.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/storage/replicated_engine.hpp"
+#include "core/util/ascii.hpp"
 
 namespace quorate {
 
@@ -385,7 +386,7 @@ const std::vector<Setting>& witness_settings() {
 std::string environment_name(std::string_view setting_name) {
   std::string name = "QUORATE_";
   for (const char c : setting_name) {
-    name += c == '-' ? '_' : c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+    name += c == '-' ? '_' : upper_char(c);
   }
   return name;
 }

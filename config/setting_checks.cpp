@@ -10,6 +10,7 @@
 
 #include "config/setting_values.hpp"
 #include "core/data/transaction_limit.hpp"
+#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {
@@ -267,9 +268,8 @@ std::vector<std::string> find_unknown(const std::map<std::string, std::string>& 
   for (const auto& [name, value] : environment) {
     if (known.contains(name) || is_from_kubernetes(name)) continue;
     std::string setting = name.substr(environment_name("").size());
-    std::ranges::transform(setting, setting.begin(), [](char c) {
-      return c == '_' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    });
+    std::ranges::transform(setting, setting.begin(),
+                           [](char c) { return c == '_' ? '-' : lower_char(c); });
     unknown.push_back("The environment variable " + name + " is no setting, and has no effect." +
                       suggest(setting, settings));
   }

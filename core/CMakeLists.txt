@@ -66,7 +66,8 @@ add_library(quorate_core STATIC
   runtime/growing_pool.cpp
   runtime/thread_executor.cpp
   runtime/usable_cores.cpp
-  sql/sql_gaps.cpp
+  sql/sql_lexer.cpp
+  sql/sql_words.cpp
   storage/directory_lock.cpp
   storage/file.cpp
   storage/file_log_store.cpp

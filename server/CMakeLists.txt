@@ -65,7 +65,6 @@ add_library(quorate_server STATIC
   api/query/result_body.cpp
   api/query/result_format.cpp
   api/router.cpp
-  api/sql_words.cpp
   api/transactions/handle_interactive.cpp
   api/transactions/handle_script.cpp
   api/transactions/handle_transactions.cpp

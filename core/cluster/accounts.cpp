@@ -4,6 +4,7 @@
 #include <array>
 
 #include "core/data/bytes.hpp"
+#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {
@@ -217,8 +218,7 @@ SharedValue<Rights> User::rights() const {
 
 bool is_user_name(std::string_view text) {
   const auto is_allowed = [](char c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' ||
-           c == '_' || c == '.' || c == '@';
+    return is_letter_or_digit(c) || c == '-' || c == '_' || c == '.' || c == '@';
   };
   return !text.empty() && text.size() <= kMaxNameBytes && std::ranges::all_of(text, is_allowed);
 }

@@ -5,6 +5,8 @@
 #include <charconv>
 #include <cstdio>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 
 const Member* Membership::find(const NodeId& id) const {
@@ -33,8 +35,7 @@ void Membership::remove(const NodeId& id) {
 
 bool is_node_id(std::string_view text) {
   const auto allowed = [](char c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' ||
-           c == '_' || c == '.';
+    return is_letter_or_digit(c) || c == '-' || c == '_' || c == '.';
   };
   return !text.empty() && text.size() <= 64 && std::ranges::all_of(text, allowed);
 }

@@ -95,7 +95,7 @@ std::vector<Entry> RaftLog::read(Index first, Index last, std::size_t max_bytes)
     auto stored = store_.read(first, std::min(last, unstable_first_ - 1), max_bytes);
     if (!stored) throw std::runtime_error("the log cannot be read: " + stored.error().message);
     entries = std::move(*stored);
-    for (const Entry& entry : entries) bytes += entry.bytes();
+    bytes = bytes_of(entries);
   }
   for (Index next = first + entries.size(); next <= last && next >= unstable_first_; ++next) {
     const Entry& entry = unstable_[next - unstable_first_];

@@ -202,8 +202,7 @@ bool Raft::send_append(const NodeId& to, Progress& peer, bool force) {
     const bool bounded = enforces(Rule::bounded_appends);
     request.entries =
         log_.read(peer.next, log_.last_index(), bounded ? config_.max_append_bytes : SIZE_MAX);
-    std::size_t bytes = 0;
-    for (const Entry& entry : request.entries) bytes += entry.bytes();
+    const std::size_t bytes = bytes_of(request.entries);
     peer.next += request.entries.size();
     peer.in_flight.emplace_back(peer.next - 1, bytes);
     peer.in_flight_bytes += bytes;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -49,6 +50,12 @@ struct Entry {
   std::size_t bytes() const { return payload->size() + 64; }
   Position position() const { return {.index = index, .term = term}; }
 };
+
+inline std::size_t bytes_of(std::span<const Entry> entries) {
+  std::size_t bytes = 0;
+  for (const Entry& entry : entries) bytes += entry.bytes();
+  return bytes;
+}
 
 // What a participant must never forget (Raft figure 2, "persistent state").
 struct HardState {

@@ -1,10 +1,10 @@
 #include "core/data/maintenance.hpp"
 
-#include <cctype>
 #include <string>
 #include <string_view>
 
-#include "core/sql/sql_gaps.hpp"
+#include "core/sql/sql_lexer.hpp"
+#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {
@@ -13,12 +13,9 @@ namespace {
 std::string beginning_of(std::string_view sql) {
   constexpr std::size_t kCharacters = 24;
   std::string text;
-  for (std::size_t at = 0; at < sql.size() && text.size() < kCharacters;) {
-    if (const std::size_t end = skip_gap(sql, at, SqlDialect::sqlite); end != at) {
-      at = end;
-    } else if (const char c = sql[at++]; c != ';') {
-      text += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    }
+  SqlLexer lexer(sql);
+  for (SqlToken token = lexer.next(); token && text.size() < kCharacters; token = lexer.next()) {
+    if (!token.is(";")) text += to_upper(token.text.substr(0, kCharacters));
   }
   return text;
 }

@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 
 // Each one includes those before it.
@@ -16,9 +18,8 @@ enum class Access : std::uint8_t { none, read, write };
 struct TableNameOrder {
   using is_transparent = void;
   bool operator()(std::string_view left, std::string_view right) const {
-    return std::ranges::lexicographical_compare(left, right, {}, lower, lower);
+    return std::ranges::lexicographical_compare(left, right, {}, lower_char, lower_char);
   }
-  static char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 };
 
 using TableAccess = std::map<std::string, Access, TableNameOrder>;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 namespace {
 
@@ -25,12 +27,8 @@ enum JsonPointer {
 
 constexpr std::string_view kVersion = "version";
 
-char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
 bool is_version(std::string_view name) {
-  return std::ranges::equal(name, kVersion, {}, lower);
+  return equal_ignoring_case(name, kVersion);
 }
 
 Value flag(bool value) {

@@ -254,8 +254,7 @@ void ConsensusDriver::deliver() {
     }
     Committed committed{.entries = raft_.log().read(delivered_ + 1, commit_, 1024UL * 1024),
                         .matches = {}};
-    std::size_t bytes = 0;
-    for (const Entry& entry : committed.entries) bytes += entry.bytes();
+    const std::size_t bytes = bytes_of(committed.entries);
     delivered_ = committed.entries.back().index;
     outstanding_.emplace_back(delivered_, bytes);
     outstanding_bytes_ += bytes;

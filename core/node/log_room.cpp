@@ -10,12 +10,6 @@ namespace {
 // begin a term, or delete rows.
 constexpr std::size_t kFewBytes = 64UL * 1024;
 
-std::size_t bytes_of(std::span<const Entry> entries) {
-  std::size_t bytes = 0;
-  for (const Entry& entry : entries) bytes += entry.bytes();
-  return bytes;
-}
-
 }  // namespace
 
 void LogRoom::begin_write(Index last_index, std::size_t unapplied_bytes) {

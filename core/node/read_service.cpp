@@ -3,15 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/util/quoting.hpp"
+
 namespace quorate {
 namespace {
 
 // A view has no rights of its own: those to its tables count.
 bool may_read_view(Reader& reader, const Query& query, const std::string& view) {
-  std::string sql = "SELECT * FROM \"";
-  for (const char c : view) sql.append(c == '"' ? 2 : 1, c);
-  const auto read =
-      reader.query({.sql = sql + "\" LIMIT 0", .deadline = query.deadline, .rights = query.rights});
+  const auto read = reader.query({.sql = "SELECT * FROM " + quoted_name(view) + " LIMIT 0",
+                                  .deadline = query.deadline,
+                                  .rights = query.rights});
   return read || read.error().code != ErrorCode::not_permitted;
 }
 

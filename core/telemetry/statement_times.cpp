@@ -1,18 +1,12 @@
 #include "core/telemetry/statement_times.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 namespace quorate {
 namespace {
 
 constexpr std::size_t kMostForms = 1'000;
 constexpr std::size_t kMostBytes = 300;
-
-bool is_in_word(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  return std::isalnum(byte) != 0 || c == '_' || c == '$' || byte >= 0x80;
-}
 
 // (1, 2, 3) becomes (?), and so does (1, 2), (3, 4).
 void append_value(std::string& form) {
@@ -28,34 +22,24 @@ void close_values(std::string& form) {
 
 std::string form_of(std::string_view sql, SqlDialect dialect) {
   std::string form;
-  for (std::size_t at = 0; at < sql.size() && form.size() < kMostBytes;) {
-    const char c = sql[at];
-    if (const std::size_t gap = skip_gap(sql, at, dialect); gap != at) {
+  using Kind = SqlToken::Kind;
+  SqlLexer lexer(sql, dialect);
+  while (form.size() < kMostBytes) {
+    const SqlToken token = lexer.next_or_gap();
+    if (!token) break;
+    if (token.is_gap()) {
       if (!form.empty() && !form.ends_with(' ') && !form.ends_with('(')) form += ' ';
-      at = gap;
-    } else if (c == '\'') {
+    } else if (token.kind == Kind::text || token.kind == Kind::number ||
+               token.kind == Kind::placeholder) {
       append_value(form);
-      at = skip_quoted(sql, at, dialect);
-    } else if (is_quote(c, dialect)) {
-      const std::size_t end = skip_quoted(sql, at, dialect);
-      form += sql.substr(at, end - at);
-      at = end;
-    } else if (is_in_word(c) || c == '?' || c == ':' || c == '@') {
-      std::size_t end = at + 1;
-      const bool is_number = std::isdigit(static_cast<unsigned char>(c)) != 0;
-      while (end < sql.size() && (is_in_word(sql[end]) || (is_number && sql[end] == '.'))) ++end;
-      // x'00' is a value, too.
-      const bool is_mark = end == at + 1 && end < sql.size() && sql[end] == '\'';
-      const bool is_value = is_number || c == '?' || c == ':' || c == '@' || c == '$';
-      if (!is_mark) is_value ? append_value(form) : void(form += sql.substr(at, end - at));
-      at = end;
+    } else if (token.is(")") || token.is(",")) {
+      while (form.ends_with(' ')) form.pop_back();
+      token.is(")") ? close_values(form) : void(form += ", ");
     } else {
-      if (c == ')' || c == ',') {
-        while (form.ends_with(' ')) form.pop_back();
-      }
-      c == ')' ? close_values(form) : void(form += c);
-      if (c == ',') form += ' ';
-      ++at;
+      // x'00' is a value, too.
+      const bool is_mark =
+          token.kind == Kind::word && token.text.size() == 1 && lexer.rest().starts_with('\'');
+      if (!is_mark) form += token.text;
     }
   }
   while (form.ends_with(' ') || form.ends_with(';')) form.pop_back();

@@ -3,15 +3,9 @@
 #include <algorithm>
 #include <limits>
 
-namespace quorate {
+#include "core/util/ascii.hpp"
 
-std::string to_lower(std::string_view text) {
-  std::string lower(text);
-  for (char& letter : lower) {
-    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-  }
-  return lower;
-}
+namespace quorate {
 
 bool is_cluster_name(std::string_view name) {
   return to_lower(name).starts_with("_cluster_");

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/storage/replicated_engine.hpp"
+#include "core/util/ascii.hpp"
 #include "core/util/persistent_map.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/memory/compare.hpp"
@@ -73,8 +74,6 @@ struct MemoryContent {
   // Nullopt if all parts are as of `meta->applied`.
   std::optional<PartIndexes> torn;
 };
-
-std::string to_lower(std::string_view text);
 
 // Returns true for names that are reserved for Quorate.
 bool is_cluster_name(std::string_view name);

@@ -1,5 +1,6 @@
 #include "engines/memory/executor.hpp"
 
+#include "core/util/ascii.hpp"
 #include "engines/memory/selection.hpp"
 
 namespace quorate {

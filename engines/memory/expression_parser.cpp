@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cstdlib>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 namespace {
 

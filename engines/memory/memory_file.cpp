@@ -4,6 +4,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "core/util/ascii.hpp"
 #include "engines/memory/parser.hpp"
 
 namespace quorate {

@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "core/util/ascii.hpp"
 #include "engines/common/query_parts.hpp"
 
 namespace quorate {

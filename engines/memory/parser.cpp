@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/util/ascii.hpp"
 #include "engines/memory/expression_parser.hpp"
 #include "engines/memory/token_cursor.hpp"
 

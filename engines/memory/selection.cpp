@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 namespace {
 

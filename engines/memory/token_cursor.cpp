@@ -1,16 +1,11 @@
 #include "engines/memory/token_cursor.hpp"
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 
 void reject(std::string message, ErrorCode code) {
   throw SyntaxError{Error{.code = code, .message = std::move(message)}};
-}
-
-std::string to_upper(std::string text) {
-  for (char& letter : text) {
-    if (letter >= 'a' && letter <= 'z') letter = static_cast<char>(letter - 'a' + 'A');
-  }
-  return text;
 }
 
 bool TokenCursor::take_word(std::string_view upper_case_word) {

@@ -19,8 +19,6 @@ struct SyntaxError {
 
 [[noreturn]] void reject(std::string message, ErrorCode code = ErrorCode::sql_error);
 
-std::string to_upper(std::string text);
-
 // take_word() and take_symbol() consume the current token and return true if it matches. The
 // expect_...() functions throw SyntaxError if it does not.
 class TokenCursor {

@@ -2,140 +2,61 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
+
+#include "core/sql/sql_lexer.hpp"
+#include "core/util/ascii.hpp"
+#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-bool is_word(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || (c & 0x80) != 0;
-}
+// The lexer has a token for each character of these.
+constexpr std::array<std::string_view, 5> kLongSymbols{"<>", "!=", "<=", ">=", "||"};
+constexpr std::string_view kShortSymbols = "(),;*=<>+-.";
 
-class Tokenizer {
- public:
-  explicit Tokenizer(std::string_view sql) : sql_(sql) {}
-
-  Result<std::vector<MemoryToken>> run() {
-    for (skip_blanks(); position_ < sql_.size(); skip_blanks()) {
-      if (auto done = next(); !done) return fail(done);
-    }
-    tokens_.emplace_back();
-    return std::move(tokens_);
-  }
-
- private:
-  char peek(std::size_t ahead = 0) const {
-    return position_ + ahead < sql_.size() ? sql_[position_ + ahead] : '\0';
-  }
-
-  void skip_blanks() {
-    while (position_ < sql_.size()) {
-      if (std::isspace(static_cast<unsigned char>(peek())) != 0) {
-        ++position_;
-      } else if (peek() == '-' && peek(1) == '-') {
-        position_ = std::min(sql_.find('\n', position_), sql_.size());
-      } else if (peek() == '/' && peek(1) == '*') {
-        const std::size_t end = sql_.find("*/", position_ + 2);
-        position_ = end == std::string_view::npos ? sql_.size() : end + 2;
-      } else {
-        return;
-      }
-    }
-  }
-
-  std::string take_word() {
-    const std::size_t start = position_;
-    while (position_ < sql_.size() && is_word(peek())) ++position_;
-    return std::string(sql_.substr(start, position_ - start));
-  }
-
-  // Returns the text between two quotes. A doubled quote stands for one.
-  Result<std::string> take_quoted(char quote) {
-    std::string text;
-    for (++position_; position_ < sql_.size(); ++position_) {
-      if (peek() == quote && peek(1) != quote) {
-        ++position_;
-        return text;
-      }
-      if (peek() == quote) ++position_;
-      text += peek();
-    }
+Result<MemoryToken> read_quoted(MemoryToken::Kind kind, std::string_view token) {
+  if (std::ranges::count(token, token.front()) % 2 != 0)
     return fail(ErrorCode::sql_error, "The SQL text ends within a quotation.");
-  }
+  return MemoryToken{kind, unquoted(token)};
+}
 
-  Result<void> add_quoted(MemoryToken::Kind kind, char quote) {
-    Result<std::string> text = take_quoted(quote);
-    if (!text) return fail(text);
-    tokens_.push_back({kind, std::move(*text)});
-    return {};
+// Takes more from the lexer if that belongs to the token.
+Result<MemoryToken> convert(const SqlToken& token, SqlLexer& lexer) {
+  using Kind = MemoryToken::Kind;
+  std::string text(token.text);
+  if (token.kind == SqlToken::Kind::text) return read_quoted(Kind::text, text);
+  if (text.front() == '"') return read_quoted(Kind::quoted_name, text);
+  if (token.is("x") && lexer.rest().starts_with('\''))
+    return read_quoted(Kind::blob, lexer.next().text);
+  if (token.kind == SqlToken::Kind::word) return MemoryToken{Kind::word, text};
+  if (token.kind == SqlToken::Kind::number && !text.contains('_') &&
+      std::ranges::all_of(text, [](char c) { return !is_letter(c) || lower_char(c) == 'e'; })) {
+    return MemoryToken{std::ranges::all_of(text, is_digit) ? Kind::integer : Kind::real, text};
   }
-
-  Result<void> next() {
-    const char c = peek();
-    if (c == '\'') return add_quoted(MemoryToken::Kind::text, '\'');
-    if (c == '"') return add_quoted(MemoryToken::Kind::quoted_name, '"');
-    if ((c == 'x' || c == 'X') && peek(1) == '\'') {
-      ++position_;
-      return add_quoted(MemoryToken::Kind::blob, '\'');
-    }
-    if (is_digit(c) || (c == '.' && is_digit(peek(1)))) return add_number();
-    if (is_word(c)) {
-      tokens_.push_back({MemoryToken::Kind::word, take_word()});
-      return {};
-    }
-    if (c == '?' || c == ':' || c == '@' || c == '$') {
-      ++position_;
-      tokens_.push_back({MemoryToken::Kind::placeholder, c == '?' ? std::string() : take_word()});
-      return {};
-    }
-    return add_symbol();
+  const bool is_numbered = text.front() == '?' && text.size() > 1;
+  if (token.kind == SqlToken::Kind::placeholder && !is_numbered)
+    return MemoryToken{Kind::placeholder, text.substr(1)};
+  if (const std::string two = text + std::string(lexer.rest().substr(0, 1));
+      std::ranges::find(kLongSymbols, two) != kLongSymbols.end()) {
+    lexer.next();
+    return MemoryToken{Kind::symbol, two};
   }
-
-  Result<void> add_number() {
-    const std::size_t start = position_;
-    bool real = false;
-    for (; position_ < sql_.size(); ++position_) {
-      const char c = peek();
-      const bool exponent_sign = (c == '+' || c == '-') && (sql_[position_ - 1] | 0x20) == 'e';
-      if (c == '.' || (c | 0x20) == 'e') real = true;
-      if (!is_digit(c) && c != '.' && (c | 0x20) != 'e' && !(position_ > start && exponent_sign))
-        break;
-    }
-    tokens_.push_back({real ? MemoryToken::Kind::real : MemoryToken::Kind::integer,
-                       std::string(sql_.substr(start, position_ - start))});
-    return {};
-  }
-
-  Result<void> add_symbol() {
-    static constexpr std::array<std::string_view, 5> kLong{"<>", "!=", "<=", ">=", "||"};
-    static constexpr std::string_view kShort = "(),;*=<>+-.";
-    for (const std::string_view symbol : kLong) {
-      if (sql_.substr(position_).starts_with(symbol)) {
-        tokens_.push_back({MemoryToken::Kind::symbol, std::string(symbol)});
-        position_ += symbol.size();
-        return {};
-      }
-    }
-    if (kShort.find(peek()) == std::string_view::npos) {
-      return fail(ErrorCode::sql_error, "unrecognized token: \"" + std::string(1, peek()) + "\"");
-    }
-    tokens_.push_back({MemoryToken::Kind::symbol, std::string(1, peek())});
-    ++position_;
-    return {};
-  }
-
-  std::string_view sql_;
-  std::size_t position_ = 0;
-  std::vector<MemoryToken> tokens_;
-};
+  if (text.size() == 1 && kShortSymbols.contains(text)) return MemoryToken{Kind::symbol, text};
+  return fail(ErrorCode::sql_error, "unrecognized token: \"" + text + "\"");
+}
 
 }  // namespace
 
 Result<std::vector<MemoryToken>> tokenize(std::string_view sql) {
-  return Tokenizer(sql).run();
+  std::vector<MemoryToken> tokens;
+  SqlLexer lexer(sql);
+  while (const SqlToken token = lexer.next()) {
+    Result<MemoryToken> converted = convert(token, lexer);
+    if (!converted) return fail(converted);
+    tokens.push_back(std::move(*converted));
+  }
+  tokens.emplace_back();
+  return tokens;
 }
 
 }  // namespace quorate

@@ -5,56 +5,39 @@
 #include "core/data/value_bytes.hpp"
 #include "engines/postgres/postgres_values.hpp"
 
+#include "core/sql/sql_lexer.hpp"
+
 namespace quorate {
 namespace {
 
 // Reads SQL from the left, as far as it has the form that is asked for.
 class Text {
  public:
-  explicit Text(std::string_view sql) : rest_(sql) {}
+  explicit Text(std::string_view sql) : lexer_(sql, SqlDialect::postgres) {}
 
   // Words are compared without case.
   bool take(std::string_view word) {
     skip_spaces();
-    if (rest_.size() < word.size()) return false;
-    for (std::size_t i = 0; i < word.size(); ++i) {
-      const char c = rest_[i];
-      if ((c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c) != word[i]) return false;
-    }
-    rest_.remove_prefix(word.size());
-    return true;
+    return peek().is(word) && lexer_.next();
   }
   bool take_name() {
     skip_spaces();
-    const std::size_t end =
-        rest_.starts_with('"') ? end_of_quoted() : rest_.find_first_of(kAfterName);
-    if (end == 0 || end == std::string_view::npos) return false;
-    rest_.remove_prefix(end);
-    return true;
+    const SqlToken::Kind kind = peek().kind;
+    return (kind == SqlToken::Kind::word || kind == SqlToken::Kind::quoted_name) && lexer_.next();
   }
   bool is_over() {
     skip_spaces();
-    return rest_.empty();
+    return rest().empty();
   }
-  std::string_view rest() const { return rest_; }
+  std::string_view rest() const { return lexer_.rest(); }
 
  private:
-  static constexpr std::string_view kSpaces = " \t\r\n\f\v";
-  static constexpr std::string_view kAfterName = " \t\r\n\f\v.,()\"'$;-/";
-
+  SqlToken peek() const { return SqlLexer(lexer_).next_or_gap(); }
   void skip_spaces() {
-    rest_.remove_prefix(std::min(rest_.find_first_not_of(kSpaces), rest_.size()));
-  }
-  std::size_t end_of_quoted() const {
-    for (std::size_t i = 1; i < rest_.size(); ++i) {
-      if (rest_[i] != '"') continue;
-      if (i + 1 == rest_.size() || rest_[i + 1] != '"') return i + 1;
-      ++i;
-    }
-    return std::string_view::npos;
+    while (peek().kind == SqlToken::Kind::space) lexer_.next_or_gap();
   }
 
-  std::string_view rest_;
+  SqlLexer lexer_;
 };
 
 void append_escaped(std::string& line, std::string_view text) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/runtime/task_end.hpp"
+#include "core/util/ascii.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/common/whole_result.hpp"
@@ -238,8 +239,7 @@ Result<QueryResult> PostgresReader::read_all(PostgresConnection& connection, Pos
 Result<SchemaDescription> PostgresReader::describe_tables(const std::string& table,
                                                           Deadline deadline) {
   Result<SchemaDescription> found = describe_exactly(table, deadline);
-  std::string lower = table;
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  const std::string lower = to_lower(table);
   return found && found->tables.empty() && lower != table ? describe_exactly(lower, deadline)
                                                           : found;
 }

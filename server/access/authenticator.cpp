@@ -7,6 +7,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "core/util/ascii.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/access/jwt_verifier.hpp"
 #include "server/access/secrets.hpp"

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/util/digest.hpp"
+#include "core/util/quoting.hpp"
 #include "engines/common/value_digest.hpp"
 #include "server/client/client_command.hpp"
 #include "server/migrations/migration_names.hpp"
@@ -42,12 +43,6 @@ struct Migration {
   // Of the whole file.
   std::string digest;
 };
-
-std::string quoted_text(const std::string& text) {
-  std::string quoted = "'";
-  for (const char c : text) quoted.append(c == '\'' ? 2 : 1, c);
-  return quoted + '\'';
-}
 
 Result<std::vector<Migration>> read_folder(const std::string& folder) {
   std::vector<Migration> migrations;

@@ -3,17 +3,11 @@
 #include <algorithm>
 #include <string>
 
+#include "core/util/ascii.hpp"
 #include "server/http/header_map.hpp"
 
 namespace quorate {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kBlank = " \t";
-  const std::size_t begin = text.find_first_not_of(kBlank);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(kBlank) - begin + 1);
-}
 
 // Removes the part before the separator, and the separator itself, from `text` and returns the
 // part. Ignores separators in quoted strings.
@@ -25,7 +19,7 @@ std::string_view take(std::string_view& text, char separator) {
     if (end < text.size() && text[end] == '"') quoted = !quoted;
   }
   end = std::min(end, text.size());
-  const std::string_view part = trimmed(text.substr(0, end));
+  const std::string_view part = trim_blanks(text.substr(0, end));
   text.remove_prefix(std::min(end + 1, text.size()));
   return part;
 }
@@ -61,7 +55,7 @@ std::optional<Range> parse_range(std::string_view text) {
     if (equal_ignoring_case(name, "charset") && !equal_ignoring_case(value, "utf-8"))
       return std::nullopt;
     if (!equal_ignoring_case(name, "q")) continue;
-    const std::optional<int> weight = parse_weight(trimmed(value));
+    const std::optional<int> weight = parse_weight(trim_blanks(value));
     if (!weight) return std::nullopt;
     range.weight = *weight;
   }
@@ -83,7 +77,7 @@ int exactness(std::string_view range, std::string_view type) {
 
 std::optional<std::size_t> choose_media(std::string_view accept,
                                         std::span<const std::string_view> offered) {
-  if (trimmed(accept).empty()) return 0;
+  if (trim_blanks(accept).empty()) return 0;
   std::optional<std::size_t> best;
   // Weight and specificity of the best type so far.
   std::pair<int, int> best_rank{0, 0};

@@ -47,7 +47,4 @@ class HeaderMap {
   std::uint64_t names_ = 0;
 };
 
-// Compares ASCII text, such as HTTP field names and tokens.
-bool equal_ignoring_case(std::string_view a, std::string_view b);
-
 }  // namespace quorate

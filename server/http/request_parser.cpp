@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "core/util/ascii.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/request_target.hpp"
 

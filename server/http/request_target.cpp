@@ -3,6 +3,8 @@
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 
 namespace {
@@ -13,8 +15,7 @@ namespace urls = boost::urls;
 bool is_plain_path(std::string_view target) {
   if (target.empty() || target.front() != '/') return false;
   for (const char c : target) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '/' || c == '-' || c == '_' || c == '.';
+    const bool plain = is_letter_or_digit(c) || c == '/' || c == '-' || c == '_' || c == '.';
     if (!plain) return false;
   }
   return true;

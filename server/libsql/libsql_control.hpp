@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/data/value.hpp"
-#include "server/api/sql_words.hpp"
+#include "core/sql/sql_words.hpp"
 
 namespace quorate {
 

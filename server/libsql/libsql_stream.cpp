@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/libsql/libsql_control.hpp"
 

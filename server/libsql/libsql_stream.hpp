@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/sql/sql_words.hpp"
 #include "server/api/services.hpp"
-#include "server/api/sql_words.hpp"
 #include "server/api/transactions/open_transaction.hpp"
 #include "server/http/http_message.hpp"
 #include "server/libsql/libsql_json.hpp"

@@ -2,18 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <ranges>
 #include <string_view>
 
+#include "core/util/ascii.hpp"
 #include "server/migrations/migration_words.hpp"
 
 namespace quorate {
 namespace {
-
-bool is_digit(char c) {
-  return std::isdigit(static_cast<unsigned char>(c)) != 0;
-}
 
 std::string_view stem_of(std::string_view name) {
   return name.substr(0, name.rfind('.'));
@@ -27,8 +23,8 @@ std::string_view version_of(std::string_view name) {
 }
 
 bool has_flyway_prefix(std::string_view name, char prefix) {
-  return name.size() > 1 && std::toupper(static_cast<unsigned char>(name[0])) == prefix &&
-         is_digit(name[1]) && name.contains("__");
+  return name.size() > 1 && upper_char(name[0]) == prefix && is_digit(name[1]) &&
+         name.contains("__");
 }
 
 bool has_down_extension(std::string_view name) {

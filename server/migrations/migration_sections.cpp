@@ -19,12 +19,12 @@ class SectionReader {
   SectionReader(std::string_view file, SqlDialect dialect) : file_(file), dialect_(dialect) {}
 
   Result<std::string> read() {
-    while (at_ < file_.size()) {
-      const std::size_t gap_end = skip_gap(file_, at_, dialect_);
-      const bool is_gap = gap_end != at_;
-      const std::string_view token = file_.substr(at_, (is_gap ? gap_end : end_of_sql()) - at_);
+    SqlLexer lexer(file_, dialect_);
+    while (const SqlToken next = lexer.next_or_gap()) {
+      const std::string_view token = next.text;
       if (auto hidden = refuse_hidden_lines(token); !hidden) return fail(hidden);
-      if (auto taken = is_gap ? take_gap(token) : take_sql(token); !taken) return fail(taken);
+      if (auto taken = next.is_gap() ? take_gap(token) : take_sql(token); !taken)
+        return fail(taken);
       if (is_down_)
         up_.append(static_cast<std::size_t>(std::ranges::count(token, '\n')), '\n');
       else
@@ -41,13 +41,6 @@ class SectionReader {
   std::unexpected<Error> refuse(std::size_t place, const std::string& why) const {
     const auto line = std::ranges::count(file_.substr(0, place), '\n') + 1;
     return fail(ErrorCode::malformed_request, "Line " + std::to_string(line) + ": " + why);
-  }
-
-  std::size_t end_of_sql() const {
-    if (is_quote(file_[at_], dialect_)) return skip_quoted(file_, at_, dialect_);
-    const bool may_quote =
-        dialect_ == SqlDialect::postgres && (at_ == 0 || !is_in_word(file_[at_ - 1]));
-    return std::max(at_ + 1, may_quote ? skip_dollar_quoted(file_, at_) : at_);
   }
 
   // The tools read line by line, so they see markers where SQL sees text or a comment.

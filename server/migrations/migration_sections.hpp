@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/sql/sql_gaps.hpp"
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate {

@@ -3,24 +3,25 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 
-inline bool is_in_word(unsigned char c) {
-  return std::isalnum(c) != 0 || c >= 0x80;
+inline bool is_in_word(char c) {
+  return is_letter_or_digit(c) || !is_ascii(c);
 }
 
 // Returns the runs of letters and digits, in lower case.
 inline std::vector<std::string> words_of(std::string_view text) {
   std::vector<std::string> words;
-  unsigned char previous = ' ';
-  for (const unsigned char c : text) {
+  char previous = ' ';
+  for (const char c : text) {
     if (is_in_word(c) && !is_in_word(previous)) words.emplace_back();
-    if (is_in_word(c)) words.back() += static_cast<char>(std::tolower(c));
+    if (is_in_word(c)) words.back() += lower_char(c);
     previous = c;
   }
   return words;

@@ -1,6 +1,8 @@
 // PUT, PATCH and DELETE /v1/tables/{table}/rows/{id}
 #include <algorithm>
 
+#include "core/util/ascii.hpp"
+#include "core/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
 #include "server/http/problem.hpp"

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <ranges>
 
+#include "core/util/ascii.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/base64.hpp"
 
@@ -114,8 +115,7 @@ std::optional<std::string> format_row_id(const Row& key) {
 void append_percent_encoded(std::string& out, std::string_view text) {
   constexpr std::string_view kHex = "0123456789ABCDEF";
   for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '_' || c == '.' || c == '~';
+    const bool plain = is_letter_or_digit(c) || c == '-' || c == '_' || c == '.' || c == '~';
     if (plain) {
       out += c;
     } else {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/util/ascii.hpp"
 #include "server/http/header_map.hpp"
 
 namespace quorate {

@@ -5,6 +5,7 @@
 #include <ranges>
 #include <utility>
 
+#include "core/util/quoting.hpp"
 #include "server/json/rows_json.hpp"
 #include "server/rows/row_cursor.hpp"
 #include "server/rows/row_id.hpp"

@@ -4,6 +4,8 @@
 #include <ranges>
 #include <string_view>
 
+#include "core/util/ascii.hpp"
+
 namespace quorate {
 
 namespace {
@@ -13,12 +15,6 @@ constexpr std::string_view kIfNoneMatch = "If-None-Match";
 
 std::unexpected<Error> malformed_header(std::string message) {
   return fail(ErrorCode::malformed_request, std::move(message));
-}
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(" \t");
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(" \t") - begin + 1);
 }
 
 // A tag matches a version only if it is exactly the tag that entity_tag() returns for it.
@@ -49,7 +45,7 @@ Result<RowPrecondition> read_precondition(const HttpRequest& request, bool may_c
   const std::size_t none_matches = request.headers.count(kIfNoneMatch);
   if (matches + none_matches > 1)
     return malformed_header("Only one If-Match or If-None-Match can be given.");
-  if (matches == 1) return read_if_match(trimmed(request.headers.find(kIfMatch)));
+  if (matches == 1) return read_if_match(trim_blanks(request.headers.find(kIfMatch)));
   if (none_matches == 0) {
     std::string message =
         "This needs the header If-Match with the version that you have read, for example If-Match: "
@@ -59,7 +55,7 @@ Result<RowPrecondition> read_precondition(const HttpRequest& request, bool may_c
   }
   if (!may_create)
     return malformed_header("If-None-Match is for GET and PUT; this needs If-Match.");
-  if (trimmed(request.headers.find(kIfNoneMatch)) != "*") {
+  if (trim_blanks(request.headers.find(kIfNoneMatch)) != "*") {
     return malformed_header("If-None-Match must be * here: it creates the row if there is none.");
   }
   return RowPrecondition{.kind = RowPrecondition::Kind::absent};
@@ -72,11 +68,11 @@ std::optional<std::string> entity_tag(const Value& version) {
 }
 
 bool is_not_modified(const HttpRequest& request, const std::optional<std::string>& tag) {
-  const std::string_view header = trimmed(request.headers.find(kIfNoneMatch));
+  const std::string_view header = trim_blanks(request.headers.find(kIfNoneMatch));
   if (header == "*") return true;
   if (!tag) return false;
   for (const auto part : std::views::split(header, ',')) {
-    std::string_view candidate = trimmed(std::string_view(part.begin(), part.end()));
+    std::string_view candidate = trim_blanks(std::string_view(part.begin(), part.end()));
     if (candidate.starts_with("W/")) candidate.remove_prefix(2);
     if (candidate == *tag) return true;
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/util/quoting.hpp"
+
 namespace quorate {
 
 namespace {
@@ -129,15 +131,6 @@ Query select_columns(const RowLayout& layout, const std::vector<std::string>& co
 }
 
 }  // namespace
-
-std::string quoted_name(std::string_view name) {
-  std::string text = "\"";
-  for (const char c : name) {
-    if (c == '"') text += '"';
-    text += c;
-  }
-  return text + '"';
-}
 
 Query select_row(const RowLayout& layout, const Row& key) {
   return select_columns(layout, layout.selected, key);

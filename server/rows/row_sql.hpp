@@ -19,9 +19,6 @@ namespace quorate {
 // Values with the names of their columns, all of which the table has.
 using ColumnValues = std::vector<std::pair<std::string, Value>>;
 
-// Quotes a name for use in SQL: "account".
-std::string quoted_name(std::string_view name);
-
 // Selects the row with this key, if it exists. It has the columns layout.selected.
 Query select_row(const RowLayout& layout, const Row& key);
 // Selects only its version or, in a table without versions, a column of its key.

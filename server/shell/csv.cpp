@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/util/quoting.hpp"
+
 namespace quorate {
 namespace {
 
@@ -54,9 +56,7 @@ void append_csv(std::string& out, std::string_view text) {
     out += text;
     return;
   }
-  out += '"';
-  for (const char c : text) out.append(c == '"' ? 2 : 1, c);
-  out += '"';
+  append_quoted(out, text, '"');
 }
 
 }  // namespace quorate

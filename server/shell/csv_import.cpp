@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/util/quoting.hpp"
 #include "server/json/utf8.hpp"
 #include "server/shell/csv.hpp"
 #include "server/shell/progress.hpp"
@@ -17,12 +18,6 @@ namespace {
 
 constexpr std::size_t kRowsPerTransaction = 5'000;
 constexpr std::size_t kBytesPerTransaction = 4UL * 1024 * 1024;
-
-std::string quoted(const std::string& name) {
-  std::string text = "\"";
-  for (const char c : name) text.append(c == '"' ? 2 : 1, c);
-  return text + '"';
-}
 
 std::string join(const std::vector<std::string>& texts) {
   std::string joined;
@@ -61,11 +56,11 @@ Result<std::vector<std::string>> read_header(const CsvRecord& header,
     if (found == columns.end()) found = std::ranges::find_if(columns, is_named);
     if (found == columns.end()) {
       return fail(ErrorCode::malformed_request,
-                  "The table has no column " + quoted(field.text) + ", but " + join(columns) +
+                  "The table has no column " + quoted_name(field.text) + ", but " + join(columns) +
                       ". If line 1 is a row and not a header, use .import --no-header.");
     }
     if (std::ranges::find(named, *found) != named.end())
-      return fail(ErrorCode::malformed_request, "Line 1 names " + quoted(*found) + " twice.");
+      return fail(ErrorCode::malformed_request, "Line 1 names " + quoted_name(*found) + " twice.");
     named.push_back(*found);
   }
   return named;
@@ -82,8 +77,8 @@ class Importer {
   Importer(ApiClient& server, const std::string& table, const Target& target)
       : server_(server), columns_(target.columns.size()), is_view_(target.is_view) {
     std::vector<std::string> names;
-    for (const std::string& column : target.columns) names.push_back(quoted(column));
-    sql_ = "INSERT INTO " + quoted(table) + " (" + join(names) + ") VALUES (" +
+    for (const std::string& column : target.columns) names.push_back(quoted_name(column));
+    sql_ = "INSERT INTO " + quoted_name(table) + " (" + join(names) + ") VALUES (" +
            join(std::vector<std::string>(columns_, "?")) + ")";
   }
 
@@ -192,9 +187,9 @@ Result<Imported> import_csv(ApiClient& server, const std::string& file, const st
   }
   if (is_new) {
     std::vector<std::string> definitions;
-    for (const std::string& column : columns) definitions.push_back(quoted(column) + " TEXT");
+    for (const std::string& column : columns) definitions.push_back(quoted_name(column) + " TEXT");
     const auto created = server.send_script(
-        "/v1/scripts", "CREATE TABLE " + quoted(table) + " (" + join(definitions) + ")");
+        "/v1/scripts", "CREATE TABLE " + quoted_name(table) + " (" + join(definitions) + ")");
     if (!created) return fail(created);
   }
   Importer importer(server, table, *target);

@@ -13,6 +13,7 @@
 #include <iostream>
 #include <utility>
 
+#include "core/util/ascii.hpp"
 #include "server/shell/terminal.hpp"
 #include "server/shell/text_table.hpp"
 
@@ -53,9 +54,7 @@ void suspend(EditLine* editor) {
 std::size_t common_length(const std::vector<std::string>& texts) {
   std::size_t length = texts.front().size();
   for (const std::string& text : texts) {
-    const auto differ = std::ranges::mismatch(
-        texts.front(), text,
-        [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); });
+    const auto differ = std::ranges::mismatch(texts.front(), text, {}, lower_char, lower_char);
     length = std::min(length, static_cast<std::size_t>(differ.in1 - texts.front().begin()));
   }
   return length;
@@ -143,9 +142,8 @@ unsigned char LineEditor::complete() {
   const std::size_t length = common_length(found);
   std::size_t typed = std::min(text.size(), length);
   const auto is_there = [&] {
-    return std::ranges::equal(
-        text.substr(text.size() - typed), std::string_view(first).substr(0, typed),
-        [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); });
+    return std::ranges::equal(text.substr(text.size() - typed),
+                              std::string_view(first).substr(0, typed), {}, lower_char, lower_char);
   };
   while (typed != 0 && !is_there()) --typed;
   std::string rest = first.substr(typed, length - typed);

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "server/api/sql_words.hpp"
+#include "core/sql/sql_words.hpp"
 #include "server/client/api_client.hpp"
 #include "server/shell/result_printer.hpp"
 

@@ -3,6 +3,7 @@
 #include <array>
 #include <set>
 
+#include "core/util/ascii.hpp"
 #include "server/shell/sql_shell.hpp"
 
 namespace quorate {
@@ -16,12 +17,6 @@ constexpr auto kKeywords = std::to_array<std::string_view>(
      "NULL",      "OFFSET",   "ORDER",  "PRAGMA",  "PRIMARY",  "QUERY PLAN", "REFERENCES",
      "RETURNING", "ROLLBACK", "SELECT", "TABLE",   "TEXT",     "UNION",      "UNIQUE",
      "UPDATE",    "VALUES",   "VIEW",   "WHERE",   "WITH"});
-
-std::string to_upper(std::string_view text) {
-  std::string upper(text);
-  std::ranges::transform(upper, upper.begin(), [](unsigned char c) { return std::toupper(c); });
-  return upper;
-}
 
 }  // namespace
 
@@ -53,10 +48,8 @@ std::vector<std::string> SqlShell::completions(std::string_view line) {
   for (const std::string& name : names_) add(name);
   for (const std::string_view keyword : kKeywords) {
     // Keywords are typed as they begin.
-    const bool is_lower = !word.empty() && std::islower(static_cast<unsigned char>(word[0])) != 0;
-    std::string written(keyword);
-    if (is_lower) std::ranges::transform(written, written.begin(), ::tolower);
-    add(written);
+    const bool is_lower = !word.empty() && upper_char(word[0]) != word[0];
+    add(is_lower ? to_lower(keyword) : std::string(keyword));
   }
   return found;
 }

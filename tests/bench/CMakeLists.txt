@@ -31,7 +31,8 @@ add_library(bench_kit STATIC
   competitors/dqlite_wire.cpp
   competitors/dqlite_target.cpp
 )
-target_link_libraries(bench_kit PUBLIC Boost::headers nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp Threads::Threads)
+target_link_libraries(bench_kit PUBLIC Boost::headers nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp Threads::Threads
+                      PRIVATE PkgConfig::SODIUM)
 
 # PostgreSQL is measured where its client library is installed.
 pkg_check_modules(LIBPQ IMPORTED_TARGET libpq)

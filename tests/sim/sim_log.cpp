@@ -71,8 +71,7 @@ Result<void> SimLogStore::write(const LogWrite& change) {
   const auto fault = std::exchange(expected_.next_write, ExpectedLog::Fault::none);
   disk_.next_sync_fails = fault == ExpectedLog::Fault::fail_to_sync;
   expected_.apply(change);
-  std::size_t bytes = 0;
-  for (const Entry& entry : change.append) bytes += entry.bytes();
+  const std::size_t bytes = bytes_of(change.append);
   disk_.is_full = bytes <= std::exchange(allocated_, 0) && bytes != 0;
   Result<void> written = log_->write(change);
   disk_.is_full = false;

@@ -1,16 +1,12 @@
 #include "engines/sqlite/base/pragmas.hpp"
 
-namespace quorate {
+#include "core/util/quoting.hpp"
 
-std::string quoted(const std::string& name) {
-  std::string text = "\"";
-  for (const char c : name) text += c == '"' ? "\"\"" : std::string(1, c);
-  return text + '"';
-}
+namespace quorate {
 
 SQLite::Statement pragma(SQLite::Database& database, const std::string& name,
                          const std::string& object) {
-  return {database, "PRAGMA main." + name + '(' + quoted(object) + ')'};
+  return {database, "PRAGMA main." + name + '(' + quoted_name(object) + ')'};
 }
 
 }  // namespace quorate

@@ -15,9 +15,6 @@ inline constexpr int kOrdinaryColumn = 0;
 inline constexpr int kVirtualColumn = 2;
 inline constexpr int kStoredColumn = 3;
 
-// Returns the name as a quoted SQL identifier.
-std::string quoted(const std::string& name);
-
 // Returns the statement PRAGMA main.`name`(`object`). Throws SQLite::Exception.
 SQLite::Statement pragma(SQLite::Database& database, const std::string& name,
                          const std::string& object);

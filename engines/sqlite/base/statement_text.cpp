@@ -2,99 +2,29 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <utility>
 #include <vector>
+
+#include "core/sql/sql_lexer.hpp"
+#include "core/util/ascii.hpp"
+#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {
 
-bool is_space(char c) {
-  return c == ' ' || (c >= '\t' && c <= '\r');
-}
-bool is_word(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '$' ||
-         (c & 0x80) != 0;
-}
-
-bool equals(std::string_view word, std::string_view upper) {
-  return std::ranges::equal(
-      word, upper, [](char a, char b) { return std::toupper(static_cast<unsigned char>(a)) == b; });
-}
-
-// Splits SQL text into words, quoted strings and single characters. next() returns an empty token
-// at the end.
-class Scanner {
- public:
-  explicit Scanner(std::string_view sql) : rest_(sql) {}
-
-  std::string_view next() {
-    skip_blanks();
-    if (rest_.empty()) return {};
-    std::size_t size = 1;
-    if (std::string_view("$@:#").contains(rest_[0])) {
-      size = size_of_parameter();
-    } else if (is_word(rest_[0])) {
-      while (size < rest_.size() && is_word(rest_[size])) ++size;
-    } else if (rest_[0] == '\'' || rest_[0] == '"' || rest_[0] == '`' || rest_[0] == '[') {
-      std::size_t end = rest_.find(rest_[0] == '[' ? ']' : rest_[0], 1);
-      // A doubled quote stands for the quote itself.
-      while (rest_[0] != '[' && end < rest_.size() - 1 && rest_[end + 1] == rest_[0])
-        end = rest_.find(rest_[0], end + 2);
-      size = end == std::string_view::npos ? rest_.size() : end + 1;
-    }
-    const std::string_view token = rest_.substr(0, size);
-    rest_.remove_prefix(size);
-    return token;
-  }
-
- private:
-  // As in Tcl, a name may have :: in it, and anything but blanks in parentheses at its end.
-  std::size_t size_of_parameter() const {
-    std::size_t size = 1;
-    while (size < rest_.size() && (is_word(rest_[size]) || rest_.substr(size).starts_with("::")))
-      size += rest_[size] == ':' ? 2 : 1;
-    if (!rest_.substr(size).starts_with('(')) return size;
-    return std::min(rest_.find(')', size), rest_.size() - 1) + 1;
-  }
-
-  void skip_blanks() {
-    for (;;) {
-      std::size_t size = 0;
-      if (rest_.empty()) return;
-      if (is_space(rest_[0])) {
-        size = 1;
-      } else if (rest_.starts_with("\xEF\xBB\xBF")) {
-        // Byte order mark.
-        size = 3;
-      } else if (rest_.starts_with("--")) {
-        size = rest_.find('\n');
-      } else if (rest_.starts_with("/*") && rest_.size() > 2) {
-        // At the very end of the text, this does not start a comment.
-        size = rest_.find("*/", 2);
-        if (size != std::string_view::npos) size += 2;
-      } else {
-        return;
-      }
-      rest_.remove_prefix(std::min(size, rest_.size()));
-    }
-  }
-
-  std::string_view rest_;
-};
-
 // Returns a name without its quotes, in lower case.
-std::string lower_name(std::string_view token) {
-  if (token.size() < 2 || is_word(token[0])) return lower_case(token);
-  std::string name;
-  for (std::size_t i = 1; i + 1 < token.size(); ++i) {
-    name += token[i];
-    if (token[i] == token[0] && token[0] != '[') ++i;
-  }
-  return lower_case(name);
+std::string lower_name(const SqlToken& token) {
+  return to_lower(unquoted(token.text));
 }
 
-StatementKind kind_of_verb(std::string_view verb) {
+// Quorate knows no PRAGMA that takes a fraction.
+bool is_pragma_value(const SqlToken& token) {
+  using Kind = SqlToken::Kind;
+  return token.kind == Kind::word || token.kind == Kind::text || token.kind == Kind::quoted_name ||
+         (token.kind == Kind::number && token.text.find_first_of(".+-") == std::string_view::npos);
+}
+
+StatementKind kind_of_verb(const SqlToken& verb) {
   static constexpr std::array<std::pair<std::string_view, StatementKind>, 8> kVerbs{{
       {"SELECT", StatementKind::read},
       {"INSERT", StatementKind::insert},
@@ -106,80 +36,74 @@ StatementKind kind_of_verb(std::string_view verb) {
       {"PRAGMA", StatementKind::read},
   }};
   for (const auto& [name, kind] : kVerbs) {
-    if (equals(verb, name)) return kind;
+    if (verb.is(name)) return kind;
   }
   return StatementKind::other;
 }
 
-std::string_view first_word(Scanner& scanner) {
-  std::string_view word = scanner.next();
-  while (word == ";") word = scanner.next();
+SqlToken first_word(SqlLexer& lexer) {
+  SqlToken word = lexer.next();
+  while (word.is(";")) word = lexer.next();
   return word;
 }
 
 }  // namespace
 
-std::string lower_case(std::string_view name) {
-  std::string lower(name);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
-
 bool is_alter_table(std::string_view sql) {
-  Scanner scanner(sql);
-  return equals(first_word(scanner), "ALTER");
+  SqlLexer lexer(sql);
+  return first_word(lexer).is("ALTER");
 }
 
 bool is_savepoint(std::string_view sql) {
-  Scanner scanner(sql);
-  return equals(first_word(scanner), "SAVEPOINT");
+  SqlLexer lexer(sql);
+  return first_word(lexer).is("SAVEPOINT");
 }
 
 bool is_vacuum(std::string_view sql) {
-  Scanner scanner(sql);
-  if (!equals(first_word(scanner), "VACUUM")) return false;
-  std::string_view word = scanner.next();
-  if (lower_name(word) == "main") word = scanner.next();
-  while (word == ";") word = scanner.next();
-  return word.empty();
+  SqlLexer lexer(sql);
+  if (!first_word(lexer).is("VACUUM")) return false;
+  SqlToken word = lexer.next();
+  if (lower_name(word) == "main") word = lexer.next();
+  while (word.is(";")) word = lexer.next();
+  return !word;
 }
 
 std::optional<Pragma> pragma_of(std::string_view sql) {
-  Scanner scanner(sql);
-  if (!equals(first_word(scanner), "PRAGMA")) return std::nullopt;
-  Pragma pragma{.name = lower_name(scanner.next()), .value = {}};
-  std::string_view word = scanner.next();
-  if (word == "." && pragma.name == "main") {
-    pragma.name = lower_name(scanner.next());
-    word = scanner.next();
+  SqlLexer lexer(sql);
+  if (!first_word(lexer).is("PRAGMA")) return std::nullopt;
+  Pragma pragma{.name = lower_name(lexer.next()), .value = {}};
+  SqlToken word = lexer.next();
+  if (word.is(".") && pragma.name == "main") {
+    pragma.name = lower_name(lexer.next());
+    word = lexer.next();
   }
-  if (const bool is_call = word == "("; is_call || word == "=") {
-    word = scanner.next();
-    if (word == "=") word = scanner.next();
-    pragma.value = word == "-" ? "-" : "";
-    if (word == "-" || word == "+") word = scanner.next();
-    if (word.empty() || (word.size() == 1 && !is_word(word[0]))) return std::nullopt;
+  if (const bool is_call = word.is("("); is_call || word.is("=")) {
+    word = lexer.next();
+    if (word.is("=")) word = lexer.next();
+    pragma.value = word.is("-") ? "-" : "";
+    if (word.is("-") || word.is("+")) word = lexer.next();
+    if (!is_pragma_value(word)) return std::nullopt;
     *pragma.value += lower_name(word);
-    if (is_call && scanner.next() != ")") return std::nullopt;
-    word = scanner.next();
+    if (is_call && !lexer.next().is(")")) return std::nullopt;
+    word = lexer.next();
   }
-  while (word == ";") word = scanner.next();
-  return word.empty() ? std::optional(std::move(pragma)) : std::nullopt;
+  while (word.is(";")) word = lexer.next();
+  return word ? std::nullopt : std::optional(std::move(pragma));
 }
 
 StatementKind kind_of(std::string_view sql) {
-  Scanner scanner(sql);
-  std::string_view word = first_word(scanner);
-  if (!equals(word, "WITH")) return kind_of_verb(word);
+  SqlLexer lexer(sql);
+  SqlToken word = first_word(lexer);
+  if (!word.is("WITH")) return kind_of_verb(word);
   // The verb is the first word, other than AS, that directly follows the closing parenthesis of a
   // common table expression.
   int depth = 0;
-  std::string_view before;
-  for (word = scanner.next(); !word.empty(); before = word, word = scanner.next()) {
-    if (depth == 0 && before == ")" && kind_of_verb(word) != StatementKind::other)
+  SqlToken before;
+  for (word = lexer.next(); word; before = word, word = lexer.next()) {
+    if (depth == 0 && before.is(")") && kind_of_verb(word) != StatementKind::other)
       return kind_of_verb(word);
-    if (word == "(") ++depth;
-    if (word == ")") --depth;
+    if (word.is("(")) ++depth;
+    if (word.is(")")) --depth;
   }
   return StatementKind::other;
 }
@@ -188,7 +112,7 @@ std::size_t comparisons_of(std::string_view sql) {
   static constexpr std::array<std::string_view, 9> kAggregates{
       "AVG", "COUNT", "GROUP_CONCAT", "JSON_GROUP_ARRAY", "JSON_GROUP_OBJECT", "MAX",
       "MIN", "SUM",   "TOTAL"};
-  Scanner scanner(sql);
+  SqlLexer lexer(sql);
   // For each open parenthesis, whether its commas separate terms that SQLite compares.
   std::vector<bool> is_counted{false};
   std::size_t words = 0;
@@ -196,21 +120,21 @@ std::size_t comparisons_of(std::string_view sql) {
   std::size_t aggregates = 0;
   // Without a SELECT, min() and max() are not aggregates.
   bool has_select = false;
-  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next(), ++words) {
-    if (word == "(") {
+  for (SqlToken word = lexer.next(); word; word = lexer.next(), ++words) {
+    if (word.is("(")) {
       is_counted.push_back(false);
-    } else if (word == ")") {
+    } else if (word.is(")")) {
       if (is_counted.size() > 1) is_counted.pop_back();
-    } else if (word == ",") {
+    } else if (word.is(",")) {
       if (is_counted.back()) ++terms;
-    } else if (equals(word, "SELECT")) {
+    } else if (word.is("SELECT")) {
       has_select = true;
       is_counted.back() = false;
-    } else if (equals(word, "BY") || equals(word, "DISTINCT")) {
+    } else if (word.is("BY") || word.is("DISTINCT")) {
       is_counted.back() = true;
       ++terms;
     } else if (std::ranges::any_of(kAggregates,
-                                   [&](std::string_view name) { return equals(word, name); })) {
+                                   [&](std::string_view name) { return word.is(name); })) {
       ++aggregates;
     }
   }
@@ -218,39 +142,38 @@ std::size_t comparisons_of(std::string_view sql) {
 }
 
 bool may_generate_columns(std::string_view sql) {
-  Scanner scanner(sql);
-  std::string_view before;
-  for (std::string_view word = scanner.next(); !word.empty();
-       before = word, word = scanner.next()) {
-    if (word == "(" && equals(before, "AS")) return true;
+  SqlLexer lexer(sql);
+  SqlToken before;
+  for (SqlToken word = lexer.next(); word; before = word, word = lexer.next()) {
+    if (word.is("(") && before.is("AS")) return true;
   }
   return false;
 }
 
 TableOptions options_of(std::string_view definition) {
   TableOptions options;
-  Scanner scanner(definition);
-  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
-    if (word == ")") options = {};
-    options.without_rowid |= equals(word, "WITHOUT");
-    options.is_strict |= equals(word, "STRICT");
+  SqlLexer lexer(definition);
+  for (SqlToken word = lexer.next(); word; word = lexer.next()) {
+    if (word.is(")")) options = {};
+    options.without_rowid |= word.is("WITHOUT");
+    options.is_strict |= word.is("STRICT");
   }
   return options;
 }
 
 std::string module_of(std::string_view definition) {
-  Scanner scanner(definition);
-  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
-    if (equals(word, "USING")) return lower_name(scanner.next());
+  SqlLexer lexer(definition);
+  for (SqlToken word = lexer.next(); word; word = lexer.next()) {
+    if (word.is("USING")) return lower_name(lexer.next());
   }
   return {};
 }
 
 std::string content_of(std::string_view definition) {
-  Scanner scanner(definition);
-  std::string_view before;
-  for (std::string_view word = scanner.next(); !word.empty(); word = scanner.next()) {
-    if (word == "=" && equals(before, "CONTENT")) return lower_name(scanner.next());
+  SqlLexer lexer(definition);
+  SqlToken before;
+  for (SqlToken word = lexer.next(); word; word = lexer.next()) {
+    if (word.is("=") && before.is("CONTENT")) return lower_name(lexer.next());
     before = word;
   }
   return {};
@@ -258,14 +181,14 @@ std::string content_of(std::string_view definition) {
 
 std::size_t count_tokens(std::string_view sql) {
   std::size_t tokens = 0;
-  for (Scanner scanner(sql); !scanner.next().empty();) ++tokens;
+  for (SqlLexer lexer(sql); lexer.next();) ++tokens;
   return tokens;
 }
 
 bool is_blank(std::string_view sql) {
-  Scanner scanner(sql);
-  for (std::string_view token = scanner.next(); !token.empty(); token = scanner.next()) {
-    if (token != ";") return false;
+  SqlLexer lexer(sql);
+  for (SqlToken token = lexer.next(); token; token = lexer.next()) {
+    if (!token.is(";")) return false;
   }
   return true;
 }

@@ -47,9 +47,6 @@ std::size_t comparisons_of(std::string_view sql);
 // Returns true if the text has "AS (", as each generated column does.
 bool may_generate_columns(std::string_view sql);
 
-// SQLite ignores the case of ASCII letters in names.
-std::string lower_case(std::string_view name);
-
 struct TableOptions {
   bool without_rowid = false;
   bool is_strict = false;
@@ -62,7 +59,7 @@ std::string module_of(std::string_view definition);
 // Returns the table that a full-text table takes its content from, in lower case, or "".
 std::string content_of(std::string_view definition);
 
-// Counts words, quoted strings and other characters, apart from blanks and comments.
+// Counts the tokens, apart from blanks and comments.
 std::size_t count_tokens(std::string_view sql);
 
 // Returns true if the text has nothing but whitespace, comments and semicolons.

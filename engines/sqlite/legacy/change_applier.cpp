@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
@@ -92,7 +93,7 @@ Result<void> ChangeApplier::apply(const Change& change) {
   } catch (const SQLite::Exception& failure) {
     if (failure.getExtendedErrorCode() != SQLITE_CORRUPT_INDEX) throw;
     // The index may be the same on all nodes, and then none of them could ever apply this entry.
-    database_.exec("REINDEX main." + quoted(table_->shape->name));
+    database_.exec("REINDEX main." + quoted_name(table_->shape->name));
     write_row(change);
   }
   return {};
@@ -129,7 +130,7 @@ std::string ChangeApplier::insert_sql(const TableShape& shape, const char* verb)
   std::string marks;
   const std::size_t values = shape.columns.size() + (shape.row_id.empty() ? 0 : 1);
   for (std::size_t i = 0; i < values; ++i) marks += i == 0 ? "?" : ", ?";
-  return std::string(verb) + " INTO main." + quoted(shape.name) + " (" + names + ") VALUES (" +
+  return std::string(verb) + " INTO main." + quoted_name(shape.name) + " (" + names + ") VALUES (" +
          marks + ")";
 }
 
@@ -185,10 +186,10 @@ void ChangeApplier::update(Table& table, const Change& change) {
     if (table.updates.size() >= kMaxUpdates) table.updates.clear();
     std::string set;
     for (std::size_t i = 0; i < change.places.size(); ++i) {
-      set += (i == 0 ? "" : ", ") + quoted(shape.columns[change.places[i]].name) + " = ?" +
+      set += (i == 0 ? "" : ", ") + quoted_name(shape.columns[change.places[i]].name) + " = ?" +
              std::to_string(change.key.size() + i + 1);
     }
-    const std::string sql = "UPDATE OR REPLACE main." + quoted(shape.name) + " SET " + set +
+    const std::string sql = "UPDATE OR REPLACE main." + quoted_name(shape.name) + " SET " + set +
                             " WHERE " + shape.where_key();
     statement =
         table.updates.emplace(change.places, RawStatement(database_.getHandle(), sql)).first;
@@ -202,8 +203,8 @@ void ChangeApplier::update(Table& table, const Change& change) {
 void ChangeApplier::remove(Table& table, const Change& change) {
   if (!table.remove) {
     const TableShape& shape = *table.shape;
-    table.remove.emplace(database_.getHandle(),
-                         "DELETE FROM main." + quoted(shape.name) + " WHERE " + shape.where_key());
+    table.remove.emplace(database_.getHandle(), "DELETE FROM main." + quoted_name(shape.name) +
+                                                    " WHERE " + shape.where_key());
   }
   bind_key(*table.remove, change);
   run(*table.remove);
@@ -211,7 +212,7 @@ void ChangeApplier::remove(Table& table, const Change& change) {
 
 void ChangeApplier::clear(const Table& table, const Change& change) {
   const TableShape& shape = *table.shape;
-  RawStatement statement(database_.getHandle(), "DELETE FROM main." + quoted(shape.name) +
+  RawStatement statement(database_.getHandle(), "DELETE FROM main." + quoted_name(shape.name) +
                                                     " WHERE " + where_near(shape, change.key));
   bind_near(statement, shape, change.key);
   run(statement);
@@ -222,9 +223,9 @@ bool ChangeApplier::is_there(Table& table, const Change& change) {
   const TableShape& shape = *table.shape;
   if (!table.get) {
     const std::string columns = shape.columns.empty() ? "NULL" : shape.column_list();
-    table.get.emplace(
-        database_.getHandle(),
-        "SELECT " + columns + " FROM main." + quoted(shape.name) + " WHERE " + shape.where_key());
+    table.get.emplace(database_.getHandle(), "SELECT " + columns + " FROM main." +
+                                                 quoted_name(shape.name) + " WHERE " +
+                                                 shape.where_key());
   }
   bind_key(*table.get, change);
   const bool is_found = table.get->step();

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/legacy/row_hash.hpp"
 
@@ -39,7 +40,7 @@ std::string where_near(const TableShape& shape, std::span<const ValueView> key) 
     const ColumnShape& column = shape.columns[shape.key[i]];
     where += where.empty() ? "" : " AND ";
     if (is_inexact(column, key[i])) {
-      where += quorate::quoted(column.name) + " BETWEEN ?" + std::to_string(i + 1) + " AND ?" +
+      where += quoted_name(column.name) + " BETWEEN ?" + std::to_string(i + 1) + " AND ?" +
                std::to_string(key.size() + i + 1);
     } else {
       where += shape.where_key_value(i);

@@ -4,9 +4,10 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <cctype>
 #include <initializer_list>
 
+#include "core/util/ascii.hpp"
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/legacy/row_hash.hpp"
@@ -49,9 +50,7 @@ IndexKey key_of_index(SQLite::Database& database, const TableShape& shape,
 
 // Follows the rules in SQLite's documentation ("Determination Of Column Affinity").
 bool has_real_affinity(std::string type) {
-  std::ranges::transform(type, type.begin(), [](unsigned char letter) {
-    return static_cast<char>(std::toupper(letter));
-  });
+  type = to_upper(type);
   const auto has_any = [&type](std::initializer_list<const char*> parts) {
     return std::ranges::any_of(parts, [&](const char* part) { return type.contains(part); });
   };
@@ -78,8 +77,8 @@ bool is_computed(SQLite::Database& database, const std::string& table, const std
 // not find a row 'A' that has taken its place.
 std::string TableShape::where_key_value(std::size_t place) const {
   const std::string equals =
-      quoted(columns[key[place]].name) + " = ?" + std::to_string(place + 1) + " COLLATE ";
-  const std::string where = equals + quoted(collations[place]);
+      quoted_name(columns[key[place]].name) + " = ?" + std::to_string(place + 1) + " COLLATE ";
+  const std::string where = equals + quoted_name(collations[place]);
   return is_same_name(collations[place], "BINARY") ? where : where + " AND " + equals + "BINARY";
 }
 
@@ -94,7 +93,7 @@ std::string TableShape::where_key() const {
 std::string TableShape::column_list() const {
   std::string list;
   for (const ColumnShape& column : columns)
-    list += (list.empty() ? "" : ", ") + quoted(column.name);
+    list += (list.empty() ? "" : ", ") + quoted_name(column.name);
   return list;
 }
 
@@ -123,7 +122,7 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
   } else if (key.size() == 1 && key_index == indexes.end()) {
     // An INTEGER PRIMARY KEY is the rowid itself, and the only kind of key without an index.
     const auto alias = std::ranges::find(shape->columns, key[0], &ColumnShape::declared);
-    shape->row_id = quorate::quoted(alias->name);
+    shape->row_id = quoted_name(alias->name);
     const int alias_place = alias->declared;
     shape->columns.erase(alias);
     for (ColumnShape& column : shape->columns) column.is_reported = column.stored != alias_place;
@@ -206,7 +205,7 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
 std::string TableShapes::value_of_default(const std::string& type, const std::string& expression,
                                           bool is_strict) {
   if (!scratch_) scratch_.emplace(":memory:", SQLite::OPEN_READWRITE);
-  const std::string column = is_strict ? type : type.empty() ? "" : quoted(type);
+  const std::string column = is_strict ? type : type.empty() ? "" : quoted_name(type);
   // SQLite reports an expression without its parentheses.
   for (const std::string& value : {expression, "(" + expression + ")"}) {
     try {

@@ -3,6 +3,7 @@
 #include <SQLiteCpp/SQLiteCpp.h>
 #include <sqlite3.h>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
@@ -58,8 +59,9 @@ Result<std::uint64_t> count_missing_rows(const std::filesystem::path& file,
     attach.bind(1, std::filesystem::absolute(other).string());
     attach.exec();
     if (!has_table(database, "other", table)) return 0;
-    std::string rows = "SELECT * FROM other." + quoted(table);
-    if (has_table(database, "main", table)) rows += " EXCEPT SELECT * FROM main." + quoted(table);
+    std::string rows = "SELECT * FROM other." + quoted_name(table);
+    if (has_table(database, "main", table))
+      rows += " EXCEPT SELECT * FROM main." + quoted_name(table);
     const std::string count = "SELECT count(*) FROM (" + rows + ")";
     return static_cast<std::uint64_t>(database.execAndGet(count).getInt64());
   });

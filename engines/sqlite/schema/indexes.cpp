@@ -6,6 +6,7 @@
 
 #include <set>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -44,7 +45,7 @@ std::vector<ListedIndex> indexes_of(SQLite::Database& database, const std::strin
 
 bool can_reindex(SQLite::Database& database, const std::string& name) {
   try {
-    const RawStatement only_compiled(database.getHandle(), "REINDEX main." + quoted(name));
+    const RawStatement only_compiled(database.getHandle(), "REINDEX main." + quoted_name(name));
     return true;
   } catch (const SQLite::Exception& failure) {
     if (failure.getErrorCode() != SQLITE_ERROR) throw;
@@ -57,7 +58,7 @@ void rebuild_computed_indexes(SQLite::Database& database) {
     if (table.type != "table") continue;
     for (const ListedIndex& index : indexes_of(database, table.name)) {
       if (!is_computed(database, table.name, index)) continue;
-      const int code = database.tryExec("REINDEX main." + quorate::quoted(index.name));
+      const int code = database.tryExec("REINDEX main." + quoted_name(index.name));
       if (is_database_failure(error_code_of(code))) database.check(code);
     }
   }

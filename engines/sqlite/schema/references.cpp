@@ -2,6 +2,7 @@
 
 #include <SQLiteCpp/Statement.h>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 
 namespace quorate {
@@ -29,8 +30,8 @@ Result<void> check_droppable(SQLite::Database& database, const std::string& tabl
   while (references.executeStep()) {
     const std::string other = references.getColumn(0).getString();
     const std::string column = references.getColumn(1).getString();
-    SQLite::Statement rows(database, "SELECT 1 FROM main." + quoted(other) + " c, main." +
-                                         quoted(table) + " p WHERE " +
+    SQLite::Statement rows(database, "SELECT 1 FROM main." + quoted_name(other) + " c, main." +
+                                         quoted_name(table) + " p WHERE " +
                                          references.getColumn(2).getString() + " LIMIT 1");
     if (!rows.executeStep()) continue;
     return fail(

@@ -5,10 +5,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <string>
 #include <vector>
 
+#include "core/util/ascii.hpp"
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
@@ -40,11 +41,9 @@ TableColumns columns_of(SQLite::Database& database, const std::string& table) {
   while (info.executeStep()) {
     std::string name = info.getColumn("name").getString();
     if (info.getColumn("hidden").getInt() != kVirtualColumn)
-      columns.stored += (columns.stored.empty() ? "" : ", ") + quorate::quoted(name);
+      columns.stored += (columns.stored.empty() ? "" : ", ") + quoted_name(name);
     if (const int place = info.getColumn("pk").getInt(); place > 0) key.emplace_back(place, name);
-    std::ranges::transform(name, name.begin(),
-                           [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    columns.names.push_back(std::move(name));
+    columns.names.push_back(to_lower(name));
   }
   std::ranges::sort(key);
   for (auto& [position, name] : key) columns.primary_key.push_back(std::move(name));
@@ -60,7 +59,7 @@ std::string ordered_rows(SQLite::Database& database, const ListedTable& table) {
   if (table.without_rowid) {
     std::string order;
     for (const std::string& name : columns.primary_key)
-      order += (order.empty() ? "" : ", ") + quorate::quoted(name);
+      order += (order.empty() ? "" : ", ") + quoted_name(name);
     return "SELECT " + columns.stored + from + " ORDER BY " + order;
   }
   // A column may hide a name of the rowid. If all three names are hidden, the table's own order is
@@ -130,11 +129,11 @@ std::uint64_t schema_hash(SQLite::Database& database) {
 }
 
 std::string from_table(SQLite::Database& database, const ListedTable& table) {
-  const std::string from = " FROM main." + quoted(table.name);
+  const std::string from = " FROM main." + quoted_name(table.name);
   // SQLite ignores NOT INDEXED for such a table.
   if (table.without_rowid) {
     for (const ListedIndex& index : indexes_of(database, table.name)) {
-      if (index.is_key) return from + " INDEXED BY " + quorate::quoted(index.name);
+      if (index.is_key) return from + " INDEXED BY " + quoted_name(index.name);
     }
   }
   return from + " NOT INDEXED";
@@ -246,7 +245,7 @@ std::string repair_indexes(SQLite::Database& database) {
   }
   try {
     for (const std::string& index : indexes) {
-      if (can_reindex(database, index)) database.exec("REINDEX main." + quoted(index));
+      if (can_reindex(database, index)) database.exec("REINDEX main." + quoted_name(index));
     }
   } catch (const SQLite::Exception& exception) {
     if (is_database_failure(to_error(exception).code)) throw;
@@ -289,8 +288,7 @@ Result<void> check_cluster_names(SQLite::Database& database) {
 void check_readable(SQLite::Database& database) {
   for (const ListedTable& table : tables_with_rows(database)) {
     const SQLite::Statement compared(database, ordered_rows(database, table));
-    const SQLite::Statement all_columns(database,
-                                        "SELECT * FROM main." + quorate::quoted(table.name));
+    const SQLite::Statement all_columns(database, "SELECT * FROM main." + quoted_name(table.name));
   }
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/util/ascii.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 
@@ -90,7 +91,7 @@ std::optional<ListedTable> find_table(sqlite3* database, const std::string& name
 }
 
 bool is_shadow_table(sqlite3* database, const std::string& name) {
-  const std::string ending = lower_case(name).substr(stem_of(name).size());
+  const std::string ending = to_lower(name).substr(stem_of(name).size());
   const auto has_it = [&](std::string_view module) { return is_shadow_ending(module, ending); };
   return (has_it("fts4") || has_it("fts5") || has_it("rtree")) &&
          find_table(database, name).value_or(ListedTable{}).type == "shadow";

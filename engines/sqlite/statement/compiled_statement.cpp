@@ -3,8 +3,9 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <cctype>
 
+#include "core/util/ascii.hpp"
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -100,7 +101,7 @@ bool is_table(sqlite3* database, const std::string& name) {
 // Whether it may run integrity_check or quick_check, as a PRAGMA or through a view.
 bool may_check_integrity(const std::string& sql, const StatementReach& reach) {
   const auto names_check = [](const std::string& text) {
-    return lower_case(text).contains("_check");
+    return to_lower(text).contains("_check");
   };
   return reach.reads_schema && (names_check(sql) || std::ranges::any_of(reach.reads, names_check));
 }
@@ -109,8 +110,8 @@ bool may_check_integrity(const std::string& sql, const StatementReach& reach) {
 // check opens none, and would report damage. It reports whatever fails here.
 void refresh_full_text(sqlite3* database) {
   for (const ListedTable& table : list_tables(database)) {
-    if (table.type != "shadow" || !lower_case(table.name).ends_with("_idx")) continue;
-    const std::string read = "SELECT 1 FROM main." + quoted(table.owner) + " WHERE rowid = 0";
+    if (table.type != "shadow" || !to_lower(table.name).ends_with("_idx")) continue;
+    const std::string read = "SELECT 1 FROM main." + quoted_name(table.owner) + " WHERE rowid = 0";
     sqlite3_exec(database, read.c_str(), nullptr, nullptr, nullptr);
   }
 }
@@ -315,9 +316,7 @@ const ResultNames& CompiledStatement::names() {
   for (int i = 0; i < sqlite3_column_count(statement); ++i) {
     names_->columns.emplace_back(sqlite3_column_name(statement, i));
     const char* declared = sqlite3_column_decltype(statement, i);
-    std::string& type = names_->types.emplace_back(declared == nullptr ? "" : declared);
-    std::ranges::transform(type, type.begin(),
-                           [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+    names_->types.push_back(to_upper(declared == nullptr ? "" : declared));
   }
   return *names_;
 }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
@@ -46,7 +47,7 @@ void add_virtual_tables(sqlite3* database, std::set<std::string> marks, Statemen
   if (marks.empty()) return;
   for (const ListedTable& table : list_tables(database)) {
     if (table.type != "virtual" || marks.empty()) continue;
-    const Opened opened = opened_by(database, "SELECT 1 FROM " + quorate::quoted(table.name));
+    const Opened opened = opened_by(database, "SELECT 1 FROM " + quoted_name(table.name));
     for (const std::string& mark : opened.virtual_tables) {
       if (marks.erase(mark) != 0) add(reach.reads, table.name);
     }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 
@@ -45,8 +46,7 @@ Result<void> check_virtual_columns(SQLite::Database& database, RequestGuard& gua
       return fail(ErrorCode::limit_exceeded,
                   "The definition of " + table + " is too long for so many VIRTUAL columns.");
     }
-    if (virtual_columns > 1)
-      compile(database, guard, "SELECT * FROM main." + quorate::quoted(table));
+    if (virtual_columns > 1) compile(database, guard, "SELECT * FROM main." + quoted_name(table));
   }
   return {};
 }

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
@@ -68,7 +69,7 @@ Result<void> RowWatch::end_statement() {
   // REINDEX makes virtual tables write what they hold back, which adds to the list.
   for (const auto& table : std::vector(written_)) {
     if (!std::exchange(table->second.is_suspect, false)) continue;
-    if (database_.tryExec("REINDEX main." + quorate::quoted(table->first)) != SQLITE_OK)
+    if (database_.tryExec("REINDEX main." + quoted_name(table->first)) != SQLITE_OK)
       return std::unexpected(last_error(database_.getHandle()));
   }
   return {};

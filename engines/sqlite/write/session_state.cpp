@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "core/util/quoting.hpp"
 #include "engines/common/statement_reach.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/schema/references.hpp"
@@ -67,7 +68,7 @@ Result<bool> SessionState::try_run(std::string_view sql, const SharedValue<Right
   is_changed_ = is_stale_ = true;
   if (frees_pages) {
     connection_.database().exec("PRAGMA main.incremental_vacuum(" +
-                                quorate::quoted(pragma->value.value_or("0")) + ")");
+                                quoted_name(pragma->value.value_or("0")) + ")");
     return true;
   }
   if (auto done = sets_vacuum ? set_auto_vacuum(*pragma->value) : vacuum(); !done)
@@ -96,7 +97,7 @@ Result<bool> SessionState::try_set(const Pragma& pragma) {
 Result<void> SessionState::set_auto_vacuum(const std::string& value) {
   has_set_auto_vacuum_ = true;
   SQLite::Database& database = connection_.database();
-  database.exec("PRAGMA main.auto_vacuum = " + quorate::quoted(value));
+  database.exec("PRAGMA main.auto_vacuum = " + quoted_name(value));
   return has_no_user_objects(database) && setting(database, "auto_vacuum") == 0 ? vacuum()
                                                                                 : Result<void>();
 }

@@ -9,6 +9,7 @@
 #include <functional>
 #include <string>
 
+#include "core/util/ascii.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -208,7 +209,7 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
       return fail(std::move(error));
     }
     result.statements.push_back(std::move(*done));
-    if (definitions_ != definitions_before && lower_case(statement.sql).contains("_cluster"))
+    if (definitions_ != definitions_before && to_lower(statement.sql).contains("_cluster"))
       last_definition = i;
     if (session_.check_deferred()) {
       first_deferred.reset();
@@ -359,7 +360,7 @@ Result<void> TransactionRunner::after_definition(const Statement& statement,
       !fits)
     return fits;
   rows_.note_definition(statement.sql);
-  if (lower_case(statement.sql).contains("virtual")) look_for_virtual_tables();
+  if (to_lower(statement.sql).contains("virtual")) look_for_virtual_tables();
   const std::size_t schema_now = schema_bytes(connection_.handle());
   if (schema_now <= schema_before || schema_now <= result_memory().limit() / kConnections)
     return {};

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "core/util/quoting.hpp"
 #include "server/json/base64.hpp"
 #include "server/json/utf8.hpp"
 
@@ -57,12 +58,7 @@ void append_csv_text(std::string& out, std::string_view text) {
     out += text;
     return;
   }
-  out += '"';
-  for (const char c : text) {
-    if (c == '"') out += '"';
-    out += c;
-  }
-  out += '"';
+  append_quoted(out, text, '"');
 }
 
 class CsvFormat : public ResultFormat {

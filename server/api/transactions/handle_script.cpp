@@ -3,13 +3,13 @@
 #include <ranges>
 #include <utility>
 
+#include "core/sql/sql_words.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency.hpp"
 #include "server/api/query/query_json.hpp"
 #include "server/api/services.hpp"
-#include "server/api/sql_words.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/json/request_fields.hpp"

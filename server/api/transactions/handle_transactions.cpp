@@ -1,4 +1,5 @@
 // POST /v1/transactions, GET /v1/transactions/{key}, GET /v1/stream
+#include "core/util/ascii.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency.hpp"
 #include "server/api/services.hpp"

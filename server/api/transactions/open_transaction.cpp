@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/sql/sql_words.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency.hpp"
-#include "server/api/sql_words.hpp"
 #include "server/json/base64.hpp"
 
 namespace quorate {

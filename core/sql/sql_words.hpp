@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql/sql_gaps.hpp"
+#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 
@@ -37,8 +37,6 @@ bool is_commit(const SqlScan& scan);
 // Whether it is ROLLBACK without TO, which ends the transaction.
 bool is_rollback(const SqlScan& scan);
 
-// Returns the word, or what is in its quotes.
-std::string unquoted(const std::string& word);
 // Whether SQLite takes this value of a PRAGMA as "off".
 bool is_off(const std::string& word);
 
