@@ -14,6 +14,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 # Before the warnings and sanitizers, which are for our own code.
 find_package(Threads REQUIRED)
 include(tools/sqlite.cmake)
+include(tools/unity.cmake)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Werror
                     -Wno-missing-designated-field-initializers)

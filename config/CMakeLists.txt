@@ -11,3 +11,4 @@ add_library(quorate_config STATIC
   toml_file.cpp
 )
 target_link_libraries(quorate_config PUBLIC quorate_core)
+compile_by_directory(quorate_config)

@@ -102,3 +102,5 @@ target_link_libraries(quorate_engines
   PUBLIC quorate_core
   PRIVATE SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH PkgConfig::LIBPQ)
 target_compile_definitions(quorate_engines PRIVATE SQLITE_ENABLE_PREUPDATE_HOOK)
+# That file includes xxHash in another way.
+compile_by_directory(quorate_engines ALONE sqlite/pages/page_layout.cpp)

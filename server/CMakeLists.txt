@@ -205,6 +205,8 @@ target_link_libraries(quorate_server
          CLI11::CLI11 OpenSSL::SSL
   PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::RHONABWY PkgConfig::LIBEDIT CURL::libcurl
 )
+compile_by_directory(quorate_legacy)
+compile_by_directory(quorate_server)
 
 add_executable(quorate main.cpp)
 target_link_libraries(quorate PRIVATE quorate_server quorate_allocator)

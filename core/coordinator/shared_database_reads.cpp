@@ -13,8 +13,8 @@ constexpr std::size_t kReadsAtOnce = 8;
 // How long they may take together.
 constexpr std::chrono::milliseconds kPatience{100};
 // Doubled after each attempt.
-constexpr std::chrono::milliseconds kPause{2};
-constexpr std::chrono::milliseconds kLongestPause{200};
+constexpr std::chrono::milliseconds kReadPause{2};
+constexpr std::chrono::milliseconds kLongestReadPause{200};
 
 Result<QueryResult> read_with(Reader& reader, const Query& query, std::uint64_t seen) {
   if (query.kind == QueryKind::statement) return reader.query(query);
@@ -107,7 +107,7 @@ Result<QueryResponse> SharedDatabase::Impl::respond(const PendingRead& read, std
 
 void SharedDatabase::Impl::read_alone(const std::shared_ptr<PendingRead>& pending) {
   PendingRead& read = *pending;
-  std::chrono::milliseconds pause = kPause;
+  std::chrono::milliseconds pause = kReadPause;
   std::optional<Error> problem;
   while (true) {
     const std::uint64_t seen = index;
@@ -129,7 +129,7 @@ void SharedDatabase::Impl::read_alone(const std::shared_ptr<PendingRead>& pendin
     // Others may have written more than is known here.
     if (!is_lost) look_at_servers();
     std::this_thread::sleep_for(pause);
-    pause = std::min(2 * pause, kLongestPause);
+    pause = std::min(2 * pause, kLongestReadPause);
   }
 }
 

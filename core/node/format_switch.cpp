@@ -7,7 +7,7 @@ namespace quorate {
 namespace {
 
 // Time limit of the first comparison. Each further one has four times as much.
-constexpr std::int64_t kComparisonUs = 10'000'000;
+constexpr std::int64_t kSwitchComparisonUs = 10'000'000;
 constexpr int kMostComparisons = 5;
 // If other copies are missing from so many comparisons, the switch goes on without them.
 constexpr int kPatientComparisons = 3;
@@ -131,7 +131,7 @@ void FormatSwitch::compare() {
   attempt_.has_compared = std::ranges::count_if(node_.membership.members, has_copy) == 1;
   if (attempt_.has_compared) return;
   attempt_.is_comparing = true;
-  const std::int64_t time_us = kComparisonUs << (2 * attempt_.comparisons++);
+  const std::int64_t time_us = kSwitchComparisonUs << (2 * attempt_.comparisons++);
   verifier_.verify(node_.now_us() + time_us,
                    [this, number = attempt_.number](const Result<VerifyReport>& report) {
                      if (number == attempt_.number) take_comparison(report);

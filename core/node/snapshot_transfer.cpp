@@ -16,7 +16,7 @@ constexpr std::uint64_t kChunksAsked = 16;
 // If no chunk arrives for this long, the missing ones are requested again.
 constexpr std::int64_t kAskAgainUs = 300'000;
 // After this long without progress, another source may be tried.
-constexpr std::int64_t kStalledUs = 5'000'000;
+constexpr std::int64_t kStalledTransferUs = 5'000'000;
 // A snapshot that no node has requested for this long is removed.
 constexpr std::int64_t kLentIdleUs = 60'000'000;
 constexpr std::int64_t kAfterFailureUs = 1'000'000;
@@ -64,7 +64,7 @@ Result<void> SnapshotTransfer::install(NodeOptions& options) {
 
 void SnapshotTransfer::fetch(const NodeId& source, Index at_least) {
   const std::int64_t now = node_.now_us();
-  if (fetch_ && now - fetch_->progress_us < kStalledUs) {
+  if (fetch_ && now - fetch_->progress_us < kStalledTransferUs) {
     fetch_->at_least = std::max(fetch_->at_least, at_least);
     // Only the leader keeps its log for nodes that receive its snapshot. From a former leader, one
     // snapshot after the other would be too old on arrival.
@@ -144,7 +144,7 @@ void SnapshotTransfer::continue_fetch() {
   const std::int64_t now = node_.now_us();
   // The missing entries may have arrived through the log after all.
   const bool is_needless = node_.is_running() && node_.applied.index >= fetch_->at_least;
-  if (is_needless || now - fetch_->progress_us >= kStalledUs) {
+  if (is_needless || now - fetch_->progress_us >= kStalledTransferUs) {
     fetch_.reset();
     if (is_needless) node_.options.snapshots->drop_incoming();
     return;

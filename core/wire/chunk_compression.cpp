@@ -17,7 +17,7 @@ struct FreeContext {
   void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
 };
 
-std::unexpected<Error> damaged() {
+std::unexpected<Error> damaged_chunk() {
   return fail(ErrorCode::corrupt, "A compressed chunk of a snapshot is damaged.");
 }
 
@@ -41,7 +41,7 @@ Result<std::string> decompress_chunk(std::string_view compressed, std::size_t ma
   const unsigned long long announced =
       ZSTD_getFrameContentSize(compressed.data(), compressed.size());
   if (announced == ZSTD_CONTENTSIZE_UNKNOWN || announced == ZSTD_CONTENTSIZE_ERROR)
-    return damaged();
+    return damaged_chunk();
   if (announced > max_bytes) {
     return fail(ErrorCode::corrupt, "A chunk of a snapshot would have " +
                                         std::to_string(announced) + " bytes, and " +
@@ -52,7 +52,7 @@ Result<std::string> decompress_chunk(std::string_view compressed, std::size_t ma
   std::string bytes(announced, '\0');
   const std::size_t size = ZSTD_decompressDCtx(context.get(), bytes.data(), bytes.size(),
                                                compressed.data(), compressed.size());
-  if (ZSTD_isError(size) != 0 || size != announced) return damaged();
+  if (ZSTD_isError(size) != 0 || size != announced) return damaged_chunk();
   return bytes;
 }
 

@@ -5,14 +5,14 @@
 namespace quorate {
 namespace {
 
-constexpr std::uint8_t kVersion = 1;
+constexpr std::uint8_t kOutcomeVersion = 1;
 
 }  // namespace
 
 std::string encode(const KeptOutcome& outcome) {
   const WriteReceipt& receipt = outcome.receipt;
   Encoder out;
-  out.put(kVersion);
+  out.put(kOutcomeVersion);
   out.put(outcome.request.high);
   out.put(outcome.request.low);
   out.put(std::string_view(receipt.transaction_id));
@@ -41,7 +41,7 @@ Result<KeptOutcome> decode_kept_outcome(std::string_view bytes) {
   const auto mode = in.get<std::uint8_t>();
   receipt.mode = static_cast<ConsistencyMode>(mode);
   receipt.result = get_transaction_result(in);
-  if (in.failed() || !in.at_end() || version != kVersion || mode > 1)
+  if (in.failed() || !in.at_end() || version != kOutcomeVersion || mode > 1)
     return fail(ErrorCode::corrupt, "The outcome that is kept under a key is damaged.");
   return outcome;
 }

@@ -7,7 +7,7 @@ namespace {
 constexpr std::size_t kResultBytes = 24;
 constexpr std::size_t kColumnBytes = 4;
 constexpr std::size_t kRowBytes = 4;
-constexpr std::size_t kValueBytes = 1;
+constexpr std::size_t kResultValueBytes = 1;
 
 void put(Encoder& out, const StatementResult& result) {
   out.put(result.rows_affected);
@@ -29,7 +29,7 @@ StatementResult get_result(Decoder& in) {
   for (std::string& column : result.columns) column = in.get_string();
   result.rows.resize(in.get_count(kRowBytes));
   for (Row& row : result.rows) {
-    row.resize(in.get_count(kValueBytes));
+    row.resize(in.get_count(kResultValueBytes));
     for (Value& value : row) value = in.get_value();
   }
   return result;

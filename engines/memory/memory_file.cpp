@@ -11,7 +11,7 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kMagic = "quorate memory 2\n";
-constexpr std::size_t kDigestBytes = 32;
+constexpr std::size_t kFileDigestBytes = 32;
 
 class FieldWriter {
  public:
@@ -189,7 +189,7 @@ Result<MemoryContent> load_content(const std::filesystem::path& source) {
 }
 
 Result<MemoryContent> decode_content(std::string_view bytes) {
-  const std::size_t body = bytes.size() < kDigestBytes ? 0 : bytes.size() - kDigestBytes;
+  const std::size_t body = bytes.size() < kFileDigestBytes ? 0 : bytes.size() - kFileDigestBytes;
   if (!bytes.starts_with(kMagic) ||
       bytes.substr(body) != to_string(digest_of(bytes.substr(0, body)))) {
     return fail(ErrorCode::corrupt, "This is not a complete snapshot of a memory engine.");

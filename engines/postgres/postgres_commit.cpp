@@ -43,7 +43,7 @@ const std::string kRemoveMarks =
     "DELETE FROM _cluster_commits WHERE session = $1 AND number <= $2 AND NOT is_void";
 // The position, and what clients' code has changed in the session, also by way of triggers and
 // views.
-const std::string kPosition =
+const std::string kCommitPosition =
     "SELECT (pg_current_wal_flush_lsn() - '0/0'::pg_lsn)::bigint, "
     "('x' || substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8))::bit(32)::int, "
     "ROW(session_user, current_user, pg_my_temp_schema()), pg_advisory_unlock_all()";
@@ -128,7 +128,7 @@ Result<void> PostgresEngine::send_commit(const std::vector<KeyedOutcome>& outcom
   if (auto sent = connection_->send_own(own(kMark), {&session, &number}); !sent) return sent;
   if (auto sent = connection_->send_command("COMMIT"); !sent) return sent;
   if (auto sent = connection_->send_command("RESET ALL"); !sent) return sent;
-  return connection_->send_own(kPosition);
+  return connection_->send_own(kCommitPosition);
 }
 
 // `done`: what has become of the statements that were sent with the commit.
@@ -221,7 +221,7 @@ Result<std::optional<std::string>> PostgresEngine::find_outcome(const std::strin
 }
 
 Result<void> PostgresEngine::read_position() {
-  return connection_->run(kPosition, {}, {}, [this](auto* row) { note(row); });
+  return connection_->run(kCommitPosition, {}, {}, [this](auto* row) { note(row); });
 }
 
 void PostgresEngine::note(const PGresult* position) {

@@ -22,7 +22,7 @@ struct FreeOptions {
 };
 
 // How long a server may take to say which timeline it follows.
-constexpr std::chrono::seconds kPatience{3};
+constexpr std::chrono::seconds kOpeningPatience{3};
 
 // A log segment's name begins with the timeline. A database that was restored into another cluster
 // has a history of its own.
@@ -151,7 +151,7 @@ Result<void> PostgresConnection::check_leader() {
     timeline_ = static_cast<std::uint64_t>(std::get<std::int64_t>(value_of(row, 0, 0)));
     cluster = std::get<std::int64_t>(value_of(row, 0, 1));
   };
-  const auto latest_answer = std::chrono::steady_clock::now() + kPatience;
+  const auto latest_answer = std::chrono::steady_clock::now() + kOpeningPatience;
   const auto stop = [latest_answer]() -> std::optional<Error> {
     if (std::chrono::steady_clock::now() < latest_answer) return std::nullopt;
     return Error{.code = ErrorCode::node_unavailable, .message = "PostgreSQL does not answer."};

@@ -10,8 +10,8 @@
 namespace quorate {
 namespace {
 
-constexpr std::chrono::milliseconds kLookTime{20};
-constexpr std::chrono::seconds kPatience{10};
+constexpr std::chrono::milliseconds kAdminLookTime{20};
+constexpr std::chrono::seconds kAdminPatience{10};
 
 }  // namespace
 
@@ -28,7 +28,7 @@ void create_first_admin(Database& database, const std::stop_token& stop,
   Accounts first;
   first.apply({.version = 1, .users = {{admin.name, admin}}, .tokens = {{token.id, token}}});
   while (!stop.stop_requested()) {
-    std::this_thread::sleep_for(kLookTime);
+    std::this_thread::sleep_for(kAdminLookTime);
     const std::shared_ptr<const Accounts> known = database.known_accounts();
     if (known && known->version() != 0) {
       // Also after an attempt of its own whose outcome was unclear.
@@ -38,7 +38,7 @@ void create_first_admin(Database& database, const std::stop_token& stop,
     if (!database.check_ready()) continue;
     auto done = std::make_shared<std::promise<void>>();
     std::future<void> answered = done->get_future();
-    database.set_accounts(first, {.deadline = std::chrono::steady_clock::now() + kPatience},
+    database.set_accounts(first, {.deadline = std::chrono::steady_clock::now() + kAdminPatience},
                           [done](const Result<std::uint64_t>&) { done->set_value(); });
     answered.wait();
   }

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::chrono::seconds kReloadTime{45};
 // How often to look whether the file has changed.
-constexpr std::chrono::seconds kLookTime{1};
+constexpr std::chrono::seconds kKeysLookTime{1};
 // After a failure, and at most this often when tokens name unknown keys.
 constexpr std::chrono::seconds kRetryTime{10};
 // Within which a URL has to answer, also when the process stops.
@@ -153,7 +153,7 @@ bool JwtVerifier::may_have_changed() const {
 
 void JwtVerifier::reload(const std::stop_token& stop) {
   const bool is_file = !is_url(options_.keys);
-  std::chrono::seconds pause = is_file ? kLookTime : std::chrono::seconds(0);
+  std::chrono::seconds pause = is_file ? kKeysLookTime : std::chrono::seconds(0);
   while (!stop.stop_requested()) {
     std::unique_lock lock(mutex_);
     wake_.wait_for(lock, stop, pause, [&] { return lacks_key_ && !is_file; });

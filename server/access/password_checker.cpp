@@ -16,7 +16,7 @@ namespace asio = boost::asio;
 namespace {
 
 constexpr std::size_t kMaxWaiting = 2'000;
-constexpr std::chrono::seconds kPatience{30};
+constexpr std::chrono::seconds kPasswordPatience{30};
 constexpr std::size_t kMaxProofs = 10'000;
 constexpr std::chrono::minutes kProofTime{10};
 
@@ -92,7 +92,7 @@ asio::awaitable<Result<std::string>> PasswordChecker::hash(const std::string& pa
 
 asio::awaitable<bool> PasswordChecker::run(Rank rank, std::function<void()> work) {
   const auto job = std::make_shared<Job>(
-      std::move(work), asio::steady_timer(co_await asio::this_coro::executor, kPatience));
+      std::move(work), asio::steady_timer(co_await asio::this_coro::executor, kPasswordPatience));
   {
     const std::lock_guard lock(mutex_);
     jobs_.emplace(rank, job);
@@ -113,7 +113,7 @@ asio::awaitable<bool> PasswordChecker::run(Rank rank, std::function<void()> work
   }
   // Its time may have run out just when it was begun.
   while (job->over.expiry() != TimePoint::min()) {
-    job->over.expires_after(kPatience);
+    job->over.expires_after(kPasswordPatience);
     co_await job->over.async_wait(asio::as_tuple(asio::use_awaitable));
   }
   co_return true;

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::chrono::seconds kTime{300};
 constexpr std::chrono::seconds kSilence{20};
-constexpr std::size_t kMostBytes = 1024UL * 1024 * 1024;
+constexpr std::size_t kMostObjectBytes = 1024UL * 1024 * 1024;
 
 std::string variable(const char* name, const std::string& otherwise = {}) {
   const char* const value = std::getenv(name);
@@ -74,7 +74,7 @@ Result<std::string> S3Store::send(const std::string& method, const std::string& 
                                .uses_proxy = true,
                                .time = kTime,
                                .silence = kSilence,
-                               .max_bytes = kMostBytes,
+                               .max_bytes = kMostObjectBytes,
                                .is_repeatable = true,
                                .is_cancelled = &is_cancelled,
                                .aws = &login_});

@@ -18,7 +18,7 @@
 namespace quorate {
 namespace {
 
-struct Flags : ServerFlags {
+struct AccountFlags : ServerFlags {
   std::string name;
   std::string role;
   std::vector<std::string> tables;
@@ -28,7 +28,7 @@ struct Flags : ServerFlags {
   std::string note;
   std::int64_t expires_in_s = 0;
 };
-using FlagsPtr = std::shared_ptr<Flags>;
+using FlagsPtr = std::shared_ptr<AccountFlags>;
 
 int finish(const Result<JsonTree>& answer, const std::function<void(const JsonTree&)>& print) {
   if (!answer) return report_failure(answer.error().message);
@@ -51,7 +51,7 @@ std::string path_of(const std::string& collection, const std::string& name) {
 }
 
 // A right may be given before there is a table. More often, the name is wrong.
-void warn_of_names(Flags& flags, const JsonTree& tables) {
+void warn_of_names(AccountFlags& flags, const JsonTree& tables) {
   for (const auto& [name, access] : tables.items()) {
     const Result<JsonTree> table = flags.server.send("GET", path_of("tables", name));
     if (!table && table.error().code == ErrorCode::not_found)
@@ -62,7 +62,7 @@ void warn_of_names(Flags& flags, const JsonTree& tables) {
   }
 }
 
-int set_user(Flags& flags) {
+int set_user(AccountFlags& flags) {
   const std::string path = path_of("users", flags.name);
   const Result<JsonTree> former = flags.server.send("GET", path);
   if (!former && former.error().code != ErrorCode::not_found)
@@ -82,20 +82,20 @@ int set_user(Flags& flags) {
   return status;
 }
 
-int list_users(Flags& flags) {
+int list_users(AccountFlags& flags) {
   return finish(flags.server.send("GET", "/v1/users"), [](const JsonTree& answer) {
     for (const JsonTree& user : answer["users"]) print_user(user);
   });
 }
 
-int create_token(Flags& flags) {
+int create_token(AccountFlags& flags) {
   JsonTree body{{"user", flags.name}, {"note", flags.note}};
   if (flags.expires_in_s != 0) body["expires_in_s"] = flags.expires_in_s;
   return finish(flags.server.send("POST", "/v1/tokens", body),
                 [](const JsonTree& token) { std::cout << token.value("token", "") << "\n"; });
 }
 
-int list_tokens(Flags& flags) {
+int list_tokens(AccountFlags& flags) {
   return finish(flags.server.send("GET", "/v1/tokens"), [](const JsonTree& answer) {
     for (const JsonTree& token : answer["tokens"]) {
       std::cout << token.value("id", "") << " " << token.value("user", "") << " "
@@ -109,15 +109,15 @@ int list_tokens(Flags& flags) {
   });
 }
 
-int remove(Flags& flags, const std::string& collection, const std::string& name) {
+int remove(AccountFlags& flags, const std::string& collection, const std::string& name) {
   return finish(flags.server.send("DELETE", path_of(collection, name)), [](const JsonTree& answer) {
     std::cout << "removed " << answer.value("removed", "") << "\n";
   });
 }
 
-CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& description,
-                      std::function<int()>& chosen, std::function<int(Flags&)> run,
-                      FlagsPtr flags) {
+CLI::App& add_account_command(CLI::App& parent, const std::string& name,
+                              const std::string& description, std::function<int()>& chosen,
+                              std::function<int(AccountFlags&)> run, FlagsPtr flags) {
   return add_client_command(
       parent, name, description, chosen, [run = std::move(run), flags] { return run(*flags); },
       flags);
@@ -128,10 +128,11 @@ CLI::App& add_command(CLI::App& parent, const std::string& name, const std::stri
 void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& user = *app.add_subcommand("user", "Decide who may use a cluster, and for what");
   user.require_subcommand(1);
-  add_command(user, "list", "List the users", chosen, list_users, std::make_shared<Flags>());
-  const auto set_flags = std::make_shared<Flags>();
-  CLI::App& set = add_command(user, "set", "Create a user, or replace their rights", chosen,
-                              set_user, set_flags);
+  add_account_command(user, "list", "List the users", chosen, list_users,
+                      std::make_shared<AccountFlags>());
+  const auto set_flags = std::make_shared<AccountFlags>();
+  CLI::App& set = add_account_command(user, "set", "Create a user, or replace their rights", chosen,
+                                      set_user, set_flags);
   set.add_option("name", set_flags->name, "The user's name.")->type_name("NAME")->required();
   set.add_option(
          "--role", set_flags->role,
@@ -154,10 +155,10 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   add_limit("--requests-per-second", "requests_per_second", "How many requests they may send.");
   add_limit("--concurrent-requests", "concurrent_requests", "How many may run at once.");
   add_limit("--statement-time-ms", "statement_time_ms", "How long each statement may run.");
-  const auto removed = std::make_shared<Flags>();
-  add_command(
+  const auto removed = std::make_shared<AccountFlags>();
+  add_account_command(
       user, "remove", "Remove a user and their tokens", chosen,
-      [](Flags& flags) { return remove(flags, "users", flags.name); }, removed)
+      [](AccountFlags& flags) { return remove(flags, "users", flags.name); }, removed)
       .add_option("name", removed->name, "The user's name.")
       ->type_name("NAME")
       ->required();
@@ -165,10 +166,11 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& token =
       *app.add_subcommand("token", "Create, list and revoke tokens that act for a user");
   token.require_subcommand(1);
-  add_command(token, "list", "List the tokens", chosen, list_tokens, std::make_shared<Flags>());
-  const auto created = std::make_shared<Flags>();
-  CLI::App& create = add_command(token, "create", "Create a token, and print it once", chosen,
-                                 create_token, created);
+  add_account_command(token, "list", "List the tokens", chosen, list_tokens,
+                      std::make_shared<AccountFlags>());
+  const auto created = std::make_shared<AccountFlags>();
+  CLI::App& create = add_account_command(token, "create", "Create a token, and print it once",
+                                         chosen, create_token, created);
   create.add_option("user", created->name, "The user for whom it acts.")
       ->type_name("USER")
       ->required();
@@ -176,10 +178,10 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   create.add_option("--expires-in-s", created->expires_in_s, "After how long it expires.")
       ->type_name("SECONDS")
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{std::numeric_limits<std::uint32_t>::max()}));
-  const auto revoked = std::make_shared<Flags>();
-  add_command(
+  const auto revoked = std::make_shared<AccountFlags>();
+  add_account_command(
       token, "revoke", "Revoke a token", chosen,
-      [](Flags& flags) {
+      [](AccountFlags& flags) {
         const std::optional<TokenText> whole = parse_token(flags.name);
         return remove(flags, "tokens", whole ? std::string(whole->id) : flags.name);
       },

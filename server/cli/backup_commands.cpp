@@ -22,7 +22,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct Flags {
+struct BackupFlags {
   std::string from;
   std::string cluster_id;
   std::string to;
@@ -32,12 +32,12 @@ struct Flags {
   std::string directory = fs::temp_directory_path();
 };
 
-int report(const std::string& message) {
+int report_failure(const std::string& message) {
   std::cerr << "quorate: " << message << "\n";
   return EXIT_FAILURE;
 }
 
-std::string no_backup(const Flags& flags) {
+std::string no_backup(const BackupFlags& flags) {
   return "There is no backup at " + flags.from +
          ", or none that this user may read. A server that has just started needs a moment for its "
          "first one.";
@@ -84,7 +84,7 @@ struct Source {
   BackupMoment moment;
 };
 
-Result<Source> open_source(const Flags& flags) {
+Result<Source> open_source(const BackupFlags& flags) {
   // What is restored has the hashes of passwords, too.
   ::umask(0077);
   const Result<BackupMoment> moment = parse_moment(flags.to);
@@ -106,12 +106,12 @@ Result<Source> open_source(const Flags& flags) {
       .store = std::move(*store), .catalog = std::move(catalogs->front()), .moment = *moment};
 }
 
-int list_backups(const Flags& flags) {
+int list_backups(const BackupFlags& flags) {
   auto store = BackupStore::open(flags.from);
-  if (!store) return report(store.error().message);
+  if (!store) return report_failure(store.error().message);
   const auto catalogs = read_catalogs(**store);
-  if (!catalogs) return report(catalogs.error().message);
-  if (catalogs->empty()) return report(no_backup(flags));
+  if (!catalogs) return report_failure(catalogs.error().message);
+  if (catalogs->empty()) return report_failure(no_backup(flags));
   for (const BackupCatalog& catalog : *catalogs) {
     std::cout << "cluster " << catalog.cluster_id << "\n";
     for (const BackupSnapshot& snapshot : catalog.snapshots) {
@@ -128,17 +128,18 @@ int list_backups(const Flags& flags) {
   return EXIT_SUCCESS;
 }
 
-int show_history(const Flags& flags) {
+int show_history(const BackupFlags& flags) {
   const Result<BackupMoment> since = parse_moment(flags.since);
-  if (!since) return report(since.error().message);
+  if (!since) return report_failure(since.error().message);
   const Result<Source> source = open_source(flags);
-  if (!source) return report(source.error().message);
-  if (since->index || source->moment.index) return report("--since and --to must be times here.");
+  if (!source) return report_failure(source.error().message);
+  if (since->index || source->moment.index)
+    return report_failure("--since and --to must be times here.");
   const auto shown =
       print_history(*source->store, source->catalog, since->time_ms.value_or(0) / 1'000 * 1'000,
                     source->moment.time_ms.value_or(std::numeric_limits<std::int64_t>::max()),
                     flags.table, std::cout);
-  return shown ? EXIT_SUCCESS : report(shown.error().message);
+  return shown ? EXIT_SUCCESS : report_failure(shown.error().message);
 }
 
 // Shows how far restore_node() or verify_backup() is, and warns if the backup may lack something.
@@ -158,45 +159,47 @@ Result<RestoredNode> show_progress(const char* what, const Work& work) {
   return restored;
 }
 
-int verify(const Flags& flags) {
+int verify(const BackupFlags& flags) {
   spdlog::set_level(spdlog::level::off);
   const Result<Source> source = open_source(flags);
-  if (!source) return report(source.error().message);
+  if (!source) return report_failure(source.error().message);
   const auto restored = show_progress("reading", [&](const OnRead& on_read) {
     return verify_backup(*source->store, source->catalog, source->moment, flags.directory, on_read);
   });
-  if (!restored) return report(restored.error().message);
+  if (!restored) return report_failure(restored.error().message);
   std::cout << "index " << restored->index << " was restored"
             << (restored->digest ? ", and is equal to what the cluster had\n"
                                  : "; the cluster's digest of that moment is not known, only every "
                                    "few seconds\n");
-  return restored->damage.empty() ? EXIT_SUCCESS
-                                  : report("Restart the cluster's leader to get a new snapshot.");
+  return restored->damage.empty()
+             ? EXIT_SUCCESS
+             : report_failure("Restart the cluster's leader to get a new snapshot.");
 }
 
-int restore(const Flags& flags) {
+int restore(const BackupFlags& flags) {
   const NodeConfig node{.id = "n1",
                         .preferred_leader = true,
                         .database = flags.database,
                         .log = flags.database + "-log"};
-  if (!fs::path(node.database).has_filename()) return report("--db must name a file.");
+  if (!fs::path(node.database).has_filename()) return report_failure("--db must name a file.");
   for (const std::string& file : {node.database, node.database + "-wal", node.database + "-state",
                                   node.database + "-state-wal", node.log}) {
     if (fs::exists(fs::symlink_status(file)))
-      return report(file + " exists. Give a path where there is nothing yet.");
+      return report_failure(file + " exists. Give a path where there is nothing yet.");
   }
   spdlog::set_level(spdlog::level::off);
   const Result<Source> source = open_source(flags);
-  if (!source) return report(source.error().message);
+  if (!source) return report_failure(source.error().message);
   if (const fs::path directory = fs::path(flags.database).parent_path(); !directory.empty()) {
     std::error_code error;
     fs::create_directories(directory, error);
-    if (error) return report("Cannot create " + directory.string() + ": " + error.message() + ".");
+    if (error)
+      return report_failure("Cannot create " + directory.string() + ": " + error.message() + ".");
   }
   const auto restored = show_progress("restoring", [&](const OnRead& on_read) {
     return restore_node(*source->store, source->catalog, source->moment, node, on_read);
   });
-  if (!restored) return report(restored.error().message);
+  if (!restored) return report_failure(restored.error().message);
   std::cout << flags.database << " has the content of index " << restored->index
             << ". Read it with sqlite3, or serve it as a new cluster: quorate serve --db "
             << flags.database
@@ -205,8 +208,8 @@ int restore(const Flags& flags) {
 }
 
 CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& description,
-                      std::function<int()>& chosen, int (*run)(const Flags&),
-                      const std::shared_ptr<Flags>& flags) {
+                      std::function<int()>& chosen, int (*run)(const BackupFlags&),
+                      const std::shared_ptr<BackupFlags>& flags) {
   CLI::App& command = *parent.add_subcommand(name, description);
   command
       .add_option("--from", flags->from,
@@ -218,7 +221,7 @@ CLI::App& add_command(CLI::App& parent, const std::string& name, const std::stri
   return command;
 }
 
-void add_moment(CLI::App& command, Flags& flags) {
+void add_moment(CLI::App& command, BackupFlags& flags) {
   command
       .add_option("--to", flags.to,
                   "The last moment to include: an index, or a time in UTC such as "
@@ -238,8 +241,8 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
       "backup", "List the backups that `quorate serve --backup-to` keeps, and verify them");
   backup.require_subcommand(1);
   add_command(backup, "list", "Show which moments can be restored", chosen, list_backups,
-              std::make_shared<Flags>());
-  const auto shown = std::make_shared<Flags>();
+              std::make_shared<BackupFlags>());
+  const auto shown = std::make_shared<BackupFlags>();
   CLI::App& history =
       add_command(backup, "log", "List what was changed when, to find the moment before a mistake",
                   chosen, show_history, shown);
@@ -248,7 +251,7 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
       ->type_name("TIME");
   history.add_option("--table", shown->table, "List the changes of this table only.")
       ->type_name("NAME");
-  const auto verified = std::make_shared<Flags>();
+  const auto verified = std::make_shared<BackupFlags>();
   CLI::App& check =
       add_command(backup, "verify", "Restore a backup, and compare it with what the cluster had",
                   chosen, verify, verified);
@@ -256,7 +259,7 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
   check.add_option("--directory", verified->directory, "Where to restore it; removed afterwards.")
       ->type_name("DIR")
       ->default_str(verified->directory);
-  const auto restored = std::make_shared<Flags>();
+  const auto restored = std::make_shared<BackupFlags>();
   CLI::App& command =
       add_command(app, "restore", "Go back to any moment that a backup covers, as a new cluster",
                   chosen, restore, restored);

@@ -33,8 +33,6 @@ namespace quorate {
 
 namespace {
 
-constexpr int kConfigurationMistake = 2;
-
 constexpr std::string_view kServeFooter =
     "Every option can also be given as an environment variable (--io-threads as\n"
     "QUORATE_IO_THREADS) and as a line of the file named by --config (io-threads = 4).\n"

@@ -11,14 +11,13 @@
 #include "core/storage/file.hpp"
 #include "server/app/access_options.hpp"
 #include "server/backup/backup_store.hpp"
+#include "server/cli/cli.hpp"
 #include "server/cluster/file_access.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/tls/tls_context.hpp"
 
 namespace quorate {
 namespace {
-
-constexpr int kConfigurationMistake = 2;
 
 // A URI may hold a password, before its host or among its parameters.
 std::string without_password(std::string value) {

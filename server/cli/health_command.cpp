@@ -12,7 +12,7 @@ namespace quorate {
 namespace {
 
 // Docker ends a check after three seconds in our image, and would not say why.
-constexpr std::chrono::seconds kPatience{2};
+constexpr std::chrono::seconds kHealthPatience{2};
 
 std::string own_url(const HttpOptions& options) {
   std::string host = options.address;
@@ -27,7 +27,7 @@ std::string own_url(const HttpOptions& options) {
 int run_health(const HttpOptions& options, std::ostream& errors) {
   const std::string url = own_url(options);
   const Result<FetchedResponse> response =
-      fetch({.url = url + "/healthz", .trusts_any_certificate = true, .time = kPatience});
+      fetch({.url = url + "/healthz", .trusts_any_certificate = true, .time = kHealthPatience});
   if (response && response->status == 200) return EXIT_SUCCESS;
   errors << "quorate: " << url << ": "
          << (response ? "status " + std::to_string(response->status) : response.error().message)

@@ -31,7 +31,7 @@ constexpr const char* kSchema =
     "AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' "
     "ORDER BY name, type";
 
-struct Flags : ServerFlags {
+struct MigrateFlags : ServerFlags {
   std::string folder;
   bool is_dry_run = false;
 };
@@ -68,12 +68,12 @@ Result<std::vector<Migration>> read_folder(const std::string& folder) {
   return migrations;
 }
 
-Result<JsonTree> query(Flags& flags, const std::string& sql) {
+Result<JsonTree> query(MigrateFlags& flags, const std::string& sql) {
   return flags.server.send("POST", "/v1/query", {{"sql", sql}});
 }
 
 // Returns the digests of those that were applied, by name.
-Result<std::map<std::string, std::string>> read_history(Flags& flags) {
+Result<std::map<std::string, std::string>> read_history(MigrateFlags& flags) {
   std::map<std::string, std::string> history;
   const auto table = flags.server.send("GET", std::string("/v1/tables/") + kHistory);
   if (!table && table.error().code == ErrorCode::not_found) return history;
@@ -84,7 +84,7 @@ Result<std::map<std::string, std::string>> read_history(Flags& flags) {
   return history;
 }
 
-Result<SqlDialect> find_dialect(Flags& flags) {
+Result<SqlDialect> find_dialect(MigrateFlags& flags) {
   const auto cluster = flags.server.send("GET", "/v1/cluster");
   if (!cluster) return fail(cluster);
   const auto is_postgres = [](const JsonTree& node) {
@@ -96,7 +96,7 @@ Result<SqlDialect> find_dialect(Flags& flags) {
 }
 
 // Removes the files and sections that undo a migration. Error: one of them is ambiguous.
-Result<std::vector<Migration>> keep_ways_up(Flags& flags, std::vector<Migration> files,
+Result<std::vector<Migration>> keep_ways_up(MigrateFlags& flags, std::vector<Migration> files,
                                             const std::vector<std::string>& names) {
   if (files.empty()) return files;
   const Result<SqlDialect> dialect = find_dialect(flags);
@@ -121,7 +121,7 @@ Result<std::vector<Migration>> keep_ways_up(Flags& flags, std::vector<Migration>
 }
 
 // Returns what has not been applied yet. Errors: a file has changed since, or is ambiguous.
-Result<std::vector<Migration>> find_pending(Flags& flags) {
+Result<std::vector<Migration>> find_pending(MigrateFlags& flags) {
   Result<std::vector<Migration>> migrations = read_folder(flags.folder);
   if (!migrations) return migrations;
   auto history = read_history(flags);
@@ -155,7 +155,7 @@ std::string script_of(const Migration& migration) {
          quoted_text(migration.name) + ", " + quoted_text(migration.digest) + "); " + migration.sql;
 }
 
-int apply(Flags& flags, const Migration& migration) {
+int apply(MigrateFlags& flags, const Migration& migration) {
   const Result<JsonTree> done =
       flags.server.send_script("/v1/scripts?timeout_ms=60000", script_of(migration));
   const char* what = "applied ";
@@ -193,7 +193,7 @@ std::string in_file(const std::string& message, const std::vector<Migration>& mi
 }
 
 // Runs everything as one transaction that is undone, and prints how the schema would differ.
-int try_all(Flags& flags, const std::vector<Migration>& pending) {
+int try_all(MigrateFlags& flags, const std::vector<Migration>& pending) {
   const Result<JsonTree> before = query(flags, kSchema);
   if (!before) return report_failure(before.error().message);
   std::string script;
@@ -220,7 +220,7 @@ int try_all(Flags& flags, const std::vector<Migration>& pending) {
                         violations["rows"][0][2].get<std::string>() + ".");
 }
 
-int migrate(Flags& flags) {
+int migrate(MigrateFlags& flags) {
   const Result<std::vector<Migration>> pending = find_pending(flags);
   if (!pending) return report_failure(pending.error().message);
   if (pending->empty()) std::cout << "nothing to apply\n";
@@ -234,7 +234,7 @@ int migrate(Flags& flags) {
 }  // namespace
 
 void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
-  const auto flags = std::make_shared<Flags>();
+  const auto flags = std::make_shared<MigrateFlags>();
   CLI::App& command = add_client_command(
       app, "migrate", "Bring the schema up to date with a folder of SQL files", chosen,
       [flags] { return migrate(*flags); }, flags);

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "server/cli/cli.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/copy_report.hpp"
 #include "server/cluster/recovery.hpp"
@@ -13,8 +14,6 @@
 
 namespace quorate {
 namespace {
-
-constexpr int kConfigurationMistake = 2;
 
 int refuse(const std::string& why, int code = EXIT_FAILURE) {
   std::cerr << "quorate: " << why << std::endl;
@@ -52,7 +51,8 @@ void tell_what_is_next(const Recovered& recovered, std::ostream& out) {
          "  3. Look at GET /v1/cluster: all nodes should be running.\n";
 }
 
-int finish(const LocalCopy& kept, const std::vector<LocalCopy>& copies, std::ostream& out) {
+int finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies,
+                    std::ostream& out) {
   const Result<Index> dropped = trust_recovered_copy(kept.node);
   if (dropped.value_or(0) != 0) {
     out << "The last " << *dropped
@@ -87,7 +87,7 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
   const auto begun = std::ranges::find_if(
       copies, [](const LocalCopy& copy) { return is_being_recovered(copy.node); });
   if (begun != copies.end()) {
-    if (kept == &*begun) return finish(*kept, copies, out);
+    if (kept == &*begun) return finish_recovery(*kept, copies, out);
     return refuse(check_none_is_being_recovered({begun->node}).error().message);
   }
 
@@ -111,7 +111,7 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
     return refuse("Nothing was changed. Confirm with --yes.");
   if (auto done = begin_recovery(*kept, cluster_id, options.without_log); !done)
     return refuse(done.error().message + ". Nothing was changed.");
-  return finish(*kept, copies, out);
+  return finish_recovery(*kept, copies, out);
 }
 
 }  // namespace quorate

@@ -24,6 +24,7 @@
 #include "server/app/api.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
+#include "server/cli/cli.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
@@ -36,7 +37,6 @@ namespace quorate {
 
 namespace {
 
-constexpr int kConfigurationMistake = 2;
 // Time to send the last responses, once every request has been completed or given up.
 constexpr std::chrono::milliseconds kLastAnswers{1'000};
 

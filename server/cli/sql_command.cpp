@@ -18,7 +18,7 @@
 namespace quorate {
 namespace {
 
-struct Flags : ServerFlags {
+struct SqlFlags : ServerFlags {
   std::string sql;
   std::string format = "table";
 };
@@ -79,7 +79,7 @@ int run_script(const ApiClient& server, SqlShell& shell, std::istream& input) {
   return report_failure("The result cannot be written.");
 }
 
-int run_sql(Flags& flags) {
+int run_sql(SqlFlags& flags) {
   // For the width of characters.
   std::setlocale(LC_CTYPE, "C.UTF-8");
   const Result<JsonTree> cluster = flags.server.learn_nodes();
@@ -108,7 +108,7 @@ int run_sql(Flags& flags) {
 }  // namespace
 
 void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
-  const auto flags = std::make_shared<Flags>();
+  const auto flags = std::make_shared<SqlFlags>();
   CLI::App& command = add_client_command(
       app, "sql", "Run SQL: a shell, one statement, or a script from a pipe", chosen,
       [flags] { return run_sql(*flags); }, flags);

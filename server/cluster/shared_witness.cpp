@@ -16,9 +16,9 @@
 namespace quorate {
 namespace {
 
-constexpr std::int64_t kTickUs = 100'000;
+constexpr std::int64_t kWitnessTickUs = 100'000;
 constexpr std::int64_t kJoinRetryUs = 500'000;
-constexpr std::chrono::seconds kJoinTimeout{5};
+constexpr std::chrono::seconds kWitnessJoinTimeout{5};
 // Pause after a failure, so that another process can take over the witness.
 constexpr std::int64_t kRestUs = 5'000'000;
 // Pause after the same failure again, or after losing the witness to another process. Where locks
@@ -97,7 +97,7 @@ struct SharedWitness::Impl final : NodeObserver {
 void SharedWitness::Impl::tick() {
   const std::int64_t now = files.now_us();
   if (witness == nullptr && now >= rests_until_us && (held_lock != nullptr || take_over())) join();
-  files.post_at(now + kTickUs, [this] { tick(); });
+  files.post_at(now + kWitnessTickUs, [this] { tick(); });
 }
 
 bool SharedWitness::Impl::take_over() {
@@ -153,7 +153,7 @@ void SharedWitness::Impl::join() {
       if (present != nullptr && present->instance == self.instance) return;
       membership.reset();
       options.coordinator.change_member(
-          {.member = self}, {.deadline = std::chrono::steady_clock::now() + kJoinTimeout},
+          {.member = self}, {.deadline = std::chrono::steady_clock::now() + kWitnessJoinTimeout},
           [](const Result<std::uint64_t>&) {});
     });
     if (!membership) {

@@ -111,7 +111,6 @@ void HttpServer::Impl::supervise(const std::stop_token& stop) {
 }
 
 asio::awaitable<void> HttpServer::Impl::accept_connections() {
-  constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
   asio::steady_timer pause(acceptor_strand);
   for (std::size_t next = 0; !context.stopping; ++next) {
     asio::io_context& io = loops[next % loops.size()].io;

@@ -18,7 +18,6 @@ namespace http = boost::beast::http;
 
 namespace {
 
-constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
 constexpr std::size_t kReadBytes = 8UL * 1024;
 constexpr std::size_t kBodyReadBytes = 128UL * 1024;
 constexpr std::size_t kKeptBufferBytes = 64UL * 1024;

@@ -17,10 +17,9 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
 // Failed handshakes within this time are logged together.
 constexpr std::chrono::minutes kFailureTime{1};
-constexpr std::size_t kReadBytes = 8UL * 1024;
+constexpr std::size_t kOutputReadBytes = 8UL * 1024;
 constexpr std::size_t kKeptChunkBytes = 1024UL * 1024;
 constexpr std::size_t kCopiedBodyBytes = 4UL * 1024;
 // Every write makes at least one TLS record, which costs more than copying its 16 KiB.
@@ -212,7 +211,7 @@ asio::awaitable<void> Session::linger() {
     input_.clear();
     expire_at(std::min(latest, std::chrono::steady_clock::now() + kLingerPause));
     const auto [read_code, size] =
-        co_await socket_.async_read_some(input_.prepare(kReadBytes), kNoThrow);
+        co_await socket_.async_read_some(input_.prepare(kOutputReadBytes), kNoThrow);
     code = read_code;
   }
 }

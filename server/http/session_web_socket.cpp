@@ -19,7 +19,6 @@ namespace websocket = boost::beast::websocket;
 
 namespace {
 
-constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
 constexpr std::size_t kMaxMessageBytes = 16UL * 1024 * 1024;
 
 }  // namespace

@@ -14,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kReadBytes = 1024UL * 1024;
+constexpr std::size_t kRestoreReadBytes = 1024UL * 1024;
 // A restore keeps its own outcome under a key for this long.
 constexpr std::int64_t kKeepOutcomeUs = 3'600'000'000;
 
@@ -55,7 +55,7 @@ Result<void> check_whole(const fs::path& path, const RestoreStep& end) {
     const File file(path, O_RDONLY);
     RunningDigest digest;
     for (std::string bytes; digest.size() < end.total_bytes;) {
-      if (!read_at(file, digest.size(), kReadBytes, bytes) || bytes.empty())
+      if (!read_at(file, digest.size(), kRestoreReadBytes, bytes) || bytes.empty())
         return file_error("read", path);
       digest.add(bytes.data(), bytes.size());
     }

@@ -24,8 +24,6 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
-
 std::string time_text(std::chrono::milliseconds time) {
   return std::to_string(time.count()) + " ms";
 }

@@ -20,8 +20,7 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
-constexpr std::size_t kReadBytes = 4UL * 1024;
+constexpr std::size_t kDialerReadBytes = 4UL * 1024;
 
 // Sets a variable for the duration of a scope.
 template <typename T>
@@ -238,7 +237,7 @@ asio::awaitable<std::optional<ParsedIntroduction>> PeerDialer::ask(TargetPtr tar
   }
   boost::system::error_code code =
       co_await pending->write(peer_request(peer_table_.self(), target->address));
-  std::array<char, kReadBytes> part;
+  std::array<char, kDialerReadBytes> part;
   while (!code) {
     const auto [read_code, size] = co_await pending->read_some(asio::buffer(part));
     code = read_code;

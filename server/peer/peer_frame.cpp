@@ -10,7 +10,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::size_t kReadBytes = 128UL * 1024;
+constexpr std::size_t kFrameReadBytes = 128UL * 1024;
 constexpr std::size_t kMinRoomBytes = 16UL * 1024;
 constexpr std::size_t kStepBytes = 1024UL * 1024;
 constexpr std::size_t kMaxPrintedBytes = 300;
@@ -92,13 +92,13 @@ std::string printable(std::string_view text) {
 }
 
 std::size_t FrameReader::wanted_capacity() const {
-  if (held() < kFrameHeadBytes) return kReadBytes;
+  if (held() < kFrameHeadBytes) return kFrameReadBytes;
   std::uint32_t size = 0;
   std::memcpy(&size, buffer_.get() + begin_, sizeof(size));
   const std::size_t frame = kFrameHeadBytes + size;
   // A complete frame is buffered but has not been consumed yet.
-  if (held() >= frame) return std::max(kReadBytes, 2 * held());
-  if (frame <= kReadBytes || size > max_payload_bytes_) return kReadBytes;
+  if (held() >= frame) return std::max(kFrameReadBytes, 2 * held());
+  if (frame <= kFrameReadBytes || size > max_payload_bytes_) return kFrameReadBytes;
   return std::min(frame, std::max(kStepBytes, 2 * held()));
 }
 

@@ -16,7 +16,6 @@ using asio::ip::tcp;
 
 namespace {
 
-constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
 constexpr int kBacklog = 128;
 constexpr std::size_t kReadBytes = 4UL * 1024;
 // Pause after a failed accept, which usually means that no file descriptors are left.

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint64_t kWidth = 30;
 constexpr std::chrono::seconds kPatience{1};
-constexpr std::chrono::milliseconds kInterval{100};
+constexpr std::chrono::milliseconds kProgressInterval{100};
 
 }  // namespace
 
@@ -24,7 +24,7 @@ Progress::Progress(std::string what, std::uint64_t total)
 void Progress::show(std::uint64_t done, const std::string& note) {
   const auto now = std::chrono::steady_clock::now();
   if (!is_visible_ || now < next_) return;
-  next_ = now + kInterval;
+  next_ = now + kProgressInterval;
   is_drawn_ = true;
   std::string line = "\r" + what_ + " ";
   if (total_ != 0) {

@@ -20,6 +20,9 @@
 
 namespace quorate {
 
+// Has an operation return its error beside its result.
+inline constexpr auto kNoThrow = boost::asio::as_tuple(boost::asio::use_awaitable);
+
 // What a handshake fails with if the other side has changed its mind.
 inline constexpr std::string_view kClosedEarly = "unexpected eof while reading";
 

@@ -41,6 +41,7 @@ if(LIBPQ_FOUND)
   target_compile_definitions(bench_kit PUBLIC QUORATE_BENCH_LIBPQ)
   target_link_libraries(bench_kit PUBLIC PkgConfig::LIBPQ)
 endif()
+compile_by_directory(bench_kit)
 
 add_executable(quorate-bench main.cpp)
 target_link_libraries(quorate-bench PRIVATE bench_kit CLI11::CLI11)

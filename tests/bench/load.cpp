@@ -17,7 +17,6 @@
 
 namespace quorate::bench {
 namespace asio = boost::asio;
-using Clock = LoadClock;
 
 namespace {
 
@@ -33,7 +32,7 @@ class LoadRun {
   LoadRun(const LoadOptions& options, Workload& workload)
       : options_(options),
         workload_(workload),
-        start_(Clock::now()),
+        start_(LoadClock::now()),
         begin_(start_ + options.warm_up),
         end_(begin_ + options.duration),
         last_(begin_),
@@ -47,26 +46,26 @@ class LoadRun {
       for (std::size_t number = 0; number < options_.connections; ++number) spawn(converse(number));
     }
     asio::co_spawn(context_, tick(), asio::detached);
-    if (Clock::simulated)
+    if (LoadClock::simulated)
       simulate_until(end_ + kAnswerWait);
     else
       context_.run_until(end_ + kAnswerWait);
     if (active_ > 0)
       fail(fmt::format("{} connections wait for an answer that does not come", active_));
-    for (const Clock::time_point due : due_) count_unsent(due);
+    for (const LoadClock::time_point due : due_) count_unsent(due);
     const bool all_done = result_.operations >= options_.operations;
-    result_.elapsed = (all_done ? last_ : std::min(Clock::now(), end_)) - begin_;
-    const std::chrono::duration<double> wall = Clock::now() - start_;
+    result_.elapsed = (all_done ? last_ : std::min(LoadClock::now(), end_)) - begin_;
+    const std::chrono::duration<double> wall = LoadClock::now() - start_;
     result_.generator_cores = (own_processor_time() - processor) / wall;
     return std::move(result_);
   }
 
  private:
-  void simulate_until(Clock::time_point end) {
-    for (context_.poll(); active_ > 0 && Clock::now() < end; context_.poll()) {
-      *Clock::simulated += kSimulatedStep;
+  void simulate_until(LoadClock::time_point end) {
+    for (context_.poll(); active_ > 0 && LoadClock::now() < end; context_.poll()) {
+      *LoadClock::simulated += kSimulatedStep;
       // When this timer fires, so do all others that are due.
-      LoadTimer step(context_, Clock::now());
+      LoadTimer step(context_, LoadClock::now());
       bool has_fired = false;
       step.async_wait([&](auto) { has_fired = true; });
       while (!has_fired) context_.run_one();
@@ -74,7 +73,7 @@ class LoadRun {
   }
 
   bool is_over() const {
-    return Clock::now() >= end_ || result_.operations >= options_.operations ||
+    return LoadClock::now() >= end_ || result_.operations >= options_.operations ||
            result_.errors >= kMaxErrors;
   }
 
@@ -89,7 +88,7 @@ class LoadRun {
   // Closed loop: runs one connection.
   asio::awaitable<void> converse(std::size_t number) {
     const auto connection = workload_.make_connection(context_.get_executor(), options_.port);
-    while (!is_over()) co_await ask(*connection, number, Clock::now());
+    while (!is_over()) co_await ask(*connection, number, LoadClock::now());
   }
 
   // Open loop: queues the requests as they become due.
@@ -99,11 +98,11 @@ class LoadRun {
     std::size_t connections = 0;
     // If this thread was kept from running until the end, what was due in the meantime still
     // counts.
-    for (std::uint64_t number = 0; !is_over() || Clock::now() >= end_; ++number) {
-      const auto due = start_ + std::chrono::duration_cast<Clock::duration>(
+    for (std::uint64_t number = 0; !is_over() || LoadClock::now() >= end_; ++number) {
+      const auto due = start_ + std::chrono::duration_cast<LoadClock::duration>(
                                     static_cast<double>(number) * interval);
       if (due >= end_) break;
-      if (due > Clock::now()) {
+      if (due > LoadClock::now()) {
         timer.expires_at(due);
         co_await timer.async_wait(asio::use_awaitable);
       }
@@ -127,11 +126,11 @@ class LoadRun {
       while (!due_.empty() && !is_over()) {
         const auto due = due_.front();
         due_.pop_front();
-        if (due >= begin_ && Clock::now() > due + kLate) ++result_.late;
+        if (due >= begin_ && LoadClock::now() > due + kLate) ++result_.late;
         co_await ask(*connection, number, due);
       }
       if (have_all_arrived_ || is_over()) co_return;
-      wake.expires_at(Clock::time_point::max());
+      wake.expires_at(LoadClock::time_point::max());
       idle_.push_back(&wake);
       co_await wake.async_wait(asio::as_tuple(asio::use_awaitable));
     }
@@ -139,7 +138,7 @@ class LoadRun {
 
   // Sends one request and checks its response. After an error, closes the connection and pauses
   // briefly.
-  asio::awaitable<void> ask(Connection& connection, std::size_t number, Clock::time_point due) {
+  asio::awaitable<void> ask(Connection& connection, std::size_t number, LoadClock::time_point due) {
     try {
       if (!connection.is_open()) co_await connection.connect();
       const Response response = co_await connection.exchange(workload_.next(number));
@@ -153,8 +152,8 @@ class LoadRun {
     co_await pause.async_wait(asio::use_awaitable);
   }
 
-  void count(std::size_t number, const Response& response, Clock::time_point due) {
-    const auto now = Clock::now();
+  void count(std::size_t number, const Response& response, LoadClock::time_point due) {
+    const auto now = LoadClock::now();
     if (response.status != 200 || !workload_.accept(number, response)) {
       return fail(
           fmt::format("status {}: {}", response.status, response.body.substr(0, kShownBytes)));
@@ -173,7 +172,7 @@ class LoadRun {
     ++result_.slot_operations[slot];
   }
 
-  void count_unsent(Clock::time_point due) {
+  void count_unsent(LoadClock::time_point due) {
     if (due < begin_) return;
     ++result_.unsent;
     result_.latency.record(end_ - due);
@@ -188,7 +187,7 @@ class LoadRun {
       ticker_.expires_after(std::chrono::seconds(1));
       const auto [cancelled] = co_await ticker_.async_wait(asio::as_tuple(asio::use_awaitable));
       if (cancelled) co_return;
-      longest_gap_ = std::max(longest_gap_, Clock::now() - std::max(last_, begin_));
+      longest_gap_ = std::max(longest_gap_, LoadClock::now() - std::max(last_, begin_));
       options_.every_second(result_, std::exchange(longest_gap_, {}));
     }
   }
@@ -196,16 +195,16 @@ class LoadRun {
   const LoadOptions& options_;
   Workload& workload_;
   asio::io_context context_{1};
-  Clock::time_point start_;
-  Clock::time_point begin_;
-  Clock::time_point end_;
-  Clock::time_point last_;
+  LoadClock::time_point start_;
+  LoadClock::time_point begin_;
+  LoadClock::time_point end_;
+  LoadClock::time_point last_;
   // Longest time between correct responses since the last tick.
-  Clock::duration longest_gap_{0};
+  LoadClock::duration longest_gap_{0};
   LoadTimer ticker_;
   std::size_t active_ = 0;
   // Open loop: due times of unsent requests, oldest first.
-  std::deque<Clock::time_point> due_;
+  std::deque<LoadClock::time_point> due_;
   // Open loop: timers of connections that wait for a request.
   std::vector<LoadTimer*> idle_;
   bool have_all_arrived_ = false;

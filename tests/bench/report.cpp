@@ -78,7 +78,7 @@ std::string disk_name(const std::filesystem::path& directory) {
   return "unknown";
 }
 
-std::string row_text(const Measurement& measurement) {
+std::string table_row(const Measurement& measurement) {
   return fmt::format(
       "| {} | {} | {} | {:.0f} | {:.0f}–{:.0f} | {} | {} | {} | {} | {} | {:.2f} | {:.2f} | {} |\n",
       measurement.name, measurement.connections, measurement.target, measurement.median(),
@@ -192,7 +192,7 @@ std::string to_markdown(const std::vector<Measurement>& measurements) {
       "| measured | connections | target | per second (median) | slowest–fastest run | p50 | p90 | "
       "p99 | p99.9 | max | cores of its nodes | cores of the generator | errors |\n"
       "|---|---:|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n";
-  for (const Measurement& measurement : measurements) text += row_text(measurement);
+  for (const Measurement& measurement : measurements) text += table_row(measurement);
   return text;
 }
 

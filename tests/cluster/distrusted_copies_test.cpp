@@ -14,14 +14,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-void run_sql(const std::string& path, const std::string& sql) {
+void change_file(const std::string& path, const std::string& sql) {
   SQLite::Database(path, SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE).exec(sql);
 }
 
 // Changes the database of a stopped node so that nothing tells when it starts. Otherwise, all
 // copies would be compared at once.
 void run_sql_unnoticed(const NodeConfig& node, const std::string& sql) {
-  run_sql(node.database, sql);
+  change_file(node.database, sql);
   fs::remove(node.database + ".closed");
 }
 
@@ -58,7 +58,7 @@ TEST_CASE("a node that another program has written to is quarantined, and repair
   REQUIRE(first);
   CHECK(*read_integer(*cluster, "SELECT count(*) FROM t", ReadConsistency::local, "n3",
                       first->index) == 1);
-  run_sql(config.nodes[2].database, "DELETE FROM t");
+  change_file(config.nodes[2].database, "DELETE FROM t");
   REQUIRE(write(*cluster, {"INSERT INTO t VALUES (2)"}));
   const auto state_of_n3 = [&] { return cluster->coordinator().known_status().nodes[2].state; };
   bool was_away = false;
@@ -82,7 +82,7 @@ TEST_CASE("a leader that another program has written to makes way, and repairs i
   REQUIRE(leader_of(*cluster) == "n1");
   // The leader responds before its own database has the rows.
   wait_until_caught_up(*cluster);
-  run_sql(config.nodes[0].database, "DELETE FROM t");
+  change_file(config.nodes[0].database, "DELETE FROM t");
   REQUIRE(write(*cluster, {"INSERT INTO t VALUES (2)"}));
   wait_until_caught_up(*cluster);
   CHECK(*read_integer(*cluster, "SELECT count(*) FROM t", ReadConsistency::local, "n1") == 2);
@@ -95,7 +95,7 @@ TEST_CASE("a single node goes on although another program has written to its cop
   auto cluster = open_cluster(config);
   REQUIRE(write(*cluster, {"CREATE TABLE t (id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)"}));
   wait_until_caught_up(*cluster);
-  run_sql(config.nodes[0].database, "INSERT INTO t VALUES (2)");
+  change_file(config.nodes[0].database, "INSERT INTO t VALUES (2)");
   REQUIRE(write(*cluster, {"INSERT INTO t VALUES (3)"}));
   wait_until_caught_up(*cluster);
   CHECK(*read_integer(*cluster, "SELECT count(*) FROM t") == 3);

@@ -47,3 +47,4 @@ add_executable(contract_tests
 )
 target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 engine_main)
 add_test(NAME contract COMMAND contract_tests)
+compile_by_directory(contract_tests ALONE ticking_clock.cpp)

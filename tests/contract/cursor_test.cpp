@@ -9,13 +9,13 @@ namespace {
 
 constexpr std::int64_t kRows = 2'500;
 
-Query select(std::string sql) {
+Query cursor_query(std::string sql) {
   Query query;
   query.sql = std::move(sql);
   return query;
 }
 
-void fill(TestDatabase& engine) {
+void fill_for_cursor(TestDatabase& engine) {
   engine.apply({"CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT)"});
   Batch many;
   for (std::int64_t i = 1; i <= kRows; ++i) {
@@ -26,10 +26,10 @@ void fill(TestDatabase& engine) {
 
 TEST_CASE("a cursor gives what a query gives, in pieces of the size asked for") {
   for_every_engine([](TestDatabase& engine) {
-    fill(engine);
+    fill_for_cursor(engine);
     const std::uint64_t filled = engine->get_version().index;
     const auto cursor =
-        expect_value(engine->open_cursor(select("SELECT id, v FROM t ORDER BY id")));
+        expect_value(engine->open_cursor(cursor_query("SELECT id, v FROM t ORDER BY id")));
     CHECK(cursor->head().columns == std::vector<std::string>{"id", "v"});
     CHECK(cursor->head().types == std::vector<std::string>{"INTEGER", "TEXT"});
     CHECK(cursor->head().index >= filled);
@@ -45,7 +45,8 @@ TEST_CASE("a cursor gives what a query gives, in pieces of the size asked for") 
     CHECK(chunks == 3);
     CHECK(rows == engine.rows("SELECT id, v FROM t ORDER BY id"));
     // A row counts as 20 bytes: eight for each value, and four for the text.
-    const auto small = expect_value(engine->open_cursor(select("SELECT id, v FROM t ORDER BY id")));
+    const auto small =
+        expect_value(engine->open_cursor(cursor_query("SELECT id, v FROM t ORDER BY id")));
     CHECK(expect_value(small->next({.bytes = 100})).rows.size() == 5);
     CHECK(expect_value(small->next({.bytes = 1})).rows.size() == 1);
   });
@@ -53,8 +54,9 @@ TEST_CASE("a cursor gives what a query gives, in pieces of the size asked for") 
 
 TEST_CASE("a cursor over nothing ends at once") {
   for_every_engine([](TestDatabase& engine) {
-    fill(engine);
-    const auto cursor = expect_value(engine->open_cursor(select("SELECT id FROM t WHERE id = 0")));
+    fill_for_cursor(engine);
+    const auto cursor =
+        expect_value(engine->open_cursor(cursor_query("SELECT id FROM t WHERE id = 0")));
     CHECK(cursor->head().columns == std::vector<std::string>{"id"});
     const ResultChunk chunk = expect_value(cursor->next({}));
     CHECK(chunk.rows.empty());
@@ -65,9 +67,10 @@ TEST_CASE("a cursor over nothing ends at once") {
 TEST_CASE(
     "a cursor sees one position, whatever is written meanwhile, and the writer is not in its way") {
   for_every_engine([](TestDatabase& engine) {
-    fill(engine);
+    fill_for_cursor(engine);
     const std::uint64_t filled = engine->get_version().index;
-    const auto cursor = expect_value(engine->open_cursor(select("SELECT v FROM t ORDER BY id")));
+    const auto cursor =
+        expect_value(engine->open_cursor(cursor_query("SELECT v FROM t ORDER BY id")));
     engine.apply({"UPDATE t SET v = 'changed'"});
     std::size_t seen = 0;
     for (bool last = false; !last;) {
@@ -78,14 +81,15 @@ TEST_CASE(
     }
     CHECK(seen == kRows);
     CHECK(cursor->head().index >= filled);
-    CHECK(engine->open_cursor(select("SELECT v FROM t")).error().code == ErrorCode::sql_error);
+    CHECK(engine->open_cursor(cursor_query("SELECT v FROM t")).error().code ==
+          ErrorCode::sql_error);
   });
 }
 
 TEST_CASE("max_rows holds for all pieces together, max_bytes for one row") {
   for_every_engine([](TestDatabase& engine) {
-    fill(engine);
-    Query query = select("SELECT id, v FROM t ORDER BY id");
+    fill_for_cursor(engine);
+    Query query = cursor_query("SELECT id, v FROM t ORDER BY id");
     query.max_rows = 150;
     query.max_bytes = 20;
     const auto cursor = expect_value(engine->open_cursor(query));
@@ -107,14 +111,14 @@ TEST_CASE("max_rows holds for all pieces together, max_bytes for one row") {
 
 TEST_CASE("a cursor keeps its parameters, and refuses what a query refuses") {
   for_every_engine([](TestDatabase& engine) {
-    fill(engine);
-    Query query = select("SELECT id FROM t WHERE v = ? ORDER BY id");
+    fill_for_cursor(engine);
+    Query query = cursor_query("SELECT id FROM t WHERE v = ? ORDER BY id");
     query.parameters.positional = {text("abcd")};
     const auto cursor = expect_value(engine->open_cursor(query));
     query.parameters.positional[0] = text("????");
     CHECK(expect_value(cursor->next({.rows = kRows})).rows.size() == kRows);
     const auto refusal = [&](const char* sql) {
-      return engine->open_cursor(select(sql)).error().code;
+      return engine->open_cursor(cursor_query(sql)).error().code;
     };
     CHECK(refusal("DELETE FROM t") == ErrorCode::forbidden_sql);
     CHECK(refusal("BEGIN") == ErrorCode::forbidden_sql);
@@ -125,16 +129,18 @@ TEST_CASE("a cursor keeps its parameters, and refuses what a query refuses") {
 
 TEST_CASE("a piece ends at its deadline, when it has enough, or when it is interrupted") {
   for_every_engine([](TestDatabase& engine) {
-    fill(engine);
+    fill_for_cursor(engine);
     const auto now = std::chrono::steady_clock::now();
-    const auto cursor = expect_value(engine->open_cursor(select("SELECT id FROM t ORDER BY id")));
+    const auto cursor =
+        expect_value(engine->open_cursor(cursor_query("SELECT id FROM t ORDER BY id")));
     CHECK(expect_value(cursor->next({.enough = now})).rows.size() == 1);
     CHECK(expect_value(cursor->next({.enough = now})).rows[0][0] == integer(2));
     std::thread([&] { cursor->interrupt(); }).join();
     const Result<ResultChunk> interrupted = cursor->next({.rows = kRows});
     REQUIRE_FALSE(interrupted.has_value());
     CHECK(interrupted.error().code == ErrorCode::statement_timeout);
-    const auto late = expect_value(engine->open_cursor(select("SELECT id FROM t ORDER BY id")));
+    const auto late =
+        expect_value(engine->open_cursor(cursor_query("SELECT id FROM t ORDER BY id")));
     const Result<ResultChunk> timed_out = late->next({.rows = kRows, .deadline = now});
     REQUIRE_FALSE(timed_out.has_value());
     CHECK(timed_out.error().code == ErrorCode::statement_timeout);
@@ -144,17 +150,17 @@ TEST_CASE("a piece ends at its deadline, when it has enough, or when it is inter
 TEST_CASE("a cursor that was destroyed halfway is not in the way of a restore") {
   for_every_replicated_engine([](const std::string& name) {
     TestEngine engine(name);
-    fill(engine);
+    fill_for_cursor(engine);
     const auto copy = engine.directory() / "copy.db";
     expect_value(engine->snapshot(copy));
     {
-      const auto cursor = expect_value(engine->open_cursor(select("SELECT id FROM t")));
+      const auto cursor = expect_value(engine->open_cursor(cursor_query("SELECT id FROM t")));
       CHECK_FALSE(expect_value(cursor->next({.rows = 1})).last);
       engine.apply({"DELETE FROM t"});
     }
     engine.detach_follower();
     expect_ok(engine->restore(copy));
-    const auto cursor = expect_value(engine->open_cursor(select("SELECT id FROM t")));
+    const auto cursor = expect_value(engine->open_cursor(cursor_query("SELECT id FROM t")));
     CHECK(expect_value(cursor->next({.rows = 2 * kRows})).rows.size() == kRows);
   });
 }

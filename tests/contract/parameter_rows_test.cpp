@@ -4,7 +4,8 @@
 namespace quorate::testing {
 namespace {
 
-constexpr const char* kCreate = "CREATE TABLE t (id INTEGER PRIMARY KEY, v NOT NULL, u UNIQUE)";
+constexpr const char* kCreateForRows =
+    "CREATE TABLE t (id INTEGER PRIMARY KEY, v NOT NULL, u UNIQUE)";
 
 // For engines that want a type for each column.
 constexpr const char* kTyped =
@@ -30,7 +31,7 @@ StatementResult result_of(TestDatabase& engine, Statement statement) {
 TEST_CASE("a statement is run with each of its rows of parameters, and has one result") {
   for_every_replicated_engine([](const std::string& name) {
     TestEngine engine(name);
-    engine.apply({kCreate});
+    engine.apply({kCreateForRows});
     const StatementResult inserted = result_of(
         engine, with_rows("INSERT INTO t (v, u) VALUES (?, ?)",
                           {{text("a"), Null{}}, {Blob{"b"}, 1.5}, {integer(3), text("")}}));
@@ -57,7 +58,7 @@ TEST_CASE("many rows leave the same content as one run for each") {
   for_every_replicated_engine([](const std::string& name) {
     TestEngine together(name);
     TestEngine apart(name);
-    for (TestEngine* engine : {&together, &apart}) engine->apply({kCreate});
+    for (TestEngine* engine : {&together, &apart}) engine->apply({kCreateForRows});
     std::vector<Row> rows;
     std::vector<Statement> statements;
     for (std::int64_t i = 0; i < 3000; ++i) {
@@ -131,7 +132,7 @@ TEST_CASE("the limits of a transaction hold for all rows together") {
 
 TEST_CASE("sqlite: the time limit holds for all rows together") {
   TestEngine engine("sqlite");
-  engine.apply({kCreate});
+  engine.apply({kCreateForRows});
   std::vector<Row> rows;
   for (std::int64_t i = 0; i < 50'000; ++i) rows.push_back({integer(i)});
   const Transaction slow = transaction({with_rows("INSERT INTO t VALUES (?, 'a', NULL)", rows)});
@@ -141,7 +142,7 @@ TEST_CASE("sqlite: the time limit holds for all rows together") {
 
 TEST_CASE("sqlite: RETURNING gives the rows of all runs, one after the other") {
   TestEngine engine("sqlite");
-  engine.apply({kCreate});
+  engine.apply({kCreateForRows});
   const StatementResult result = result_of(
       engine,
       with_rows("INSERT INTO t (v) VALUES (?) RETURNING id, v", {{text("a")}, {text("b")}}));
@@ -152,7 +153,7 @@ TEST_CASE("sqlite: RETURNING gives the rows of all runs, one after the other") {
 
 TEST_CASE("sqlite: the functions of a transaction go on from row to row") {
   TestEngine engine("sqlite");
-  engine.apply({kCreate});
+  engine.apply({kCreateForRows});
   engine.apply({transaction({with_rows(
       "INSERT INTO t (v, u) VALUES (coalesce(last_insert_rowid(), 'none') || '!', random())",
       {{}, {}, {}})})});

@@ -25,3 +25,4 @@ add_test(NAME sim_replay COMMAND quorate-sim --twice --seeds 40)
 if(NOT QUORATE_SANITIZE)  # minutes of broken rules prove nothing about memory
   add_test(NAME sim_controls COMMAND quorate-sim --controls)
 endif()
+compile_by_directory(quorate-sim)

@@ -4,11 +4,6 @@
 #include "tests/sim/world.hpp"
 
 namespace quorate::sim {
-namespace {
-
-constexpr std::int64_t kSecond = 1'000'000;
-
-}  // namespace
 
 void World::expect_writes(const char* when) {
   const auto writes_succeed = [this, before = summary_.applied] {

@@ -7,8 +7,6 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000;
-
 std::string at(Index index) {
   return " at index " + std::to_string(index);
 }

@@ -7,14 +7,12 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000;
 constexpr std::int64_t kRegisters = 4;
 // One in this many writes has parameter rows.
 constexpr std::int64_t kOfOneWithRows = 4;
 // Maximum number of times that a write with a key is sent.
 constexpr int kMaxSent = 4;
 // How long keys are kept. The clocks jump by more.
-constexpr std::int64_t kDay = 86'400 * kSecond;
 
 Statement statement(std::string sql, std::vector<Value> parameters = {}) {
   return {.sql = std::move(sql), .parameters = {.positional = std::move(parameters), .named = {}}};

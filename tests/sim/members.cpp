@@ -6,7 +6,6 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000;
 // How long the network and a pause may delay a request.
 constexpr std::int64_t kSlowestRequestUs = 4 * kSecond;
 

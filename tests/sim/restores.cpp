@@ -9,7 +9,6 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000;
 constexpr int kMaxTries = 10;
 constexpr const char* kMarker = "marker";
 

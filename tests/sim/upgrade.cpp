@@ -7,7 +7,6 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000;
 constexpr const char* kTable = "former";
 
 void fill_with_rows(const std::shared_ptr<MemoryDisk>& disk) {

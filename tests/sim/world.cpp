@@ -9,8 +9,6 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000;
-
 // No entry is ever stale, and a wrong row does not change the digest.
 void check_fit(const NodeId& id, const std::string& complaint) {
   if (complaint.contains("made for other content"))

@@ -24,6 +24,10 @@
 
 namespace quorate::sim {
 
+// In microseconds.
+inline constexpr std::int64_t kSecond = 1'000'000;
+inline constexpr std::int64_t kDay = 86'400 * kSecond;
+
 // A guarantee that did not hold.
 struct Violation : std::runtime_error {
   using std::runtime_error::runtime_error;

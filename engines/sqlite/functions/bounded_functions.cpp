@@ -300,10 +300,10 @@ void match(sqlite3_context* call, int count, Arguments arguments) {
   sqlite3_result_int(call, matches ? 1 : 0);
 }
 
-using Function = void (*)(sqlite3_context*, int, Arguments);
+using BoundedFunction = void (*)(sqlite3_context*, int, Arguments);
 
 void install(sqlite3* database, RequestGuard& guard, const char* name, int arguments,
-             Function function, int flags = 0) {
+             BoundedFunction function, int flags = 0) {
   flags |= SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
   const int code = sqlite3_create_function_v2(database, name, arguments, flags, &guard, function,
                                               nullptr, nullptr, nullptr);

@@ -253,7 +253,7 @@ int Snippet::write_tokens(std::string_view open, std::string_view close, std::st
   return SQLITE_OK;
 }
 
-std::string_view text_of(sqlite3_value* value) {
+std::string_view text_before_zero(sqlite3_value* value) {
   const auto* text = reinterpret_cast<const char*>(sqlite3_value_text(value));
   return text == nullptr ? "" : text;
 }
@@ -272,7 +272,8 @@ void bounded_snippet(const Fts5ExtensionApi* api, Fts5Context* row, sqlite3_cont
   std::string out;
   int code = snippet.choose(sqlite3_value_int(arguments[0]));
   if (code == SQLITE_OK)
-    code = snippet.write(text_of(arguments[1]), text_of(arguments[2]), text_of(arguments[3]), out);
+    code = snippet.write(text_before_zero(arguments[1]), text_before_zero(arguments[2]),
+                         text_before_zero(arguments[3]), out);
   if (code != SQLITE_OK) return sqlite3_result_error_code(call, code);
   if (snippet.is_null()) return;
   sqlite3_result_text64(call, out.data(), out.size(), SQLITE_TRANSIENT, SQLITE_UTF8);

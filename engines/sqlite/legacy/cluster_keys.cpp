@@ -7,7 +7,7 @@ namespace quorate {
 namespace {
 
 // The SQL comments are for people who look at the schema.
-constexpr const char* kCreate = R"(CREATE TABLE IF NOT EXISTS _cluster_keys (
+constexpr const char* kCreateKeys = R"(CREATE TABLE IF NOT EXISTS _cluster_keys (
   key TEXT PRIMARY KEY,         -- an Idempotency-Key
   expires_us INTEGER NOT NULL,  -- by _cluster_meta.elapsed_us
   outcome BLOB NOT NULL         -- what whoever sends the key again is answered
@@ -17,7 +17,7 @@ CREATE INDEX IF NOT EXISTS _cluster_keys_expiry ON _cluster_keys (expires_us))";
 constexpr std::size_t kRemovedAtLeast = 16;
 
 SQLite::Database& created(SQLite::Database& database) {
-  database.exec(kCreate);
+  database.exec(kCreateKeys);
   return database;
 }
 

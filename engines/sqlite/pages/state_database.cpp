@@ -13,7 +13,7 @@ namespace quorate {
 namespace {
 
 // The SQL comments are for people who look at the schema.
-constexpr const char* kCreate = R"(
+constexpr const char* kCreateState = R"(
 CREATE TABLE state (            -- there is one row
   id INTEGER NOT NULL,          -- _cluster_meta.state_id of the database
   applied_index INTEGER NOT NULL,
@@ -108,7 +108,7 @@ Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint6
   SQLite::Database database = open_own_database(file, true);
   const std::string format = std::to_string(kFileFormat);
   database.exec("PRAGMA journal_mode = OFF; BEGIN");
-  database.exec(kCreate);
+  database.exec(kCreateState);
   database.exec("PRAGMA user_version = " + format + "; PRAGMA application_id = " + format);
   database.exec("INSERT INTO state VALUES (" + std::to_string(as_signed(id)) + ", 0, '', x'', 0)");
   database.exec("COMMIT");

@@ -41,7 +41,8 @@ TableDescription::Kind kind_of(const std::string& type) {
 }
 
 // "hidden" is 1 for hidden columns of virtual tables, and 2 or 3 for generated columns.
-std::vector<ColumnDescription> columns_of(SQLite::Database& database, const std::string& table) {
+std::vector<ColumnDescription> describe_columns(SQLite::Database& database,
+                                                const std::string& table) {
   SQLite::Statement info = pragma(database, "table_xinfo", table);
   std::vector<ColumnDescription> columns;
   while (info.executeStep()) {
@@ -71,7 +72,7 @@ bool has_triggers(SQLite::Database& database, const std::string& table) {
 // one.
 std::string only_key_of(SQLite::Database& database, const std::string& table) {
   std::string key;
-  for (const ColumnDescription& column : columns_of(database, table)) {
+  for (const ColumnDescription& column : describe_columns(database, table)) {
     if (column.key_position == 0) continue;
     if (!key.empty()) return {};
     key = column.name;
@@ -118,7 +119,7 @@ std::vector<ColumnDescription> columns_if_usable(SQLite::Database& database,
       guard, {.deadline = deadline, .memory_bytes = kMaxBytes, .last_bytes = kMaxBytes / 16});
   try {
     const RequestGuard::Scope counted(guard);
-    return columns_of(database, name);
+    return describe_columns(database, name);
   } catch (const SQLite::Exception& exception) {
     if (guard.refusal() && guard.refusal()->code != ErrorCode::limit_exceeded)
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
@@ -164,7 +165,7 @@ std::vector<TableDescription> describe_tables(SQLite::Database& database, const 
                                              .kind = kind_of(listed.type),
                                              .without_rowid = listed.without_rowid});
     const bool is_table = each.kind == TableDescription::Kind::table;
-    each.columns = is_table ? columns_of(database, each.name)
+    each.columns = is_table ? describe_columns(database, each.name)
                             : columns_if_usable(database, each.name, deadline);
     if (is_table) add_references(database, each);
     each.row_id = row_id_of(database, each);

@@ -7,7 +7,7 @@ namespace quorate::testing {
 namespace {
 
 // Runs each text as its own transaction.
-void run(const std::vector<std::string>& sql) {
+void run_full_text(const std::vector<std::string>& sql) {
   TestEngine engine("sqlite");
   for (const std::string& each : sql) {
     INFO(each);
@@ -20,16 +20,17 @@ TEST_CASE("sqlite: FTS4 merges by itself while it commits") {
   const std::string words =
       "WITH RECURSIVE c(i) AS (VALUES(1) UNION ALL SELECT i + 1 FROM c WHERE i < 3000) INSERT INTO "
       "f SELECT 'word' || i || ' ' || hex(randomblob(300)) FROM c";
-  run({"CREATE VIRTUAL TABLE f USING fts4(t)", "INSERT INTO f (f) VALUES ('automerge=2')", words,
-       words, words, words, "INSERT INTO f (f) VALUES ('optimize')"});
+  run_full_text({"CREATE VIRTUAL TABLE f USING fts4(t)", "INSERT INTO f (f) VALUES ('automerge=2')",
+                 words, words, words, words, "INSERT INTO f (f) VALUES ('optimize')"});
 }
 
 TEST_CASE("sqlite: a full-text table makes another table for itself when it is told to merge") {
-  run({"CREATE VIRTUAL TABLE f USING fts3(t)", "INSERT INTO f VALUES ('one')",
-       "ALTER TABLE f RENAME TO g", "INSERT INTO g (g) VALUES ('automerge=2')",
-       "INSERT INTO g VALUES ('two')", "DROP TABLE g"});
-  run({"CREATE VIRTUAL TABLE f USING fts3(t)", "INSERT INTO f (f) VALUES ('automerge=2')",
-       "ALTER TABLE f RENAME TO g", "INSERT INTO g (g) VALUES ('automerge=8')", "DROP TABLE g"});
+  run_full_text({"CREATE VIRTUAL TABLE f USING fts3(t)", "INSERT INTO f VALUES ('one')",
+                 "ALTER TABLE f RENAME TO g", "INSERT INTO g (g) VALUES ('automerge=2')",
+                 "INSERT INTO g VALUES ('two')", "DROP TABLE g"});
+  run_full_text({"CREATE VIRTUAL TABLE f USING fts3(t)", "INSERT INTO f (f) VALUES ('automerge=2')",
+                 "ALTER TABLE f RENAME TO g", "INSERT INTO g (g) VALUES ('automerge=8')",
+                 "DROP TABLE g"});
 }
 
 TEST_CASE("sqlite: a full-text table that cannot commit after a savepoint was undone") {
@@ -62,10 +63,11 @@ TEST_CASE("sqlite: a full-text table that looks for what a failed transaction ha
 }
 
 TEST_CASE("sqlite: R-Tree, full-text tables of other tables' content, and their commands") {
-  run({"CREATE VIRTUAL TABLE r USING rtree(id, x0, x1, +name)",
-       "INSERT INTO r VALUES (1, 0, 1, 'a'), (2, 5, 6, 'b')", "UPDATE r SET x1 = 9 WHERE id = 1",
-       "DELETE FROM r WHERE id = 2"});
-  run({"CREATE TABLE d (id INTEGER PRIMARY KEY, t)",
+  run_full_text({"CREATE VIRTUAL TABLE r USING rtree(id, x0, x1, +name)",
+                 "INSERT INTO r VALUES (1, 0, 1, 'a'), (2, 5, 6, 'b')",
+                 "UPDATE r SET x1 = 9 WHERE id = 1", "DELETE FROM r WHERE id = 2"});
+  run_full_text(
+      {"CREATE TABLE d (id INTEGER PRIMARY KEY, t)",
        "CREATE VIRTUAL TABLE f USING fts5(t, content=d, content_rowid=id)",
        "CREATE TRIGGER i AFTER INSERT ON d BEGIN INSERT INTO f (rowid, t) VALUES (new.id, new.t); "
        "END",

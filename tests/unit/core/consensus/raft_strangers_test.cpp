@@ -8,7 +8,7 @@
 namespace quorate {
 namespace {
 
-constexpr TimeUs kTimeout = 600'000;
+constexpr TimeUs kStrangerTimeout = 600'000;
 
 TEST_CASE("a stranger takes nobody into another term") {
   // Returns b's term after this message, which arrives while b hears from its leader a, or long
@@ -18,7 +18,7 @@ TEST_CASE("a stranger takes nobody into another term") {
     Participant b({.id = "b", .broken = broken}, log_with({"a", "b", "c"}));
     b.step(Tick{.now = 1, .random = 1});
     b.step(Received{{.from = "a", .to = "b", .body = AppendRequest{.term = 1}}});
-    b.step(Tick{.now = is_led ? 2 : 5 * kTimeout + 2, .random = 1});
+    b.step(Tick{.now = is_led ? 2 : 5 * kStrangerTimeout + 2, .random = 1});
     b.step(Received{{.from = from, .to = "b", .body = body, .instance = instance}});
     return b.raft.term();
   };

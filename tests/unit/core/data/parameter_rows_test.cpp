@@ -20,7 +20,7 @@ const std::vector<Value> kValues{Null{},
                                  Blob{},
                                  Blob{"\xFF"}};
 
-ParameterRows sample() {
+ParameterRows sample_rows() {
   ParameterRowsWriter writer;
   for (int row = 0; row < 3; ++row) {
     for (const Value& value : kValues) writer.put(value);
@@ -30,7 +30,7 @@ ParameterRows sample() {
 }
 
 TEST_CASE("rows of parameters come back as they were written") {
-  const ParameterRows rows = sample();
+  const ParameterRows rows = sample_rows();
   CHECK(rows.count() == 3);
   ParameterRowsReader reader(rows);
   for (int row = 0; row < 3; ++row) {
@@ -41,7 +41,7 @@ TEST_CASE("rows of parameters come back as they were written") {
 }
 
 TEST_CASE("rows of parameters are parsed only from what they are") {
-  const ParameterRows rows = sample();
+  const ParameterRows rows = sample_rows();
   const std::string bytes(rows.bytes());
   const std::size_t width = kValues.size();
   const auto parsed = ParameterRows::parse(3, width, {}, bytes);

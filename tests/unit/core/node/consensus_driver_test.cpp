@@ -64,7 +64,7 @@ struct StartedFollower {
                          around.load().value()};
 };
 
-Entry entry(Index index) {
+Entry entry_at(Index index) {
   return {.index = index, .term = 1, .payload = nothing()};
 }
 
@@ -73,7 +73,7 @@ Entry entry(Index index) {
 TEST_CASE_FIXTURE(
     StartedFollower,
     "what is decided is delivered before the next entries are waited for on the disk") {
-  driver.receive("a", 0, AppendRequest{.term = 1, .entries = {entry(1)}});
+  driver.receive("a", 0, AppendRequest{.term = 1, .entries = {entry_at(1)}});
   executor.run();
   CHECK(around.deeds == std::vector<std::string>{"write 1", "answer"});
   around.deeds.clear();
@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(
   driver.receive(
       "a", 0,
       AppendRequest{
-          .term = 1, .previous = {.index = 1, .term = 1}, .entries = {entry(2)}, .commit = 2});
+          .term = 1, .previous = {.index = 1, .term = 1}, .entries = {entry_at(2)}, .commit = 2});
   executor.run();
   CHECK(around.deeds == std::vector<std::string>{"deliver 1", "write 2", "answer", "deliver 2"});
 }
@@ -94,9 +94,10 @@ TEST_CASE_FIXTURE(StartedFollower,
     executor.run();
     return around.last_reply;
   };
-  Entry large = entry(3);
+  Entry large = entry_at(3);
   large.payload = std::make_shared<const std::string>(2'000, 'x');
-  CHECK(reply_to({.term = 1, .entries = {entry(1), entry(2), large, entry(4)}}).match == 2);
+  CHECK(reply_to({.term = 1, .entries = {entry_at(1), entry_at(2), large, entry_at(4)}}).match ==
+        2);
   const AppendRequest heartbeat{.term = 1, .previous = {.index = 4, .term = 1}, .commit = 2};
   CHECK(reply_to(heartbeat).success);
   CHECK(driver.view().commit == 2);

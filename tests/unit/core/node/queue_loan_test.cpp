@@ -5,7 +5,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::int64_t kSecond = 1'000'000;
+constexpr std::int64_t kSecondUs = 1'000'000;
 
 Transaction request_of(std::uint64_t seed, bool is_commit) {
   Transaction transaction;
@@ -25,13 +25,13 @@ std::int64_t longest_loan(const SharedValue<Rights>& rights) {
   QueueLoan loan;
   std::int64_t longest = 0;
   std::int64_t begin = 0;
-  for (std::int64_t now = 0; now < 10 * kSecond; now += 1000) {
+  for (std::int64_t now = 0; now < 10 * kSecondUs; now += 1000) {
     loan.note(request_of(1, true), kConflict, now);
     if (!loan.is_lent(now)) begin = now;
     Transaction transaction = request_of(static_cast<std::uint64_t>(begin + 2), false);
     transaction.rights = rights;
     loan.note(transaction, kDone, now);
-    if (loan.is_lent(now) && now > 5 * kSecond) longest = std::max(longest, now - begin);
+    if (loan.is_lent(now) && now > 5 * kSecondUs) longest = std::max(longest, now - begin);
   }
   return longest;
 }

@@ -9,8 +9,8 @@ namespace quorate {
 namespace {
 
 // Node b, without content, beside others.
-struct Follower : NodeFixture {
-  explicit Follower(const std::vector<NodeId>& others) {
+struct RepairedFollower : NodeFixture {
+  explicit RepairedFollower(const std::vector<NodeId>& others) {
     for (const NodeId& id : others) membership.put({.id = id});
     membership.put({.id = "b", .instance = log->load()->instance});
     REQUIRE(log->install({}, membership));
@@ -25,7 +25,7 @@ struct Follower : NodeFixture {
 };
 
 TEST_CASE("a node that is repaired asks for a snapshot with all that was decided when it failed") {
-  Follower around({"a"});
+  RepairedFollower around({"a"});
   std::vector<Entry> entries;
   for (Index index = 1; index <= 5; ++index)
     entries.push_back(
@@ -54,7 +54,7 @@ TEST_CASE("a node that is repaired asks for a snapshot with all that was decided
 // Only the leader keeps its log from the snapshot that it sends on. While clients write, every one
 // that a former leader makes is too old before it is sent.
 TEST_CASE("a node that has waited in vain for a former leader's snapshot asks the new one") {
-  Follower around({"a", "c"});
+  RepairedFollower around({"a", "c"});
   auto node = DbNode::open(around.options("b", std::move(around.log), std::move(around.engine)));
   REQUIRE(node.has_value());
   (*node)->start();
@@ -81,7 +81,7 @@ TEST_CASE("a node that has waited in vain for a former leader's snapshot asks th
 
 // A node under repair continues in its own log, so it does not matter to it what the sender keeps.
 TEST_CASE("a follower sends the snapshot that it has begun to send, although its log goes on") {
-  Follower around({"a", "c"});
+  RepairedFollower around({"a", "c"});
   DbNode::Options options = around.options("b", std::move(around.log), std::move(around.engine));
   options.limits.flush_entries = 1;
   auto node = DbNode::open(std::move(options));

@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::chrono::seconds kTimeout{20};
+constexpr std::chrono::seconds kPoolTimeout{20};
 
 TEST_CASE("tasks that do not end leave the pool its threads") {
   GrowingPool pool({.name = "pool", .threads = 2});
@@ -29,7 +29,7 @@ TEST_CASE("tasks that do not end leave the pool its threads") {
   std::promise<int> done;
   pool.post([&] { done.set_value(ended); });
   std::future<int> result = done.get_future();
-  const bool is_done = result.wait_for(kTimeout) == std::future_status::ready;
+  const bool is_done = result.wait_for(kPoolTimeout) == std::future_status::ready;
   CHECK(is_done);
   if (is_done) CHECK(result.get() == 0);
   release.set_value();
@@ -50,7 +50,7 @@ TEST_CASE("a task does not wait for one that was posted right before it to an id
     std::this_thread::sleep_for(std::chrono::microseconds(100));
     pool.post([released] { released.wait(); });
     pool.post([&] { done.set_value(); });
-    const bool is_done = done.get_future().wait_for(kTimeout) == std::future_status::ready;
+    const bool is_done = done.get_future().wait_for(kPoolTimeout) == std::future_status::ready;
     release.set_value();
     pool.stop();
     REQUIRE(is_done);
@@ -71,7 +71,7 @@ TEST_CASE("when too many tasks take long, those that have run for longest are as
   std::promise<int> done;
   pool.post([&] { done.set_value(ended); });
   std::future<int> result = done.get_future();
-  const bool is_done = result.wait_for(kTimeout) == std::future_status::ready;
+  const bool is_done = result.wait_for(kPoolTimeout) == std::future_status::ready;
   CHECK(is_done);
   if (is_done) CHECK(result.get() < 200);
   is_over = true;
@@ -87,12 +87,12 @@ TEST_CASE("the pool runs each task once, drops what waits when it stops, and kno
       if (++runs == 1'000) all.set_value();
     });
   }
-  REQUIRE(all.get_future().wait_for(kTimeout) == std::future_status::ready);
+  REQUIRE(all.get_future().wait_for(kPoolTimeout) == std::future_status::ready);
   std::promise<std::int64_t> timer;
   const std::int64_t when = pool.now_us() + 30'000;
   pool.post_at(when, [&] { timer.set_value(pool.now_us()); });
   std::future<std::int64_t> fired = timer.get_future();
-  REQUIRE(fired.wait_for(kTimeout) == std::future_status::ready);
+  REQUIRE(fired.wait_for(kPoolTimeout) == std::future_status::ready);
   CHECK(fired.get() >= when);
   pool.stop();
   pool.post([&] { ++runs; });

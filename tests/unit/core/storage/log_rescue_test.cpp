@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Entry entry(Index index, Term term = 1) {
+Entry entry_at(Index index, Term term = 1) {
   return {.index = index,
           .term = term,
           .kind = EntryKind::batch,
@@ -25,7 +25,7 @@ void write_log(const fs::path& directory) {
   auto log = FileLogStore::open(directory).value();
   REQUIRE(log->set_identity({.cluster_id = "c", .node = "n1"}));
   for (Index index = 1; index <= 10; ++index)
-    REQUIRE(log->write({.hard_state = {}, .truncate_from = {}, .append = {entry(index)}}));
+    REQUIRE(log->write({.hard_state = {}, .truncate_from = {}, .append = {entry_at(index)}}));
 }
 
 void damage_entry(const fs::path& directory, Index index) {
@@ -99,7 +99,7 @@ TEST_CASE("entries that were replaced are not among the rescued") {
   write_log(directory.path);
   {
     auto log = FileLogStore::open(directory.path).value();
-    REQUIRE(log->write({.hard_state = {}, .truncate_from = 9, .append = {entry(9, 2)}}));
+    REQUIRE(log->write({.hard_state = {}, .truncate_from = 9, .append = {entry_at(9, 2)}}));
   }
   const auto log = rescue_log(directory.path, 7);
   REQUIRE(log);

@@ -7,7 +7,7 @@
 namespace quorate {
 namespace {
 
-KeptOutcome sample() {
+KeptOutcome sample_outcome() {
   const StatementResult insert{.rows_affected = 2,
                                .last_insert_id = std::numeric_limits<std::int64_t>::min()};
   const StatementResult select{
@@ -23,7 +23,7 @@ KeptOutcome sample() {
 }
 
 TEST_CASE("a kept outcome comes back as it went, without the nodes") {
-  KeptOutcome outcome = sample();
+  KeptOutcome outcome = sample_outcome();
   outcome.receipt.nodes = WriteNodes{.committed = {"n1"}};
   const auto decoded = decode_kept_outcome(encode(outcome));
   REQUIRE(decoded.has_value());
@@ -37,7 +37,7 @@ TEST_CASE("a kept outcome comes back as it went, without the nodes") {
 }
 
 TEST_CASE("no shortened outcome does more than fail") {
-  const std::string bytes = encode(sample());
+  const std::string bytes = encode(sample_outcome());
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     const auto decoded = decode_kept_outcome(std::string_view(bytes).substr(0, size));
     REQUIRE_FALSE(decoded.has_value());
