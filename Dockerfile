@@ -3,6 +3,7 @@ ARG DEBIAN=trixie
 FROM debian:${DEBIAN}-slim AS build
 WORKDIR /src
 COPY dev ./
+COPY tools/packages.sh tools/
 RUN ./dev setup build && rm -rf /var/lib/apt/lists/*
 COPY . .
 RUN ./dev package

@@ -1,0 +1,57 @@
+# shellcheck shell=bash
+# Measures speed, failover and catching up.
+source tools/test.sh
+
+readonly PLOT_PACKAGES=(python3 python3-venv)
+readonly CPU_PACKAGES=(valgrind)
+
+command_bench() {
+  local commit report log status=0
+  case ${1:-} in
+    curves) set -- --curves "${@:2}" ;;
+    compare) set -- --compare "${@:2}" ;;
+    stream)
+      install_packages "${TEST_PACKAGES[@]}"
+      install_postgres
+      build release quorate
+      exec /usr/bin/python3 -m tests.bench.stream "${@:2}"
+      ;;
+    large)
+      install_packages "${TEST_PACKAGES[@]}"
+      build release quorate
+      exec /usr/bin/python3 -m tests.bench.large "${@:2}"
+      ;;
+    pgbench)
+      install_postgres
+      build release quorate quorate-bench
+      start_postgres
+      /usr/bin/python3 -m tests.bench.pgbench "${@:2}"
+      return
+      ;;
+    cpu)
+      install_packages "${CPU_PACKAGES[@]}"
+      set -- --cpu "${@:2}"
+      ;;
+  esac
+  install_packages "${PLOT_PACKAGES[@]}"
+  install_tool matplotlib "$MATPLOTLIB" get_matplotlib
+  commit=$(git describe --always --dirty 2>/dev/null || echo unknown)
+  build release quorate quorate-bench
+  log=$(log_file bench)
+  build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" "$@" | tee "$log" || status=$?
+  report=$(sed -n 's/^Written to //p' "$log")
+  [[ -z $report ]] || build/tools/matplotlib/bin/python -m tests.bench.plot "$report"
+  return "$status"
+}
+
+command_failover() {
+  install_packages "${CHAOS_PACKAGES[@]}"
+  build release quorate
+  exec /usr/bin/python3 -m tests.chaos.failover "$@"
+}
+
+command_catchup() {
+  install_packages "${TEST_PACKAGES[@]}"
+  build release quorate quorate-bench
+  exec /usr/bin/python3 -m tests.bench.catch_up "$@"
+}

@@ -1,0 +1,55 @@
+# shellcheck shell=bash
+# Builds the server, and what is made from it: the package, the image and the reference pages.
+source tools/test_tools.sh
+
+readonly PACKAGE_PACKAGES=(dpkg-dev file)
+
+# build PRESET TARGET...
+build() {
+  local preset=$1
+  shift
+  install_packages "${BUILD_PACKAGES[@]}"
+  tools/sqlite_source.sh "build/$preset/sqlite"
+  # Ninja configures again by itself when a CMakeLists.txt changes, but does not know of the presets.
+  if [[ ! build/$preset/build.ninja -nt CMakePresets.json ]]; then
+    cmake --preset "$preset" >"$(log_file configure)" || { tail -n 40 "$(log_file configure)" >&2; die "cmake failed"; }
+  fi
+  cmake --build --preset "$preset" -j "$(nproc)" --target "$@"
+}
+
+command_build() { build release quorate; }
+
+command_run() {
+  build release quorate
+  exec build/release/quorate serve "$@"
+}
+
+command_demo() {
+  build release quorate
+  exec build/release/quorate demo "$@"
+}
+
+# Leaves one package in build/packages.
+command_package() {
+  install_packages "${PACKAGE_PACKAGES[@]}"
+  build release package_files
+  rm -rf build/packages
+  (cd build/release && cpack -B ../packages) >"$(log_file package)" 2>&1 || { tail -n 40 "$(log_file package)" >&2; die "cpack failed"; }
+  rm -r build/packages/_CPack_Packages
+  ls build/packages/*.deb
+  if [[ ${1:-} == --test ]]; then
+    install_packages debootstrap iproute2
+    tests/packages/installed.sh build/packages/*.deb
+  fi
+}
+
+command_image() {
+  install_packages buildah debootstrap curl git
+  exec tests/packages/image.sh "$@"
+}
+
+command_docs() {
+  install_packages "${TEST_PACKAGES[@]}"
+  build release quorate
+  exec /usr/bin/python3 -m tools.references build/release/quorate
+}

@@ -1,0 +1,86 @@
+# shellcheck shell=bash
+# The tests that have a command of their own: simulation, faults, fuzzers, earlier releases and
+# generated clients.
+source tools/test.sh
+
+readonly CSHARP_PACKAGES=(
+  mono-mcs libnewtonsoft-json5.0-cil libmono-system-componentmodel-dataannotations4.0-cil libmono-system-net-http4.0-cil
+  libmono-system-runtime-serialization4.0-cil libmono-system-web4.0-cil
+)
+
+command_sim() {
+  build release quorate-sim
+  exec build/release/tests/sim/quorate-sim "$@"
+}
+
+command_chaos() {
+  install_packages "${CHAOS_PACKAGES[@]}"
+  build release quorate
+  exec /usr/bin/python3 -m tests.chaos "$@"
+}
+
+command_chaos_postgres() {
+  install_packages "${CHAOS_PACKAGES[@]}"
+  install_patroni
+  build release quorate
+  exec /usr/bin/python3 -m tests.chaos.postgres "$@"
+}
+
+command_chaos_interactive() {
+  install_packages "${CHAOS_PACKAGES[@]}"
+  build release quorate
+  exec /usr/bin/python3 tests/cluster/interactive.py "$@"
+}
+
+command_soak() {
+  install_packages "${TEST_PACKAGES[@]}"
+  build release quorate
+  exec /usr/bin/python3 tests/cluster/soak.py "$@"
+}
+
+command_fuzz() {
+  install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"
+  build fuzz tests/fuzz/all
+  exec ctest --test-dir build/fuzz/tests/fuzz --output-on-failure
+}
+
+command_fuzz_sql() {
+  install_packages "${TEST_PACKAGES[@]}"
+  build release quorate sqlite_shared
+  exec /usr/bin/python3 -m tests.fuzz_sql "$@"
+}
+
+command_fuzz_api() {
+  install_packages "${TEST_PACKAGES[@]}"
+  install_for_group openapi
+  build release quorate
+  exec /usr/bin/python3 -m tests.openapi.fuzz "$@"
+}
+
+command_released() {
+  setup
+  build release quorate
+  [[ ${1:-} == 2aa78ee ]] || { install_for_group api; start_postgres; }
+  /usr/bin/python3 -m tools.released "$@"
+}
+
+# upgrades REF: with the release that this commit or tag stands for.
+command_upgrades() {
+  local former=build/former
+  (($#)) || die "name the commit or tag of the earlier release"
+  install_packages "${BUILD_PACKAGES[@]}" "${TEST_PACKAGES[@]}"
+  build release quorate
+  rm -rf "$former"
+  git clone -q . "$former"
+  git -C "$former" checkout -q "$1"
+  "$former/dev" build
+  QUORATE_PREVIOUS="$PWD/$former/build/release/quorate" \
+    /usr/bin/python3 -m pytest -q -s -p no:cacheprovider tests/cluster/test_previous_release.py
+}
+
+command_generators() {
+  install_packages "${TEST_PACKAGES[@]}" "${CSHARP_PACKAGES[@]}"
+  install_for_group sdk
+  build release quorate
+  exec /usr/bin/python3 tests/sdk/generators.py "$@"
+}

@@ -1,0 +1,141 @@
+# shellcheck shell=bash
+# Builds and runs the groups of tests, and counts their results.
+source tools/build.sh
+
+readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
+readonly TEST_GROUPS=(unit contract sim cluster api released openapi sdk chaos packages fuzz_sql bench tools)
+readonly CPP_GROUPS=(unit contract sim cluster)
+readonly PATIENT_GROUPS=(cluster api released chaos packages)  # they wait for processes and timeouts more than they compute
+readonly GROUP_TIMEOUT_S=1800
+readonly SANITIZER_SIM_SEEDS=200  # the sanitizers make each seed about ten times slower
+
+has_cpp_tests() { [[ -f tests/$1/CMakeLists.txt ]]; }
+has_python_tests() { compgen -G "tests/$1/test_*.py" >/dev/null; }
+
+# Sums up the output of `ctest -V` as "passed failed". A test that prints doctest's summary counts with its cases, and
+# as one more failure if it ended badly although all its cases passed; any other test counts as one.
+count_ctest() {
+  sed 's/\x1b\[[0-9;]*m//g' "$1" | awk '
+    /^[0-9]+: \[doctest\] test cases:/ { split($0, part, "|"); number = $1; cases[number] = 1
+      split(part[2], p, " "); split(part[3], f, " "); passed += p[1]; failed += f[1]; bad[number] += f[1] }
+    /^ *[0-9]+\/[0-9]+ Test +#[0-9]+:/ { match($0, /#[0-9]+:/); number = substr($0, RSTART + 1, RLENGTH - 1)
+      if ($0 ~ / Passed +[0-9.]+ sec/) { if (!cases[number]) passed++ }
+      else if ($0 ~ /\*\*\*/ && !bad[number]) failed++ }
+    END { print passed + 0, failed + 0 }'
+}
+
+# Sums up pytest the same way: an error while collecting or setting up is a failure.
+count_pytest() {
+  tail -n 1 "$1" | awk '{ for (i = 2; i <= NF; i++) {
+      if ($i ~ /^passed/) passed += $(i - 1)
+      if ($i ~ /^(failed|error)/) failed += $(i - 1) } }
+    END { print passed + 0, failed + 0 }'
+}
+
+# run_group PRESET GROUP: runs one built group and prints its line, below what failed.
+run_group() {
+  local preset=$1 group=$2 passed=0 failed=0 p f status started=$SECONDS log
+  log=$(log_file "$preset-$group")
+  if has_cpp_tests "$group"; then
+    status=0
+    ctest --test-dir "build/$preset/tests/$group" -V --timeout "$GROUP_TIMEOUT_S" --no-tests=ignore \
+      >"$log" 2>&1 || status=$?
+    read -r p f < <(count_ctest "$log")
+    ((passed += p, failed += f == 0 && status != 0 ? 1 : f)) || true
+    ((status == 0 && f == 0)) || show_failures "$log"
+  fi
+  if [[ $preset == release ]] && has_python_tests "$group"; then
+    status=0
+    timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider "tests/$group" \
+      >"$log.pytest" 2>&1 || status=$?
+    read -r p f < <(count_pytest "$log.pytest")
+    ((passed += p, failed += f == 0 && status != 0 && status != 5 ? 1 : f)) || true
+    ((status == 0 || status == 5)) || tail -n 200 "$log.pytest"
+  fi
+  printf '%-9s %d passed, %d failed in %d s\n' "$group" "$passed" "$failed" $((SECONDS - started))
+}
+
+# run_groups PRESET GROUP...: one after the other.
+run_groups() {
+  local preset=$1 group
+  shift
+  for group in "$@"; do
+    # All at once, for another group may print at the same time.
+    run_group "$preset" "$group" >"$(log_file "$preset-$group.result")"
+    cat "$(log_file "$preset-$group.result")"
+  done
+}
+
+# The parts of a ctest log that tell what went wrong.
+show_failures() {
+  echo "--- from $1"
+  grep -vE '^[0-9]+: *$|^(test [0-9]+|UpdateCTest|Constructing|Done|Checking)' "$1" | grep -vE ' Passed +[0-9.]+ sec' |
+    tail -n 200
+}
+
+# Starts a server of PostgreSQL for the tests, which find it by QUORATE_TEST_POSTGRES. It ends with this script.
+start_postgres() {
+  local programs folder as_owner=()
+  programs=$(dirname "$(find /usr/lib/postgresql -name initdb | sort -V | tail -n 1)")
+  folder=$(mktemp -d /tmp/quorate-postgres-XXXXXX)
+  if ((EUID == 0)); then  # as which it does not run
+    chown postgres "$folder"
+    as_owner=(runuser -u postgres --)
+  fi
+  "${as_owner[@]}" "$programs/initdb" -D "$folder/data" -A trust -U postgres -E UTF8 --locale=C --no-sync >/dev/null
+  "${as_owner[@]}" "$programs/pg_ctl" -D "$folder/data" -l "$folder/log" -w start \
+    -o "-k $folder -c listen_addresses= -c max_connections=200" >/dev/null || { cat "$folder/log" >&2; die "PostgreSQL does not start"; }
+  # shellcheck disable=SC2064  # the values of now
+  trap "${as_owner[*]} '$programs/pg_ctl' -D '$folder/data' -m immediate stop >/dev/null; rm -rf '$folder'" EXIT
+  export QUORATE_TEST_POSTGRES="postgresql://postgres@${folder//\//%2F}/postgres"
+}
+
+# run_tests PRESET GROUP...: groups that compute run beside those that wait, and give way to them.
+run_tests() {
+  local preset=$1 group targets=() patient=() computing=() results=() passed failed
+  shift
+  for group in "$@"; do
+    [[ " ${TEST_GROUPS[*]} " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
+    if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
+    if has_python_tests "$group"; then targets+=(quorate); fi
+    if [[ " ${PATIENT_GROUPS[*]} " == *" $group "* ]]; then patient+=("$group"); else computing+=("$group"); fi
+    results+=("$(log_file "$preset-$group.result")")
+  done
+  for group in "$@"; do install_for_group "$group"; done
+  build "$preset" "${targets[@]}"
+  export QUORATE_BINARY="$PWD/build/$preset/quorate"
+  rm -f "${results[@]}"
+  [[ " $* " != *" contract "* && " $* " != *" api "* ]] || start_postgres
+  (
+    renice -n 19 "$BASHPID" >/dev/null
+    run_groups "$preset" "${computing[@]}"
+  ) &
+  local beside=$!  # which any <(...) changes
+  run_groups "$preset" "${patient[@]}"
+  wait "$beside"
+  read -r passed failed < <(awk '/ passed, [0-9]+ failed in / { passed += $2; failed += $4 } END { print passed, failed }' \
+    "${results[@]}")
+  echo "$passed passed, $failed failed"
+  ((failed == 0 && passed > 0))
+}
+
+# sanitize PRESET [GROUP...]
+sanitize() {
+  local preset=$1
+  shift
+  (($#)) || set -- "${CPP_GROUPS[@]}"
+  install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"
+  export QUORATE_SIM_SEEDS=${QUORATE_SIM_SEEDS:-$SANITIZER_SIM_SEEDS}
+  export ASAN_SYMBOLIZER_PATH=/usr/lib/llvm-19/bin/llvm-symbolizer
+  export UBSAN_OPTIONS=${UBSAN_OPTIONS:-print_stacktrace=1} TSAN_OPTIONS=${TSAN_OPTIONS:-second_deadlock_stack=1}
+  run_tests "$preset" "$@"
+}
+
+command_test() {
+  setup
+  (($#)) || set -- "${TEST_GROUPS[@]}"
+  run_tests release "$@"
+}
+
+command_asan() { sanitize asan "$@"; }
+command_tsan() { sanitize tsan "$@"; }

@@ -1,0 +1,110 @@
+# shellcheck shell=bash
+# Installs the servers and programs that tests, linters and benchmarks use.
+source tools/packages.sh
+
+readonly CHAOS_PACKAGES=(python3 iproute2 iptables)
+readonly PATRONI_PACKAGES=(patroni python3-etcd)
+readonly LINT_PACKAGES=(clang-format-19 clang-tidy-19 python3 git shellcheck)
+
+# What does not come from Debian, each in one version; it is kept in build/tools.
+readonly GENERATOR=7.14.0
+readonly GENERATOR_SHA256=e03186835022ca02da4aa95e3967b6a3b6d44c2e5f7606e6d5c22466f519c757
+readonly MAVEN_COPY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
+readonly SPECTRAL=6.15.0
+readonly SCHEMATHESIS=4.32.5
+readonly PYTHON_LINTERS=(ruff==0.17.5 mypy==2.4.1)
+readonly SCRIPT_LINTERS=(@biomejs/biome@2.6.9 typescript@5.8.3 @types/node@18.19.130)
+readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
+
+# install_tool NAME VERSION FUNCTION: calls the function to fill build/tools/NAME, unless this version is there.
+install_tool() {
+  local folder=build/tools/$1 version=$2
+  [[ $(cat "$folder/VERSION" 2>/dev/null) != "$version" ]] || return 0
+  echo "dev: installing $1 $version"
+  rm -rf "$folder"
+  mkdir -p "$folder"
+  "$3" "$folder" >"$(log_file "$1")" 2>&1 || { tail -n 40 "$(log_file "$1")" >&2; die "cannot install $1 $version"; }
+  echo "$version" >"$folder/VERSION"
+}
+
+get_generator() {
+  mvn --quiet --batch-mode "$MAVEN_COPY" -Dartifact="org.openapitools:openapi-generator-cli:$GENERATOR" \
+    -Dmdep.stripVersion=true -DoutputDirectory="$PWD/$1" &&
+    sha256sum --check <<<"$GENERATOR_SHA256  $1/openapi-generator-cli.jar"
+}
+
+get_spectral() {
+  npm install --no-audit --no-fund --prefix "$1" "@stoplight/spectral-cli@$SPECTRAL"
+}
+
+get_schemathesis() {
+  /usr/bin/python3 -m venv "$1" && "$1/bin/pip" install --disable-pip-version-check "schemathesis==$SCHEMATHESIS"
+}
+
+get_matplotlib() {
+  /usr/bin/python3 -m venv "$1" && "$1/bin/pip" install --disable-pip-version-check "matplotlib==$MATPLOTLIB"
+}
+
+get_python_linters() { /usr/bin/python3 -m venv "$1" && "$1/bin/pip" install --disable-pip-version-check "${PYTHON_LINTERS[@]}"; }
+get_script_linters() { npm install --no-audit --no-fund --prefix "$1" "${SCRIPT_LINTERS[@]}"; }
+
+debian_version() { sed -n 's/^VERSION_ID="\(.*\)"/\1/p' /etc/os-release; }
+
+# unpack FOLDER PACKAGE...: the programs alone, which the packages would start as services.
+unpack() {
+  local package
+  apt_get update
+  (cd "$1" && apt-get download "${@:2}" && for package in *.deb; do dpkg-deb -x "$package" . && rm "$package"; done)
+}
+
+get_proxies() { unpack "$1" nginx caddy; }
+get_etcd() { unpack "$1" etcd-server; }
+get_prometheus() { unpack "$1" prometheus; }
+
+# Unless told otherwise, Debian's package starts a server.
+install_postgres() {
+  local settings=/etc/postgresql-common/createcluster.conf
+  [[ -z $(print_missing postgresql) ]] && return
+  install_packages postgresql-common
+  as_root sed -i 's/^#* *create_main_cluster.*/create_main_cluster = false/' "$settings"
+  install_packages postgresql
+}
+
+install_patroni() {
+  install_postgres
+  install_packages "${PATRONI_PACKAGES[@]}"
+  install_tool etcd "$(debian_version)" get_etcd
+  export QUORATE_ETCD="$PWD/build/tools/etcd/usr/bin/etcd"
+}
+
+# What a test group needs besides the packages of all.
+install_for_group() {
+  case $1 in
+    contract) install_postgres ;;
+    chaos) install_patroni ;;
+    packages) install_packages "${CHAOS_PACKAGES[@]}" systemd ;;
+    api)
+      install_postgres
+      install_packages chromium
+      install_tool proxies "$(debian_version)" get_proxies
+      install_tool prometheus "$(debian_version)" get_prometheus
+      ;;
+    openapi)
+      install_commands node=nodejs npm=npm
+      install_packages python3-venv
+      install_tool spectral "$SPECTRAL" get_spectral
+      install_tool schemathesis "$SCHEMATHESIS" get_schemathesis
+      ;;
+    sdk)
+      install_commands javac=default-jdk-headless mvn=maven go=golang-go node=nodejs npm=npm
+      install_packages python3-venv
+      install_tool generator "$GENERATOR" get_generator
+      ;;
+    tools)
+      install_commands node=nodejs npm=npm
+      install_packages "${LINT_PACKAGES[@]}" python3-venv
+      install_tool python_linters "${PYTHON_LINTERS[*]}" get_python_linters
+      install_tool script_linters "${SCRIPT_LINTERS[*]}" get_script_linters
+      ;;
+  esac
+}
