@@ -1,18 +1,21 @@
 """Runs the linters and type checkers on the files that were added after release 0.2. Older files are left alone."""
 
 import argparse
+import ast
 import json
 import os
 import re
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from tools.new_files import NoHistoryError, find_new_files
 from tools.tidy_files import tidy
 
 BASE_COMMIT = "661975b2d8c65e4535629f1c2b788f58d2a17503"
+# .clang-tidy has the same limit for the functions of C and C++.
+MAX_FUNCTION_LINES = 70
 TOOLS = Path(__file__).resolve().parent
 INSTALLED = TOOLS.parent / "build/tools"
 PYTHON_TOOLS = INSTALLED / "python_linters/bin"
@@ -47,6 +50,37 @@ def shellcheck(names: list[str]) -> bool:
 
 def ruff(names: list[str]) -> bool:
     return run(PYTHON_TOOLS / "ruff", "check", "--quiet", "--config", "ruff.toml", *names)
+
+
+def python_functions(name: str) -> Iterator[tuple[str, int, int]]:
+    """Yields the name, the first line and the last line of each function."""
+    try:
+        tree = ast.parse(Path(name).read_bytes())
+    except SyntaxError:
+        # ruff reports it.
+        return
+    for node in ast.walk(tree):
+        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
+            yield node.name, node.lineno, node.end_lineno or node.lineno
+
+
+def doctest_cases(name: str) -> Iterator[tuple[str, int, int]]:
+    """The same for test cases, which clang-tidy skips because a system header's macro declares them."""
+    text = Path(name).read_text(encoding="utf-8")
+    # clang-format indents the closing brace like the macro.
+    for case in re.finditer(r"^( *)(TEST_CASE\w*)\(.*\n(?:(?!\1TEST_CASE).*\n)*?\1\}$", text, re.MULTILINE):
+        first = text.count("\n", 0, case.start()) + 1
+        yield case[2], first, first + case[0].count("\n")
+
+
+def function_length(names: list[str]) -> bool:
+    is_clean = True
+    for name in names:
+        for function, first, last in python_functions(name) if name.endswith(".py") else doctest_cases(name):
+            if (lines := last - first + 1) > MAX_FUNCTION_LINES:
+                print(f"{name}:{first}: {function} has {lines} lines, more than {MAX_FUNCTION_LINES}")
+                is_clean = False
+    return is_clean
 
 
 def mypy(names: list[str]) -> bool:
@@ -99,6 +133,7 @@ def tsc(names: list[str]) -> bool:
 CHECKERS: dict[str, tuple[Callable[[list[str]], bool], Callable[[str], bool]]] = {
     "shellcheck": (shellcheck, is_shell_script),
     "ruff": (ruff, lambda name: name.endswith(".py")),
+    "function length": (function_length, lambda name: name.endswith((".py", ".cpp", ".hpp"))),
     "mypy": (mypy, lambda name: name.endswith(".py") and not is_test(name)),
     "biome": (biome, lambda name: name.endswith(SCRIPT_SUFFIXES)),
     "tsc": (tsc, lambda name: name.endswith(SCRIPT_SUFFIXES) and not is_test(name)),

@@ -15,6 +15,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 CLANG_TIDY = "clang-tidy-19"
+# Beyond the checks of .clang-tidy, which older files pass too.
+FURTHER_CHECKS = "--checks=readability-function-size"
 COMPILE_COMMANDS = Path("build/release/compile_commands.json")
 CLEAN_RESULTS = Path("build/tidy")
 DIAGNOSTIC = re.compile(r"^(\S[^:\n]*):\d+:\d+: (?:fatal error|error|warning): .*$", re.MULTILINE)
@@ -71,7 +73,7 @@ def select_findings(output: str, files: set[Path]) -> list[str]:
 def check_unit(unit: Unit, files: set[Path]) -> list[str]:
     reported = sorted(unit.inputs & files)
     headers = "|".join(re.escape(f"/{file.name}") + "$" for file in reported)
-    command = [CLANG_TIDY, "--quiet", f"--header-filter={headers}", str(unit.file), "--", *unit.flags]
+    command = [CLANG_TIDY, "--quiet", FURTHER_CHECKS, f"--header-filter={headers}", str(unit.file), "--", *unit.flags]
     digest = hashlib.sha256(repr((command, reported)).encode())
     for file in [Path(".clang-tidy"), Path(__file__), *sorted(unit.inputs)]:
         digest.update(file.read_bytes())

@@ -102,6 +102,47 @@ def test_a_new_header_is_checked_again_when_it_changes(repository, source):
     assert "function 'NewName'" in output and "function 'OldName'" not in output
 
 
+def python_function(lines, head="def long() -> None:"):
+    return f"{head}\n" + "    print()\n" * (lines - 1)
+
+
+def cpp_function(lines, head="void step();\nvoid run()", line="step();"):
+    return f"{head} {{\n" + f"  {line}\n" * (lines - 2) + "}\n"
+
+
+TEST_CASES = '#include <doctest/doctest.h>\nTEST_CASE("short") {}\nTEST_CASE("long")'
+FUNCTIONS = {
+    "long.py": (python_function, "long has 71 lines"),
+    "coroutine.py": (lambda lines: python_function(lines, "async def long() -> None:"), "long has 71 lines"),
+    "long.cpp": (cpp_function, "readability-function-size"),
+    "long_test.cpp": (
+        lambda lines: cpp_function(lines, TEST_CASES, "CHECK(1 + 1 == 2);"),
+        "TEST_CASE has 71 lines",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", FUNCTIONS)
+def test_a_function_in_a_new_file_has_at_most_70_lines(repository, name):
+    function, finding = FUNCTIONS[name]
+    write(repository, {f"lib/{name}": function(70)})
+    lint(repository, status=0)
+    write(repository, {f"lib/{name}": function(71)})
+    assert finding in lint(repository, status=1)
+
+
+def test_functions_in_old_files_may_be_long(repository):
+    write(repository, {
+        "lib/old/unused.py": python_function(71),
+        "lib/old/name.cpp": cpp_function(71),
+        "lib/old/header.hpp": cpp_function(71, "void step();\ninline void run()"),
+        "lib/new.cpp": '#include "lib/old/header.hpp"\n',
+    })
+    lint(repository, status=0)
+    # As ./dev tidy runs it.
+    subprocess.run(["clang-tidy-19", "-p", "build/release", "lib/old/name.cpp"], cwd=repository, check=True, timeout=60)
+
+
 def test_code_that_does_not_compile_is_not_clean(repository):
     write(repository, {"lib/new.cpp": '#include "lib/missing.hpp"\n'})
     assert "file not found" in lint(repository, status=1)

@@ -1,0 +1,63 @@
+"""Which includes ./dev lint accepts, in a small repository of its own."""
+
+import os
+import pathlib
+import subprocess
+import sys
+
+import pytest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+GOOD = {
+    "core/util/error.hpp": ["<string>", "<boost/json.hpp>"],
+    "core/data/value.hpp": ['"core/util/error.hpp"'],
+    "core/data/value.cpp": ['"core/data/value.hpp"'],
+    "core/node/node.hpp": ['"core/data/value.hpp"', '"core/util/error.hpp"'],
+    "engines/registry.hpp": ['"engines/memory/engine.hpp"', '"core/data/value.hpp"'],
+    "config/settings.hpp": ['"core/util/error.hpp"'],
+    "server/main.cpp": ['"config/settings.hpp"', '"engines/registry.hpp"', "<boost/asio.hpp>"],
+    "tests/unit/api_test.cpp": ['"server/api.hpp"', '"tests/support.hpp"', "<boost/beast.hpp>"],
+}
+
+
+def check(directory, files, status):
+    subprocess.run(["git", "init", "-q"], cwd=directory, check=True)
+    for name, headers in (GOOD | files).items():
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        (directory / name).write_text("".join(f"#include {header}\n" for header in headers))
+    done = subprocess.run([sys.executable, "-m", "tools.includes"], cwd=directory, text=True,
+                          env={**os.environ, "PYTHONPATH": str(ROOT)}, capture_output=True, timeout=60)
+    assert (done.returncode, done.stderr) == (status, ""), done.stdout
+    return done.stdout
+
+
+def test_includes_that_point_down_are_accepted(tmp_path):
+    assert check(tmp_path, {}, status=0) == ""
+
+
+def test_a_cycle_is_named_with_a_file_for_each_edge(tmp_path):
+    files = {"server/a/a.cpp": ['"server/b/b.hpp"'], "server/b/b.cpp": ['"server/c/c.hpp"'],
+             "server/c/c.cpp": ['"server/a/a.hpp"']}
+    title, *edges = check(tmp_path, files, status=1).splitlines()
+    assert "cycle" in title and "server/a/ -> server/b/" in title
+    assert sorted(edges) == [f"  server/{a}/{a}.cpp includes server/{b}/{b}.hpp" for a, b in ("ab", "bc", "ca")]
+
+
+def test_a_directory_and_its_subdirectory_can_form_a_cycle(tmp_path):
+    assert "cycle" in check(tmp_path, {"engines/memory/engine.cpp": ['"engines/registry.hpp"']}, status=1)
+
+
+@pytest.mark.parametrize("file, header, finding", [
+    ("core/new.cpp", '"engines/registry.hpp"', "core/ must not include engines/"),
+    ("core/new.cpp", "<config/settings.hpp>", "core/ must not include config/"),
+    ("core/new.cpp", '"../server/api.hpp"', "by its path from the top"),
+    ("engines/new/new.hpp", '"config/settings.hpp"', "engines/ must not include config/"),
+    ("engines/new/new.hpp", '"server/api.hpp"', "engines/ must not include server/"),
+    ("config/new.cpp", '"engines/registry.hpp"', "config/ must not include engines/"),
+    ("server/new.cpp", '"tests/support.hpp"', "server/ must not include tests/"),
+    ("core/new.cpp", "<boost/asio/post.hpp>", "only server/ may include Asio or Beast"),
+    ("engines/new.cpp", '"boost/beast.hpp"', "only server/ may include Asio or Beast"),
+])
+def test_an_include_against_the_layers_is_rejected(tmp_path, file, header, finding):
+    output = check(tmp_path, {file: [header]}, status=1)
+    assert output.startswith(f"{file} includes {header[1:-1]}: ") and finding in output
