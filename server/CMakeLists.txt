@@ -7,9 +7,9 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp PROPERT
 
 # /docs shows it with Redoc, which becomes a part of the binary too, under its licence.
 set(REDOC ${CMAKE_BINARY_DIR}/redoc)
-file(DOWNLOAD https://registry.npmjs.org/redoc/-/redoc-3.0.1.tgz ${REDOC}/redoc.tgz
-     EXPECTED_HASH SHA256=d9666cd5a1cb6c08c6d23f2433b025774a11354823d70357c8f506b988dac189
-     INACTIVITY_TIMEOUT 60)
+execute_process(COMMAND ${PROJECT_SOURCE_DIR}/tools/npm_package.sh redoc@3.0.1
+                        d9666cd5a1cb6c08c6d23f2433b025774a11354823d70357c8f506b988dac189 ${REDOC}/redoc.tgz
+                COMMAND_ERROR_IS_FATAL ANY)
 file(ARCHIVE_EXTRACT INPUT ${REDOC}/redoc.tgz DESTINATION ${REDOC})
 file(READ ${REDOC}/package/LICENSE REDOC_LICENSE)
 file(WRITE ${REDOC}/redoc.js "/*! Redoc 3.0.1\n${REDOC_LICENSE}*/\n")

@@ -8,7 +8,7 @@ readonly PACKAGE_PACKAGES=(dpkg-dev file)
 build() {
   local preset=$1
   shift
-  install_packages "${BUILD_PACKAGES[@]}"
+  install_for_build
   tools/sqlite_source.sh "build/$preset/sqlite"
   # Ninja configures again by itself when a CMakeLists.txt changes, but does not know of the presets.
   if [[ ! build/$preset/build.ninja -nt CMakePresets.json ]]; then

@@ -70,12 +70,20 @@ install_commands() {
   ((${#packages[@]} == 0)) || install_packages "${packages[@]}"
 }
 
+# install_for_build [PACKAGE...]: with npm, which fetches the libraries of the web pages. Debian's npm
+# conflicts with other builds of Node.js, so any npm command will do.
+install_for_build() {
+  local npm=()
+  command -v npm >/dev/null || npm=(npm)
+  install_packages "${BUILD_PACKAGES[@]}" "${npm[@]}" "$@"
+}
+
 # setup [build]
 setup() {
   if [[ ${1:-} == build ]]; then
-    install_packages "${BUILD_PACKAGES[@]}"
+    install_for_build
   else
-    install_packages "${BUILD_PACKAGES[@]}" "${TEST_PACKAGES[@]}"
+    install_for_build "${TEST_PACKAGES[@]}"
   fi
 }
 

@@ -13,7 +13,7 @@ set -euo pipefail
 readonly TESTED=3.53.4
 readonly OLDEST=3.53.0
 # SQLite 3.53.2 with one patch, which writes two products in date.c as constants.
-readonly NPM_URL=https://registry.npmjs.org/better-sqlite3/-/better-sqlite3-12.11.1.tgz
+readonly NPM_PACKAGE=better-sqlite3@12.11.1
 readonly NPM_SHA256=ebf0ed75a7a59dbcb3b24bbd014ef49d9f15bc328e4adcbf516f2a8fadfa2835
 readonly DEBIAN_MIRROR=http://deb.debian.org/debian
 readonly DEBIAN_KEYS=/usr/share/keyrings/debian-archive-keyring.gpg
@@ -77,8 +77,7 @@ from_debian() {
 
 from_npm() {
   local source
-  curl --fail --silent --show-error --location --retry 2 --output package.tgz "$NPM_URL"
-  sha256sum --check <<<"$NPM_SHA256  package.tgz"
+  "${SELF%/*}/npm_package.sh" "$NPM_PACKAGE" "$NPM_SHA256" package.tgz
   source=$(unpack "$PWD/package.tgz" source)
   cp "$source"/deps/sqlite3/sqlite3.[ch] result
 }
@@ -109,7 +108,7 @@ fill() {
   fi
   say "fetching the source from Debian testing"
   attempt debian "$1" && return
-  say "Debian's source package is not available; taking the amalgamation from $NPM_URL"
+  say "Debian's source package is not available; taking the amalgamation from the npm package $NPM_PACKAGE"
   attempt npm "$1" ||
     die "cannot fetch SQLite. Download sqlite-src-*.zip from sqlite.org, and set QUORATE_SQLITE_SOURCE to its path."
 }

@@ -8,8 +8,8 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${SOURCES})
 # add_library_file(NAME VERSION SHA256 MODULE OUTPUT) makes one module of an npm package a file of the console.
 function(add_library_file NAME VERSION SHA256 MODULE OUTPUT)
   set(FOLDER ${CMAKE_CURRENT_BINARY_DIR}/${NAME}-${VERSION})
-  file(DOWNLOAD https://registry.npmjs.org/${NAME}/-/${NAME}-${VERSION}.tgz ${FOLDER}.tgz EXPECTED_HASH SHA256=${SHA256}
-       INACTIVITY_TIMEOUT 60)
+  execute_process(COMMAND ${PROJECT_SOURCE_DIR}/tools/npm_package.sh ${NAME}@${VERSION} ${SHA256} ${FOLDER}.tgz
+                  COMMAND_ERROR_IS_FATAL ANY)
   file(ARCHIVE_EXTRACT INPUT ${FOLDER}.tgz DESTINATION ${FOLDER})
   file(READ ${FOLDER}/package/LICENSE LICENCE)
   file(READ ${FOLDER}/package/${MODULE} SCRIPT)
