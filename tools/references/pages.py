@@ -1,0 +1,123 @@
+"""Lays out the four pages. Only their introductions are written here."""
+
+import textwrap
+from collections.abc import Iterable
+
+from tools.references.command_line import Command, Option
+from tools.references.markdown import block, code, link_to_heading, paragraph, prose, table
+from tools.references.server import Metric, Problem
+
+GENERATED = "This page is generated from the server by `./dev docs`. Do not edit it."
+CLIENT_OPTIONS = "Client options"
+
+SETTINGS_INTRODUCTION = """\
+These are the settings of `quorate serve`. [Configuration](../configuration.md) explains how to check and reload them.
+Options override the environment, which overrides the file.
+
+| source | name | example | several values |
+|---|---|---|---|
+| option | as below | `--io-threads 4` | `--db a.db --db b.db` |
+| environment | `QUORATE_`, then the name in upper case with underscores | `QUORATE_IO_THREADS=4` | \
+`QUORATE_DB=a.db,b.db` |
+| TOML file | the name without the leading dashes | `io-threads = 4` | `db = ["a.db", "b.db"]` |
+
+`--config` or `QUORATE_CONFIG` names the file. In the environment and the file, a switch such as `--insecure` takes
+`true` or `false`. `BYTES` is a number of bytes, or has a unit such as `MiB`. `MS` is a number of milliseconds."""
+
+COMMANDS_INTRODUCTION = """\
+Every command takes `--help`, and `quorate --version` prints the version. [The command line](../commands.md) explains
+how to connect to a server and use the shell."""
+
+ERRORS_INTRODUCTION = """\
+An error response is `application/problem+json`, and has one of these codes in `code`. A running server explains each
+at `/problems/{code}`. [Transactions](../transactions.md#outcomes-and-errors) explains `outcome` and when to retry."""
+
+METRICS_INTRODUCTION = """\
+`GET /metrics` returns these in the Prometheus text format. A histogram has the usual `_bucket`, `_sum` and `_count`
+series. [Monitoring](../monitoring.md#metrics) says which metrics to watch, and which processes report them."""
+
+
+def page(title: str, *parts: str) -> str:
+    return "\n\n".join([f"# {title}", GENERATED, *filter(None, parts)]) + "\n"
+
+
+def option_table(options: list[Option]) -> str:
+    rows = [(code(f"{each.name} {each.value}".strip() if each.name.startswith("-") else each.name),
+             code(each.default), prose(each.meaning)) for each in options]
+    if any(option.default for option in options):
+        return table(("option", "default", "meaning"), rows)
+    return table(("option", "meaning"), [(name, meaning) for name, _, meaning in rows]) if rows else ""
+
+
+def names_of(options: Iterable[Option]) -> str:
+    return ", ".join(code(option.name) for option in options)
+
+
+def configuration(all_commands: dict[str, Command], groups: dict[str, list[str]]) -> str:
+    parts = [SETTINGS_INTRODUCTION]
+    for heading, names in groups.items():
+        options = [option for option in all_commands["serve"].options if option.name in names]
+        parts += [f"## {heading}", option_table(options)]
+    witness = paragraph(f"`quorate witness` takes only these: {names_of(all_commands['witness'].options)}.")
+    return page("Configuration reference", *parts, "## Witnesses", witness)
+
+
+def notes(text: str) -> list[str]:
+    """Returns the paragraphs below a command's options. Its examples are indented under a heading."""
+    parts = []
+    for part in text.split("\n\n"):
+        heading, _, examples = part.partition(":\n  ")
+        if examples:
+            parts += [paragraph(prose(heading + ":")), block(textwrap.dedent("  " + examples))]
+        else:
+            parts.append(paragraph(prose(part)))
+    return parts
+
+
+def link_to_settings(command: Command, settings: list[Option]) -> str:
+    if command.name == "serve":
+        return "It takes [all settings](configuration.md)."
+    if command.name == "witness":
+        return "It takes [some of the settings](configuration.md#witnesses)."
+    return f"The [configuration reference](configuration.md) describes {names_of(settings)}." if settings else ""
+
+
+def command_section(command: Command, all_settings: list[Option], client: Command) -> list[str]:
+    """`client` holds the options and notes that all HTTP clients share."""
+    is_client = set(client.options) <= set(command.options)
+    settings = [option for option in command.options if option in all_settings]
+    shared = settings + (client.options if is_client else [])
+    introduction = [prose(command.purpose), link_to_settings(command, settings)]
+    if is_client:
+        introduction.append(f"It takes the {link_to_heading('client options', CLIENT_OPTIONS)}.")
+    return [
+        f"{'###' if ' ' in command.name else '##'} quorate {command.name}",
+        paragraph(" ".join(introduction)),
+        block(command.usage),
+        option_table([option for option in command.options if option not in shared]),
+        *notes(command.notes.replace(client.notes, "").strip() if is_client else command.notes),
+    ]
+
+
+def commands(all_commands: dict[str, Command]) -> str:
+    # It has no options but those of every client.
+    client = all_commands["user list"]
+    overview = [(link_to_heading(code(name), f"quorate {name}"), prose(command.purpose))
+                for name, command in all_commands.items()]
+    parts = [COMMANDS_INTRODUCTION, table(("command", "purpose"), overview)]
+    parts += [f"## {CLIENT_OPTIONS}", option_table(client.options), *notes(client.notes)]
+    for command in all_commands.values():
+        parts += command_section(command, all_commands["serve"].options, client)
+    return page("Command reference", *parts)
+
+
+def errors(problems: list[Problem]) -> str:
+    rows = [(code(problem.code), str(problem.status), prose(problem.title), prose(problem.meaning))
+            for problem in sorted(problems, key=lambda problem: (problem.status, problem.code))]
+    return page("Error reference", ERRORS_INTRODUCTION, table(("code", "status", "title", "meaning"), rows))
+
+
+def metrics(families: list[Metric]) -> str:
+    rows = [(code(metric.name), metric.type, ", ".join(map(code, metric.labels or [])), prose(metric.meaning))
+            for metric in families]
+    return page("Metrics reference", METRICS_INTRODUCTION, table(("metric", "type", "labels", "meaning"), rows))
