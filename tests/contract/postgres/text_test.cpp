@@ -32,6 +32,9 @@ TEST_CASE("postgres: what outlives a transaction, or ends it, is refused") {
     CHECK(refused.error().code == ErrorCode::forbidden_sql);
   }
   CHECK(read_postgres_text("SET LOCAL x.y = 'z'"));
+  CHECK(read_postgres_text("SET /* x */ LOCAL\nx.y = 'z'"));
+  CHECK_FALSE(read_postgres_text("SET local .y = 'z'"));
+  CHECK_FALSE(read_postgres_text("SELECT set_config('a', 'b', NOT true)"));
   CHECK(read_postgres_text("SELECT set_config('a', f(')', 1), true)"));
   CHECK_FALSE(read_postgres_text("select \"set_config\"('a', 'b', false)"));
   CHECK_FALSE(read_postgres_text("CREATE TABLE pg_temp.t (a int)"));

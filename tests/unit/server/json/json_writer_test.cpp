@@ -92,8 +92,8 @@ TEST_CASE("base64 is strict") {
   CHECK(decode_base64("Zg==") == "f");
   CHECK(decode_base64("Zm8=") == "fo");
   CHECK(decode_base64("Zm9v") == "foo");
-  for (const char* const text :
-       {"Zg", "Zg=", "Zg===", "=", "====", "Zh==", "Zm9=", "Zm9v\n", "Zm 9", "Zm-v", "Z=g="}) {
+  for (const char* const text : {"Zg", "Zg=", "Zg===", "=", "====", "Zh==", "Zm9=", "Zm9v\n",
+                                 "Zm 9", "Zm-v", "Z=g=", "Zm9\xff", "Zg==Zg=="}) {
     CAPTURE(text);
     CHECK_FALSE(decode_base64(text).has_value());
   }
