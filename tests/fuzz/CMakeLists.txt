@@ -1,4 +1,4 @@
-# Fuzzers of what reads bytes from other processes. They compile what they test once more, with the fuzzer's
+# Fuzzers of what reads bytes from other processes or from disk. They compile what they test once more, with the fuzzer's
 # eyes. By hand, until something is found:
 #   fuzz_seeds DIRECTORY && fuzz_wire_codec -max_len=65536 DIRECTORY/fuzz_wire_codec
 option(QUORATE_FUZZ "Build the fuzzers (needs clang and libclang-rt-dev)" OFF)
@@ -18,23 +18,35 @@ set(codec
   ${PROJECT_SOURCE_DIR}/core/wire/wire_codec.cpp
 )
 set(frames ${PROJECT_SOURCE_DIR}/server/peer/peer_frame.cpp)
+set(log
+  ${PROJECT_SOURCE_DIR}/core/storage/file.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/file_log_store.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/log_segments.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/space_reserve.cpp
+  ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cpp
+)
 set(sanitizers address,undefined)
 
+add_library(fuzzed STATIC ${codec} ${frames} ${log})
+target_compile_options(fuzzed PUBLIC -fsanitize=fuzzer-no-link,${sanitizers} -fno-sanitize-recover=all)
+target_link_options(fuzzed PUBLIC -fsanitize=${sanitizers})
+target_link_libraries(fuzzed PUBLIC PkgConfig::XXHASH PkgConfig::ZSTD)
+compile_by_directory(fuzzed)
+
 # Writes what the fuzzers start from: fuzz_seeds DIRECTORY makes a directory in it for each.
-add_executable(fuzz_seeds fuzz_seeds.cpp ${codec} ${frames})
-target_link_libraries(fuzz_seeds PRIVATE PkgConfig::XXHASH PkgConfig::ZSTD)
+add_executable(fuzz_seeds fuzz_seeds.cpp)
+target_link_libraries(fuzz_seeds PRIVATE fuzzed)
 set(seeds ${CMAKE_CURRENT_BINARY_DIR}/seeds)
 add_test(NAME fuzz_seeds COMMAND fuzz_seeds ${seeds})
 set_tests_properties(fuzz_seeds PROPERTIES FIXTURES_SETUP fuzz_seeds)
 
-foreach(name fuzz_accounts fuzz_wire_codec fuzz_peer_frames fuzz_chunk_compression)
-  add_executable(${name} ${name}.cpp ${codec} ${frames})
-  target_compile_options(${name} PRIVATE -fsanitize=fuzzer,${sanitizers} -fno-sanitize-recover=all)
-  target_link_options(${name} PRIVATE -fsanitize=fuzzer,${sanitizers})
-  target_link_libraries(${name} PRIVATE PkgConfig::XXHASH PkgConfig::ZSTD)
+foreach(name fuzz_accounts fuzz_wire_codec fuzz_peer_frames fuzz_chunk_compression fuzz_log_frames)
+  add_executable(${name} ${name}.cpp)
+  target_link_options(${name} PRIVATE -fsanitize=fuzzer)
+  target_link_libraries(${name} PRIVATE fuzzed)
   # About ten seconds each, and with a fixed seed the same inputs every time.
   set(runs 600000)
-  if(name STREQUAL fuzz_peer_frames)
+  if(name STREQUAL fuzz_peer_frames OR name STREQUAL fuzz_log_frames)
     set(runs 60000)
   endif()
   add_test(NAME ${name} COMMAND ${name} -runs=${runs} -max_len=65536 -seed=1 -timeout=10 -rss_limit_mb=2048

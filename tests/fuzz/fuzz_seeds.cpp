@@ -5,10 +5,12 @@
 #include <iostream>
 
 #include "core/cluster/accounts.hpp"
+#include "core/storage/file_log_store.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "core/wire/wire_codec.hpp"
 #include "server/peer/peer_frame.hpp"
 #include "tests/fuzz/sample_messages.hpp"
+#include "tests/sim/sim_disk.hpp"
 
 namespace quorate {
 namespace {
@@ -22,12 +24,39 @@ void write(const std::filesystem::path& directory, std::size_t number, const std
   std::ofstream(directory / std::to_string(number), std::ios::binary) << bytes;
 }
 
+// A log that has been appended to, truncated and compacted, in both forms of fuzz_log_frames.cpp.
+void write_log(const std::filesystem::path& directory) {
+  const auto entry = [](Index index, Term term) {
+    return Entry{.index = index, .term = term, .payload = std::make_shared<const std::string>("x")};
+  };
+  const std::vector<LogFrame> frames{
+      {.owner = LogOwner{.instance = 1, .identity = {.cluster_id = "c", .node = "n1"}}},
+      {.hard_state = HardState{.term = 1, .voted_for = "n1"},
+       .entries = {entry(1, 1), entry(2, 1)}},
+      {.truncate_from = 2, .entries = {entry(2, 2), entry(3, 2)}},
+      {.base = LogBase{.position = {.index = 1, .term = 1}}, .entries = {entry(4, 3)}}};
+  sim::Random random(1);
+  sim::SimDisk disk(random);
+  const auto ignore = [](LogOffset, bool, std::string_view) { return Result<void>(); };
+  const auto segments =
+      LogSegments::open("log", ignore, {.growth_bytes = 512, .disk = disk}).value();
+  std::string contents(1, '\1');
+  for (const LogFrame& each : frames) {
+    const std::string content = encode(each);
+    segments->append(content).value();
+    contents += static_cast<char>(content.size()) + content;
+  }
+  write(directory, 0, '\0' + disk.content("log/0000000000000000.segment"));
+  write(directory, 1, contents);
+}
+
 void write_all(const std::filesystem::path& directory) {
-  for (const std::string name :
-       {"fuzz_accounts", "fuzz_wire_codec", "fuzz_peer_frames", "fuzz_chunk_compression"}) {
+  for (const std::string name : {"fuzz_accounts", "fuzz_wire_codec", "fuzz_peer_frames",
+                                 "fuzz_chunk_compression", "fuzz_log_frames"}) {
     std::filesystem::remove_all(directory / name);
     std::filesystem::create_directories(directory / name);
   }
+  write_log(directory / "fuzz_log_frames");
   AccountsChange accounts{.version = 1, .users = {{"gone", std::nullopt}}};
   accounts.users["u"] = User{.name = "u", .tables = {{"t", Access::read}}, .password_hash = "h"};
   accounts.tokens["t"] = Token{.id = "t", .user = "u", .hash = "h", .expires_ms = 1};
