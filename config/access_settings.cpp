@@ -21,15 +21,14 @@ Applied apply_trusted_proxies(ServeConfig& config, std::string_view given) {
 }  // namespace
 
 void add_access_settings(std::vector<Setting>& settings) {
-  const std::string group = "Who may use it";
+  const std::string group = "Security";
   settings.push_back(
       {.name = "insecure",
        .group = group,
        .value_name = "",
-       .documentation =
-           "Nobody has to log in, and everybody who reaches the server may do everything. Without "
-           "this, users have to log in once there are any, and always if other machines can "
-           "connect; a new cluster then prints the token of its first admin.",
+       .documentation = "Disables authentication: any client has full access. Otherwise, clients "
+                        "must log in once a user exists, and always if other machines can connect; "
+                        "a new cluster then prints the token of its first admin.",
        .default_text = {},
        .is_switch = true,
        .apply = boolean_setter([](ServeConfig& c) -> auto& { return c.insecure; })});

@@ -46,15 +46,15 @@ void add_core_limits(std::vector<Setting>& settings) {
   add(count(
       "max-result-rows", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.result_rows; },
-      "The most rows in one answer."));
+      "The most rows in one response."));
   add(bytes(
       "max-result-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.result_bytes; },
-      "The most bytes of values in one answer.", kMaxResultBytes));
+      "The most bytes of values in one response.", kMaxResultBytes));
   add(bytes(
       "max-kept-result-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.kept_result_bytes; },
-      "The same for a request with an Idempotency-Key, whose answer is kept.", kMaxKeptBytes));
+      "The largest result that is kept for an Idempotency-Key.", kMaxKeptBytes));
   add(bytes(
       "max-result-memory-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.result_memory_bytes; },
@@ -66,14 +66,16 @@ void add_core_limits(std::vector<Setting>& settings) {
       "The most transactions waiting to be run; above it, 429."));
   add(bytes(
       "max-queue-bytes", limits,
-      [](ServeConfig& c) -> auto& { return c.cluster.limits.queue_bytes; }, "The same in bytes."));
+      [](ServeConfig& c) -> auto& { return c.cluster.limits.queue_bytes; },
+      "The most bytes of transactions waiting to be run; above it, 429."));
   add(count(
       "max-batch-transactions", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.batch_transactions; },
       "The most transactions that are made durable together."));
   add(bytes(
       "max-batch-bytes", limits,
-      [](ServeConfig& c) -> auto& { return c.cluster.limits.batch_bytes; }, "The same in bytes."));
+      [](ServeConfig& c) -> auto& { return c.cluster.limits.batch_bytes; },
+      "The most bytes of transactions that are made durable together."));
   add(count(
       "max-waiting-reads", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.waiting_reads; },
@@ -81,7 +83,7 @@ void add_core_limits(std::vector<Setting>& settings) {
   add(milliseconds(
       "default-timeout-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.default_timeout; },
-      "The time of a request that names no timeout_ms."));
+      "The timeout of requests without timeout_ms."));
   add(milliseconds(
       "max-timeout-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.max_timeout; },

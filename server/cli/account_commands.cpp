@@ -134,9 +134,9 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& set = add_account_command(user, "set", "Create a user, or replace their rights", chosen,
                                       set_user, set_flags);
   set.add_option("name", set_flags->name, "The user's name.")->type_name("NAME")->required();
-  set.add_option(
-         "--role", set_flags->role,
-         "What they may do with all tables: none, read or write; an admin may do everything.")
+  set.add_option("--role", set_flags->role,
+                 "What they may do with all tables: none, read or write; an admin may do "
+                 "everything. Required.")
       ->type_name("ROLE")
       ->required();
   set.add_option("--table", set_flags->tables,
@@ -175,7 +175,9 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
       ->type_name("USER")
       ->required();
   create.add_option("--note", created->note, "What it is for.")->type_name("TEXT");
-  create.add_option("--expires-in-s", created->expires_in_s, "After how long it expires.")
+  create
+      .add_option("--expires-in-s", created->expires_in_s,
+                  "The token's lifetime. By default, it does not expire.")
       ->type_name("SECONDS")
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{std::numeric_limits<std::uint32_t>::max()}));
   const auto revoked = std::make_shared<AccountFlags>();

@@ -22,6 +22,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// Unlike fs::temp_directory_path(), this does not fail if there is no such directory: most commands
+// need none.
+std::string temporary_directory() {
+  const char* const named = std::getenv("TMPDIR");
+  return named == nullptr || *named == '\0' ? "/tmp" : named;
+}
+
 struct BackupFlags {
   std::string from;
   std::string cluster_id;
@@ -29,10 +36,10 @@ struct BackupFlags {
   std::string since;
   std::string table;
   std::string database;
-  std::string directory = fs::temp_directory_path();
+  std::string directory = temporary_directory();
 };
 
-int report_failure(const std::string& message) {
+int fail_with(const std::string& message) {
   std::cerr << "quorate: " << message << "\n";
   return EXIT_FAILURE;
 }
@@ -108,10 +115,10 @@ Result<Source> open_source(const BackupFlags& flags) {
 
 int list_backups(const BackupFlags& flags) {
   auto store = BackupStore::open(flags.from);
-  if (!store) return report_failure(store.error().message);
+  if (!store) return fail_with(store.error().message);
   const auto catalogs = read_catalogs(**store);
-  if (!catalogs) return report_failure(catalogs.error().message);
-  if (catalogs->empty()) return report_failure(no_backup(flags));
+  if (!catalogs) return fail_with(catalogs.error().message);
+  if (catalogs->empty()) return fail_with(no_backup(flags));
   for (const BackupCatalog& catalog : *catalogs) {
     std::cout << "cluster " << catalog.cluster_id << "\n";
     for (const BackupSnapshot& snapshot : catalog.snapshots) {
@@ -130,16 +137,16 @@ int list_backups(const BackupFlags& flags) {
 
 int show_history(const BackupFlags& flags) {
   const Result<BackupMoment> since = parse_moment(flags.since);
-  if (!since) return report_failure(since.error().message);
+  if (!since) return fail_with(since.error().message);
   const Result<Source> source = open_source(flags);
-  if (!source) return report_failure(source.error().message);
+  if (!source) return fail_with(source.error().message);
   if (since->index || source->moment.index)
-    return report_failure("--since and --to must be times here.");
+    return fail_with("--since and --to must be times here.");
   const auto shown =
       print_history(*source->store, source->catalog, since->time_ms.value_or(0) / 1'000 * 1'000,
                     source->moment.time_ms.value_or(std::numeric_limits<std::int64_t>::max()),
                     flags.table, std::cout);
-  return shown ? EXIT_SUCCESS : report_failure(shown.error().message);
+  return shown ? EXIT_SUCCESS : fail_with(shown.error().message);
 }
 
 // Shows how far restore_node() or verify_backup() is, and warns if the backup may lack something.
@@ -162,18 +169,18 @@ Result<RestoredNode> show_progress(const char* what, const Work& work) {
 int verify(const BackupFlags& flags) {
   spdlog::set_level(spdlog::level::off);
   const Result<Source> source = open_source(flags);
-  if (!source) return report_failure(source.error().message);
+  if (!source) return fail_with(source.error().message);
   const auto restored = show_progress("reading", [&](const OnRead& on_read) {
     return verify_backup(*source->store, source->catalog, source->moment, flags.directory, on_read);
   });
-  if (!restored) return report_failure(restored.error().message);
+  if (!restored) return fail_with(restored.error().message);
   std::cout << "index " << restored->index << " was restored"
             << (restored->digest ? ", and is equal to what the cluster had\n"
                                  : "; the cluster's digest of that moment is not known, only every "
                                    "few seconds\n");
   return restored->damage.empty()
              ? EXIT_SUCCESS
-             : report_failure("Restart the cluster's leader to get a new snapshot.");
+             : fail_with("Restart the cluster's leader to get a new snapshot.");
 }
 
 int restore(const BackupFlags& flags) {
@@ -181,25 +188,25 @@ int restore(const BackupFlags& flags) {
                         .preferred_leader = true,
                         .database = flags.database,
                         .log = flags.database + "-log"};
-  if (!fs::path(node.database).has_filename()) return report_failure("--db must name a file.");
+  if (!fs::path(node.database).has_filename()) return fail_with("--db must name a file.");
   for (const std::string& file : {node.database, node.database + "-wal", node.database + "-state",
                                   node.database + "-state-wal", node.log}) {
     if (fs::exists(fs::symlink_status(file)))
-      return report_failure(file + " exists. Give a path where there is nothing yet.");
+      return fail_with(file + " exists. Give a path where there is nothing yet.");
   }
   spdlog::set_level(spdlog::level::off);
   const Result<Source> source = open_source(flags);
-  if (!source) return report_failure(source.error().message);
+  if (!source) return fail_with(source.error().message);
   if (const fs::path directory = fs::path(flags.database).parent_path(); !directory.empty()) {
     std::error_code error;
     fs::create_directories(directory, error);
     if (error)
-      return report_failure("Cannot create " + directory.string() + ": " + error.message() + ".");
+      return fail_with("Cannot create " + directory.string() + ": " + error.message() + ".");
   }
   const auto restored = show_progress("restoring", [&](const OnRead& on_read) {
     return restore_node(*source->store, source->catalog, source->moment, node, on_read);
   });
-  if (!restored) return report_failure(restored.error().message);
+  if (!restored) return fail_with(restored.error().message);
   std::cout << flags.database << " has the content of index " << restored->index
             << ". Read it with sqlite3, or serve it as a new cluster: quorate serve --db "
             << flags.database
@@ -213,7 +220,8 @@ CLI::App& add_command(CLI::App& parent, const std::string& name, const std::stri
   CLI::App& command = *parent.add_subcommand(name, description);
   command
       .add_option("--from", flags->from,
-                  "The directory or s3://BUCKET/PREFIX that `quorate serve --backup-to` names.")
+                  "The directory or s3://BUCKET/PREFIX that `quorate serve --backup-to` names. "
+                  "Required, unless QUORATE_BACKUP_TO is set.")
       ->envname("QUORATE_BACKUP_TO")
       ->type_name("DIR|URL")
       ->required();
@@ -264,7 +272,7 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
       add_command(app, "restore", "Go back to any moment that a backup covers, as a new cluster",
                   chosen, restore, restored);
   add_moment(command, *restored);
-  command.add_option("--db", restored->database, "The database to create.")
+  command.add_option("--db", restored->database, "The database to create. Required.")
       ->type_name("PATH")
       ->required();
 }

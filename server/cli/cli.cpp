@@ -37,7 +37,7 @@ constexpr std::string_view kServeFooter =
     "Every option can also be given as an environment variable (--io-threads as\n"
     "QUORATE_IO_THREADS) and as a line of the file named by --config (io-threads = 4).\n"
     "Options win over the environment, the environment over the file. On SIGHUP, a running\n"
-    "server takes over changes of log-level, log-slow-ms, log-requests, cors-origins and\n"
+    "server reloads log-level, log-slow-ms, log-requests, cors-origins and\n"
     "trusted-proxies.\n"
     "`quorate config check` finds mistakes without starting.\n"
     "\n"
@@ -166,7 +166,7 @@ CLI::App& add_health(CLI::App& app, ServeFlags& flags) {
 CLI::App& add_witness(CLI::App& app, ServeFlags& flags) {
   flags.witness = true;
   CLI::App& witness = *app.add_subcommand("witness",
-                                          "Vote in a cluster without keeping its content, so that "
+                                          "Vote in a cluster without storing the database, so that "
                                           "two data nodes survive the loss of one");
   add_settings(witness, witness_settings(), flags);
   witness.footer(std::string(kWitnessFooter));
@@ -189,9 +189,10 @@ struct RecoverFlags {
 };
 
 CLI::App& add_recover(CLI::App& app, RecoverFlags& flags) {
-  CLI::App& recover = *app.add_subcommand("recover",
-                                          "When copies differ and no majority agrees, or a "
-                                          "majority is lost: list the copies, and go on with one");
+  CLI::App& recover =
+      *app.add_subcommand("recover",
+                          "When copies differ and no majority agrees, or a "
+                          "majority is lost: list the copies, and restart from one");
   recover
       .add_option("--keep", flags.keep,
                   "Continue with this copy, as a new cluster, and move the others aside.")

@@ -66,10 +66,9 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
      "Retry later, or ask another node. "
      "An operator can bring the node back, or switch the mode to quorum."},
     {"replica_mismatch", 500, "Replica mismatch",
-     "A replica holds other data than the leader, so dual_write could not apply the transaction on "
+     "A replica's data differs from the leader's, so dual_write could not apply the transaction on "
      "every node. Nothing was applied. Quorate repairs the wrong copy by itself; POST "
-     "/v1/cluster/verify shows what differs. Or SQLite has accepted rows that no replica could "
-     "store; the detail then says so."},
+     "/v1/cluster/verify shows what differs."},
     {"deadline_exceeded", 503, "Deadline exceeded",
      "The request was not decided within `timeout_ms`. Check `outcome`: after not_applied you can "
      "safely retry; after unknown, retry with the same Idempotency-Key, or read first."},
@@ -108,9 +107,7 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
      "This is a view or a virtual table, or its rows have neither a primary key nor a row id. Use "
      "SQL: POST /v1/query reads it and POST /v1/transactions changes it."},
     {"not_supported", 501, "Done by the database itself",
-     "Quorate serves a database here that replicates itself. `detail` names the tool that does "
-     "this "
-     "for it."},
+     "This database handles its own replication. `detail` names the tool to use instead."},
     {"shutting_down", 503, "Server is shutting down",
      "It finishes the requests in progress and accepts no new ones. Send the request to another "
      "server, or retry later."},

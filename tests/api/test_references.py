@@ -122,3 +122,9 @@ def test_every_metric_is_listed_once():
     names = set(in_sources(files, r'"((?:quorate|process)_\w+)"'))
     assert len(names) > 30
     assert sorted(on_page("metrics.md", r"^\| `(\w+)` \| (?:counter|gauge|histogram) \|")) == sorted(names)
+
+
+def test_help_needs_no_temporary_directory(tmp_path):
+    missing = str(tmp_path / "missing")
+    result = quorate("backup", "verify", "--help", TMPDIR=missing)
+    assert result.returncode == 0 and missing in result.stdout, result.stderr

@@ -36,7 +36,7 @@ constexpr auto kNodeMetrics = std::to_array<NodeMetric>({
      [](const NodeCounts& node) -> std::uint64_t { return node.serves ? 1 : 0; }},
     {"quorate_node_leads", "1 if the node is the leader.",
      [](const NodeCounts& node) -> std::uint64_t { return node.leads ? 1 : 0; }},
-    {"quorate_node_term", "The term of the consensus.",
+    {"quorate_node_term", "The current Raft term.",
      [](const NodeCounts& node) { return node.term; }},
     {"quorate_node_commit_index", "The last log entry that the node knows to be decided.",
      [](const NodeCounts& node) { return node.commit_index; }},
@@ -46,7 +46,7 @@ constexpr auto kNodeMetrics = std::to_array<NodeMetric>({
      [](const NodeCounts& node) {
        return node.commit_index - std::min(node.commit_index, node.applied_index);
      }},
-    {"quorate_node_log_bytes", "About what the retained log takes on the disk.",
+    {"quorate_node_log_bytes", "Approximate size of the retained log on disk.",
      [](const NodeCounts& node) { return node.log_bytes; }},
     {"quorate_node_queued_writes", "Transactions that wait to be prepared.",
      [](const NodeCounts& node) { return node.queued_writes; }},
@@ -105,7 +105,7 @@ void append_process(std::string& out, std::chrono::steady_clock::duration uptime
                static_cast<double>(std::distance(begin(files), end(files))));
   rlimit limit{};
   getrlimit(RLIMIT_NOFILE, &limit);
-  append_gauge(out, "process_max_fds", "How many there may be.",
+  append_gauge(out, "process_max_fds", "Maximum number of open file descriptors.",
                static_cast<double>(limit.rlim_cur));
 }
 
@@ -211,7 +211,7 @@ void append_statements(std::string& out) {
   append("quorate_statement_runs_total", "Runs of clients' statements, without their values.",
          [](const StatementTimes::Entry& each) { return each.runs.load(); });
   append(
-      "quorate_statement_seconds_total", "How long these have taken together.",
+      "quorate_statement_seconds_total", "Total run time of each form of statement.",
       [](const StatementTimes::Entry& each) { return static_cast<double>(each.total_us) / 1e6; });
 }
 
