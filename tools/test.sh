@@ -3,7 +3,9 @@
 source tools/build.sh
 
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
-readonly TEST_GROUPS=(unit contract sim cluster api released openapi sdk chaos packages fuzz_sql bench tools)
+readonly USUAL_GROUPS=(unit contract sim tools api)
+readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster released chaos packages)
+readonly TEST_GROUPS=("${USUAL_GROUPS[@]}" "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
 readonly PATIENT_GROUPS=(cluster api released chaos packages)  # they wait for processes and timeouts more than they compute
 readonly GROUP_TIMEOUT_S=1800
@@ -133,7 +135,10 @@ sanitize() {
 
 command_test() {
   setup
-  (($#)) || set -- "${TEST_GROUPS[@]}"
+  case $* in
+    "") set -- "${USUAL_GROUPS[@]}" ;;
+    long) set -- "${LONG_GROUPS[@]}" ;;
+  esac
   run_tests release "$@"
 }
 

@@ -31,12 +31,20 @@ class Unit:
     inputs: set[Path]
 
 
+def sources_of(file: Path) -> list[Path]:
+    """A unity build compiles files that only include the sources."""
+    if file.parent.name != "Unity":
+        return [file]
+    return [Path(name) for name in re.findall(r'^#include "(.*)"', file.read_text(), re.MULTILINE)]
+
+
 def read_flags() -> dict[Path, list[str]]:
     """Returns the compiler's flags for each source of the build, without input and output."""
     flags = {}
     for entry in json.loads(COMPILE_COMMANDS.read_text()):
         words = shlex.split(entry["command"])
-        flags[Path(entry["file"]).resolve()] = words[1 : words.index("-o")]
+        for source in sources_of(Path(entry["file"])):
+            flags[source.resolve()] = words[1 : words.index("-o")]
     return flags
 
 

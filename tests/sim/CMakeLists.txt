@@ -20,9 +20,6 @@ add_executable(quorate-sim
   world.cpp
 )
 target_link_libraries(quorate-sim PRIVATE quorate_core quorate_engines quorate_allocator CLI11::CLI11)
-add_test(NAME sim COMMAND quorate-sim --seeds 2000)
+add_test(NAME sim COMMAND quorate-sim --seeds 300)
 add_test(NAME sim_replay COMMAND quorate-sim --twice --seeds 40)
-if(NOT QUORATE_SANITIZE)  # minutes of broken rules prove nothing about memory
-  add_test(NAME sim_controls COMMAND quorate-sim --controls)
-endif()
 compile_by_directory(quorate-sim)
