@@ -12,6 +12,7 @@ build() {
   tools/sqlite_source.sh "build/$preset/sqlite"
   # Ninja configures again by itself when a CMakeLists.txt changes, but does not know of the presets.
   if [[ ! build/$preset/build.ninja -nt CMakePresets.json ]]; then
+    echo "dev: configuring build/$preset; the first build then takes some minutes"
     cmake --preset "$preset" >"$(log_file configure)" || { tail -n 40 "$(log_file configure)" >&2; die "cmake failed"; }
   fi
   cmake --build --preset "$preset" -j "$(nproc)" --target "$@"
