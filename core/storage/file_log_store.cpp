@@ -32,6 +32,15 @@ std::unexpected<Error> because(const char* what, Error error) {
   return fail(std::move(error));
 }
 
+// The log computes with the neighbours of an index, which must not wrap around.
+bool has_possible_indexes(const LogFrame& frame) {
+  constexpr Index kLargest = Index{1} << 62;
+  const auto is_possible = [](Index index) { return index != 0 && index <= kLargest; };
+  return (!frame.base || frame.base->position.index <= kLargest) &&
+         is_possible(frame.truncate_from.value_or(1)) &&
+         std::ranges::all_of(frame.entries, is_possible, &Entry::index);
+}
+
 }  // namespace
 
 std::string encode(const LogFrame& frame) {
@@ -44,7 +53,7 @@ Result<LogFrame> decode_log_frame(LogOffset place, std::string_view content) {
   LogFrame frame;
   Decoder in(content);
   wire::Reader{in}(frame);
-  if (!in.failed() && in.at_end()) return frame;
+  if (!in.failed() && in.at_end() && has_possible_indexes(frame)) return frame;
   return fail(ErrorCode::corrupt,
               "the frame at " + std::to_string(place) + " is not of this version");
 }

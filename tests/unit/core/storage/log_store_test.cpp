@@ -55,6 +55,16 @@ TEST_CASE("truncate and append are one step, from disk and from the cache alike"
   CHECK(*log->read(1, 2, 1'000'000)->at(1).payload == "B");
 }
 
+TEST_CASE("a frame with an impossible index is corrupt") {
+  CHECK(decode_log_frame(0, encode(LogFrame{.truncate_from = 1, .entries = {entry(1, 1, "a")}})));
+  for (const LogFrame& frame :
+       {LogFrame{.truncate_from = 0}, LogFrame{.entries = {entry(0, 1, "a")}},
+        LogFrame{.entries = {entry(UINT64_MAX, 1, "a")}},
+        LogFrame{.base = LogBase{.position = {.index = UINT64_MAX, .term = 1}}}}) {
+    CHECK(decode_log_frame(0, encode(frame)).error().code == ErrorCode::corrupt);
+  }
+}
+
 TEST_CASE("a read gives at least one entry, and no more than fits") {
   const TemporaryDirectory directory;
   auto log = open(directory.path / "log");
