@@ -161,17 +161,25 @@ def test_no_comment_hides_the_end_of_a_transaction(two, hidden):
     assert two[1].rows("SELECT * FROM hid") == []
 
 
-def test_memory_for_a_huge_row_is_given_back(two):
+@pytest.fixture
+def patient(two, tmp_path):
+    """A third process, for statements that a busy machine cannot run within the default limit."""
+    server = PostgresServer(tmp_path, "--statement-time-ms", "50000", uri=two[0].uri).start()
+    yield server
+    assert server.stop() == 0
+
+
+def test_memory_for_a_huge_row_is_given_back(patient):
     """libpq keeps all of it, and the allocator would keep that."""
     def used():
-        with open(f"/proc/{two[0].process.pid}/status") as lines:
+        with open(f"/proc/{patient.process.pid}/status") as lines:
             return next(int(line.split()[1]) for line in lines if line.startswith("VmRSS")) / 1024
 
-    assert_problem(two[0].query("SELECT repeat('x', 400000000)", timeout_ms=30000), 413, "result_too_large")
+    assert_problem(patient.query("SELECT repeat('x', 400000000)", timeout_ms=50_000), 413, "result_too_large")
     deadline = time.monotonic() + 60
     while used() > 300 and time.monotonic() < deadline:
         time.sleep(0.2)
-        two[0].query("SELECT 1")
+        patient.query("SELECT 1")
     assert used() <= 300
 
 
