@@ -25,8 +25,11 @@ namespace fs = std::filesystem;
 // Unlike fs::temp_directory_path(), this does not fail if there is no such directory: most commands
 // need none.
 std::string temporary_directory() {
-  const char* const named = std::getenv("TMPDIR");
-  return named == nullptr || *named == '\0' ? "/tmp" : named;
+  for (const char* const variable : {"TMPDIR", "TMP", "TEMP", "TEMPDIR"}) {
+    if (const char* const named = std::getenv(variable); named != nullptr && *named != '\0')
+      return named;
+  }
+  return "/tmp";
 }
 
 struct BackupFlags {

@@ -128,3 +128,9 @@ def test_help_needs_no_temporary_directory(tmp_path):
     missing = str(tmp_path / "missing")
     result = quorate("backup", "verify", "--help", TMPDIR=missing)
     assert result.returncode == 0 and missing in result.stdout, result.stderr
+
+
+@pytest.mark.parametrize("variable", ["TMP", "TEMP", "TEMPDIR"])
+def test_other_variables_name_the_temporary_directory_too(tmp_path, variable):
+    unset = dict.fromkeys(["TMPDIR", "TMP", "TEMP", "TEMPDIR"], "")
+    assert str(tmp_path) in quorate("backup", "verify", "--help", **{**unset, variable: str(tmp_path)}).stdout
