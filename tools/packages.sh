@@ -11,7 +11,7 @@ readonly BUILD_PACKAGES=(
 )
 # What the tests need on top of that.
 readonly TEST_PACKAGES=(
-  python3 python3-jsonschema python3-prometheus-client python3-pytest python3-requests python3-yaml
+  python3 python3-jsonschema python3-prometheus-client python3-pytest python3-pytest-xdist python3-requests python3-yaml
   sqlite3 curl git openssl ca-certificates unicode-data iso-codes
 )
 

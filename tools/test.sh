@@ -8,6 +8,7 @@ readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster released chaos
 readonly TEST_GROUPS=("${USUAL_GROUPS[@]}" "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
 readonly PATIENT_GROUPS=(cluster api released chaos packages)  # they wait for processes and timeouts more than they compute
+readonly API_WORKERS=2  # each takes whole files; more of them would slow down the servers that they watch
 readonly GROUP_TIMEOUT_S=1800
 readonly SANITIZER_SIM_SEEDS=200  # the sanitizers make each seed about ten times slower
 
@@ -36,7 +37,7 @@ count_pytest() {
 
 # run_group PRESET GROUP: runs one built group and prints its line, below what failed.
 run_group() {
-  local preset=$1 group=$2 passed=0 failed=0 p f status started=$SECONDS log
+  local preset=$1 group=$2 passed=0 failed=0 p f status started=$SECONDS log workers=()
   log=$(log_file "$preset-$group")
   if has_cpp_tests "$group"; then
     status=0
@@ -48,7 +49,8 @@ run_group() {
   fi
   if [[ $preset == release ]] && has_python_tests "$group"; then
     status=0
-    timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider "tests/$group" \
+    [[ $group != api ]] || workers=(-n "$API_WORKERS" --dist loadfile)
+    timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider "${workers[@]}" "tests/$group" \
       >"$log.pytest" 2>&1 || status=$?
     read -r p f < <(count_pytest "$log.pytest")
     ((passed += p, failed += f == 0 && status != 0 && status != 5 ? 1 : f)) || true
@@ -99,7 +101,7 @@ run_tests() {
   for group in "$@"; do
     [[ " ${TEST_GROUPS[*]} " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
-    if has_python_tests "$group"; then targets+=(quorate); fi
+    if [[ $preset == release ]] && has_python_tests "$group"; then targets+=(quorate); fi
     if [[ " ${PATIENT_GROUPS[*]} " == *" $group "* ]]; then patient+=("$group"); else computing+=("$group"); fi
     results+=("$(log_file "$preset-$group.result")")
   done
