@@ -25,6 +25,12 @@ namespace quorate::peer_test {
 
 using Milliseconds = std::chrono::milliseconds;
 inline constexpr Milliseconds kTimeout{10'000};
+// ThreadSanitizer makes copying memory about ten times slower.
+#ifdef QUORATE_THREAD_SANITIZER
+inline constexpr int kSlowdown = 10;
+#else
+inline constexpr int kSlowdown = 1;
+#endif
 
 // Synchronizes access to what happened and lets a test wait for it.
 class Events {

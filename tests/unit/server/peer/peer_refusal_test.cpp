@@ -250,7 +250,7 @@ TEST_CASE("for a peer that does not read, little is kept, and then it is disconn
   CHECK(pair.log.warnings(
             "messages to n3 are dropped: it takes messages more slowly than they come") == 1);
   CHECK(pair.log.warnings("it took nothing for 400 ms") == 1);
-  CHECK(std::chrono::steady_clock::now() - before < kTimeout / 2);
+  CHECK(std::chrono::steady_clock::now() - before < kSlowdown * kTimeout / 2);
   CHECK(pair.one.inbox.wait_unreachable("n3"));
   pair.check_undisturbed();
 }
