@@ -96,4 +96,5 @@ add_library(quorate_core STATIC
 set_source_files_properties(util/version.cpp PROPERTIES COMPILE_DEFINITIONS QUORATE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(quorate_core PUBLIC Threads::Threads PRIVATE PkgConfig::XXHASH PkgConfig::ZSTD)
 # tests/cluster/next_release.cpp replaces these two when it is linked.
-compile_by_directory(quorate_core ALONE util/version.cpp wire/wire_codec.cpp)
+compile_by_directory(quorate_core ALONE util/version.cpp wire/wire_codec.cpp
+  TOGETHER "cluster|consensus|coordinator|data|runtime|telemetry|util" "sql|storage|wire")

@@ -103,4 +103,5 @@ target_link_libraries(quorate_engines
   PRIVATE SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH PkgConfig::LIBPQ)
 target_compile_definitions(quorate_engines PRIVATE SQLITE_ENABLE_PREUPDATE_HOOK)
 # That file includes xxHash in another way.
-compile_by_directory(quorate_engines ALONE sqlite/pages/page_layout.cpp)
+compile_by_directory(quorate_engines ALONE sqlite/pages/page_layout.cpp
+  TOGETHER "common|memory|postgres" "sqlite" "sqlite/pages|sqlite/import|sqlite/read")

@@ -52,7 +52,7 @@ add_library(quorate_server STATIC
   api/admin/handle_vacuum.cpp
   api/handler_tools.cpp
   api/http_metrics.cpp
-  api/idempotency.cpp
+  api/idempotency_header.cpp
   api/ingest/handle_ingest.cpp
   api/ingest/ingest.cpp
   api/ingest/ingest_options.cpp
@@ -206,7 +206,8 @@ target_link_libraries(quorate_server
   PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::RHONABWY PkgConfig::LIBEDIT CURL::libcurl
 )
 compile_by_directory(quorate_legacy)
-compile_by_directory(quorate_server)
+compile_by_directory(quorate_server
+  TOGETHER "api|app" "rows|libsql|json" "cli|migrations" "client|shell" "peer|tls" "cluster|legacy" "access|backup")
 
 add_executable(quorate main.cpp)
 target_link_libraries(quorate PRIVATE quorate_server quorate_allocator)

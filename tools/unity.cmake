@@ -1,10 +1,12 @@
-# Compiles the sources of each directory as one, because most of the time goes to the headers that they share. Names in
-# anonymous namespaces must therefore be unique within a directory.
+# Compiles the sources of a directory, or of some neighbouring directories, as one, because most of the time goes to the
+# headers and templates that they share. Names in anonymous namespaces must therefore be unique within such a group.
 option(QUORATE_UNITY "Compile the sources of a directory together" ON)
 
-# compile_by_directory(TARGET [ALONE SOURCE...])
+# compile_by_directory(TARGET [ALONE SOURCE...] [TOGETHER GROUP...])
+#
+# A group such as "cli|client" names directories below the current one, and includes their subdirectories.
 function(compile_by_directory TARGET)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" ALONE)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "ALONE;TOGETHER")
   if(NOT QUORATE_UNITY)
     return()
   endif()
@@ -15,10 +17,17 @@ function(compile_by_directory TARGET)
     cmake_path(ABSOLUTE_PATH SOURCE NORMALIZE OUTPUT_VARIABLE DIRECTORY)
     cmake_path(GET DIRECTORY PARENT_PATH DIRECTORY)
     cmake_path(IS_PREFIX PROJECT_BINARY_DIR ${DIRECTORY} IS_GENERATED)
-    if(NOT IS_GENERATED)
-      cmake_path(RELATIVE_PATH DIRECTORY BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-      string(MAKE_C_IDENTIFIER ${DIRECTORY} GROUP)
-      set_source_files_properties(${SOURCE} PROPERTIES UNITY_GROUP ${GROUP})
+    if(IS_GENERATED)
+      continue()
     endif()
+    cmake_path(RELATIVE_PATH DIRECTORY OUTPUT_VARIABLE BELOW)
+    cmake_path(RELATIVE_PATH DIRECTORY BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE GROUP)
+    foreach(NEIGHBOURS ${ARG_TOGETHER})
+      if(BELOW MATCHES "^(${NEIGHBOURS})(/|$)")
+        set(GROUP ${NEIGHBOURS})
+      endif()
+    endforeach()
+    string(MAKE_C_IDENTIFIER ${GROUP} GROUP)
+    set_source_files_properties(${SOURCE} PROPERTIES UNITY_GROUP ${GROUP})
   endforeach()
 endfunction()

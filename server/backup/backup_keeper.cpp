@@ -24,7 +24,7 @@ constexpr std::int64_t kPatienceMs = 10'000;
 // A snapshot that failed, perhaps for lack of space, is tried again after this time.
 constexpr std::int64_t kRetryMs = 60'000;
 // How often a process looks whether it is its turn to keep the backup.
-constexpr std::chrono::milliseconds kLookTime{500};
+constexpr std::chrono::milliseconds kKeeperLookTime{500};
 constexpr std::chrono::seconds kFinishTime{3};
 // Other processes that are stopping, too, may forward writes for a moment longer.
 constexpr std::chrono::milliseconds kQuietTime{50};
@@ -73,7 +73,8 @@ void BackupKeeper::run(const std::stop_token& stop) {
   for (const char* suffix : {"", ".partial"}) fs::remove(snapshot_file_ + suffix, ignored);
   for (bool is_finishing = false; !is_finishing;) {
     attempt([&] { return keep_up(stop); });
-    const auto pause = catalog_ || failure_ ? options_.every : std::min(options_.every, kLookTime);
+    const auto pause =
+        catalog_ || failure_ ? options_.every : std::min(options_.every, kKeeperLookTime);
     std::unique_lock lock(mutex_);
     is_finishing = wake_.wait_for(lock, stop, pause, [this] { return is_finishing_; });
     if (stop.stop_requested()) return;
@@ -139,7 +140,7 @@ Result<void> BackupKeeper::keep_last_writes() {
     if (!kept && kept.error().code != ErrorCode::node_unavailable) return kept;
     std::this_thread::sleep_for(kQuietTime);
   }
-  return fail(ErrorCode::shutting_down, "Clients go on writing through other nodes.");
+  return fail(ErrorCode::shutting_down, "Clients are still writing through other nodes.");
 }
 
 Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/http/request_target.hpp"
 #include "server/rows/row_sql.hpp"
 

@@ -10,7 +10,7 @@ namespace quorate {
 namespace {
 
 constexpr std::uint64_t kWidth = 30;
-constexpr std::chrono::seconds kPatience{1};
+constexpr std::chrono::seconds kTimeBeforeBar{1};
 constexpr std::chrono::milliseconds kProgressInterval{100};
 
 }  // namespace
@@ -19,7 +19,7 @@ Progress::Progress(std::string what, std::uint64_t total)
     : what_(std::move(what)),
       total_(total),
       is_visible_(::isatty(STDERR_FILENO) != 0),
-      next_(std::chrono::steady_clock::now() + kPatience) {}
+      next_(std::chrono::steady_clock::now() + kTimeBeforeBar) {}
 
 void Progress::show(std::uint64_t done, const std::string& note) {
   const auto now = std::chrono::steady_clock::now();

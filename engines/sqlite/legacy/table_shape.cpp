@@ -20,10 +20,6 @@ namespace {
 // Maximum number of columns in a statement, including the rowid.
 constexpr std::size_t kMaxColumns = 2'000;
 
-bool is_same_name(const std::string& one, const char* other) {
-  return sqlite3_stricmp(one.c_str(), other) == 0;
-}
-
 // The key of an index. `places` has the index in TableShape::columns for each column that rows
 // carry, and nullopt for anything else.
 struct IndexKey {
@@ -79,7 +75,8 @@ std::string TableShape::where_key_value(std::size_t place) const {
   const std::string equals =
       quoted_name(columns[key[place]].name) + " = ?" + std::to_string(place + 1) + " COLLATE ";
   const std::string where = equals + quoted_name(collations[place]);
-  return is_same_name(collations[place], "BINARY") ? where : where + " AND " + equals + "BINARY";
+  return equal_ignoring_case(collations[place], "BINARY") ? where
+                                                          : where + " AND " + equals + "BINARY";
 }
 
 std::string TableShape::where_key() const {
@@ -163,7 +160,7 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
     const std::string name = info.getColumn(1).getString();
     if (info.getColumn(5).getInt() != 0) key.push_back(declared);
     std::erase_if(row_ids,
-                  [&](const std::string& row_id) { return is_same_name(row_id, name.c_str()); });
+                  [&](const std::string& row_id) { return equal_ignoring_case(row_id, name); });
     if (kind == kOrdinaryColumn) {
       ColumnShape column{.name = name,
                          .declared = declared,
@@ -181,14 +178,14 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
     shape.has_generated_columns |= kind != kOrdinaryColumn;
     shape.has_real |= is_real;
     shape.has_generated_real |= is_real && kind != kOrdinaryColumn;
-    shape.has_stored_number |=
-        kind == kStoredColumn && !is_real && !is_same_name(info.getColumn(2).getString(), "TEXT");
+    shape.has_stored_number |= kind == kStoredColumn && !is_real &&
+                               !equal_ignoring_case(info.getColumn(2).getString(), "TEXT");
     if (kind == kVirtualColumn) {
       shape.has_virtual_columns = true;
       continue;
     }
     if (is_strict &&
-        (kind != kOrdinaryColumn || is_same_name(info.getColumn(2).getString(), "BLOB"))) {
+        (kind != kOrdinaryColumn || equal_ignoring_case(info.getColumn(2).getString(), "BLOB"))) {
       shape.checked.push_back({.name = name,
                                .type = info.getColumn(2).getString(),
                                .declared = declared,

@@ -84,7 +84,7 @@ void store_records(SQLite::Database& database, const std::string& table,
   }
 }
 
-void store_accounts(SQLite::Database& database, std::string_view encoded) {
+void store_account_rows(SQLite::Database& database, std::string_view encoded) {
   const auto change = decode_accounts_change(encoded);
   if (!change) throw_damage("a change of the users and tokens cannot be read");
   if (change->is_whole) database.exec("DELETE FROM users; DELETE FROM tokens");
@@ -234,7 +234,7 @@ void StateDatabase::store(std::uint64_t index, std::int64_t now_us, const MetaCh
     update.bind(1, to_text(*change.membership));
     update.exec();
   }
-  if (change.accounts) store_accounts(database_, *change.accounts);
+  if (change.accounts) store_account_rows(database_, *change.accounts);
   if (change.outcomes.empty()) return;
   for (const KeyedOutcome& outcome : change.outcomes)
     store({.key = outcome.key, .expires_us = now_us + outcome.keep_us, .bytes = outcome.bytes});

@@ -34,7 +34,7 @@ std::vector<ListedTable> user_tables(SQLite::Database& database, const std::stri
   return tables;
 }
 
-TableDescription::Kind kind_of(const std::string& type) {
+TableDescription::Kind table_kind_of(const std::string& type) {
   if (type == "view") return TableDescription::Kind::view;
   if (type == "virtual") return TableDescription::Kind::virtual_table;
   return TableDescription::Kind::table;
@@ -162,7 +162,7 @@ std::vector<TableDescription> describe_tables(SQLite::Database& database, const 
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
     TableDescription& each =
         tables.emplace_back(TableDescription{.name = std::move(listed.name),
-                                             .kind = kind_of(listed.type),
+                                             .kind = table_kind_of(listed.type),
                                              .without_rowid = listed.without_rowid});
     const bool is_table = each.kind == TableDescription::Kind::table;
     each.columns = is_table ? describe_columns(database, each.name)

@@ -15,7 +15,7 @@ namespace quorate {
 namespace {
 
 // Returns the kinds of the table's columns, as in pragmas.hpp.
-std::vector<int> columns_of(SQLite::Database& database, const std::string& table) {
+std::vector<int> column_kinds_of(SQLite::Database& database, const std::string& table) {
   std::vector<int> kinds;
   for (SQLite::Statement info = pragma(database, "table_xinfo", table); info.executeStep();)
     kinds.push_back(info.getColumn("hidden").getInt());
@@ -34,15 +34,16 @@ Result<void> check_virtual_columns(SQLite::Database& database, RequestGuard& gua
   // An expression has up to 1,000 levels, and SQLite puts that of a VIRTUAL column in its place. It
   // allocates nothing meanwhile, so the guard cannot stop it.
   constexpr std::ptrdiff_t kFewVirtualColumns = 8;
-  constexpr std::size_t kMaxTokens = 12'000;
+  constexpr std::size_t kMaxDefinitionTokens = 12'000;
   SQLite::Statement candidates(database,
                                "SELECT name, sql FROM main.sqlite_master WHERE rootpage > 0 AND "
                                "type = 'table' AND sql LIKE '%AS%(%AS%(%'");
   while (candidates.executeStep()) {
     const std::string table = candidates.getColumn(0).getString();
-    const auto virtual_columns = std::ranges::count(columns_of(database, table), kVirtualColumn);
+    const auto virtual_columns =
+        std::ranges::count(column_kinds_of(database, table), kVirtualColumn);
     if (virtual_columns > kFewVirtualColumns &&
-        count_tokens(candidates.getColumn(1).getText()) > kMaxTokens) {
+        count_tokens(candidates.getColumn(1).getText()) > kMaxDefinitionTokens) {
       return fail(ErrorCode::limit_exceeded,
                   "The definition of " + table + " is too long for so many VIRTUAL columns.");
     }

@@ -24,7 +24,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kChunkBytes = 512UL * 1024;
+constexpr std::size_t kBackupChunkBytes = 512UL * 1024;
 constexpr std::chrono::seconds kInstallTime{30};
 // For the other nodes, once the leader serves the content. One may lack the room for it.
 constexpr std::chrono::seconds kFollowTime{5};
@@ -40,7 +40,7 @@ class FileBody final : public BodyStream {
   FileBody(File file, RequestSlot turn) : turn_(std::move(turn)), file_(std::move(file)) {}
 
   boost::asio::awaitable<Progress> next(std::string& out) override {
-    out.resize(kChunkBytes);
+    out.resize(kBackupChunkBytes);
     const ssize_t count = ::read(file_.descriptor(), out.data(), out.size());
     out.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
     if (count < 0)
@@ -108,7 +108,7 @@ boost::asio::awaitable<Result<RestoreEnd>> send_chunks(const Services& services,
                                                        const RestoreUpload& base) {
   RunningDigest digest;
   while (true) {
-    Result<std::string> bytes = base.read(digest.size(), kChunkBytes);
+    Result<std::string> bytes = base.read(digest.size(), kBackupChunkBytes);
     if (!bytes) co_return fail(bytes);
     if (bytes->empty()) break;
     RestoreRecord chunk{.offset = digest.size(), .bytes = std::move(*bytes)};

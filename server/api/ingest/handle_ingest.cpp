@@ -1,6 +1,6 @@
 // POST /v1/ingest
 #include "server/api/handler_tools.hpp"
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/api/ingest/ingest.hpp"
 #include "server/api/ingest/ingest_handlers.hpp"
 #include "server/api/services.hpp"

@@ -4,7 +4,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/api/pending_result.hpp"
 #include "server/http/problem.hpp"
 

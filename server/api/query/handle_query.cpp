@@ -23,14 +23,14 @@ namespace {
 // A large response is written in steps of at most this many rows and about this many bytes. Other
 // connections run in between.
 constexpr std::size_t kRowsPerTurn = 2'000;
-constexpr std::size_t kBytesPerTurn = 256UL * 1024;
+constexpr std::size_t kResultBytesPerTurn = 256UL * 1024;
 // Enough for everything but the rows, if there are only a few columns.
 constexpr std::size_t kHeadBytes = 512;
 
 std::size_t rows_per_turn(const QueryResult& result) {
   const std::size_t row_bytes =
       result.written_bytes / std::max<std::size_t>(result.rows.size(), 1) + 1;
-  return std::clamp<std::size_t>(kBytesPerTurn / row_bytes, 1, kRowsPerTurn);
+  return std::clamp<std::size_t>(kResultBytesPerTurn / row_bytes, 1, kRowsPerTurn);
 }
 
 // Reserves memory for the column names, which are repeated in each row if rows are objects.

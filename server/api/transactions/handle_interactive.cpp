@@ -7,7 +7,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::uint8_t kVersion = 1;
+constexpr std::uint8_t kStateVersion = 1;
 
 Result<void> resume(OpenTransaction& transaction, const std::string& token) {
   if (token.empty()) {
@@ -19,8 +19,8 @@ Result<void> resume(OpenTransaction& transaction, const std::string& token) {
   Decoder in(*state);
   const auto version = in.get<std::uint8_t>();
   if (auto known = transaction.get(in); !known && !in.failed()) return known;
-  if (in.failed() || !in.at_end() || version != kVersion)
-    return fail(ErrorCode::malformed_request, "/state is none that an answer had.");
+  if (in.failed() || !in.at_end() || version != kStateVersion)
+    return fail(ErrorCode::malformed_request, "/state must be the state of an earlier response.");
   return {};
 }
 
@@ -61,7 +61,7 @@ HandlerResult post_interactive(const Services& services, const HttpRequest& requ
     append_receipt(response.body, *receipt, *integers);
   } else {
     Encoder out;
-    out.put(kVersion);
+    out.put(kStateVersion);
     transaction.put(out);
     const Result<std::string> token = to_token(out.take());
     if (!token) co_return fail(token);

@@ -7,7 +7,7 @@
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/api/query/query_json.hpp"
 #include "server/api/services.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"

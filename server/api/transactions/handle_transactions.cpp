@@ -1,7 +1,7 @@
 // POST /v1/transactions, GET /v1/transactions/{key}, GET /v1/stream
 #include "core/util/ascii.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/api/services.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/api/transactions/transaction_json.hpp"

@@ -8,7 +8,7 @@
 #include "core/util/unix_time.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/json/base64.hpp"
 
 namespace quorate {
@@ -149,7 +149,7 @@ Result<std::string> from_token(std::string_view token) {
     if (auto larger = decompress_chunk(bytes->substr(1), kMaxBytes)) return larger;
   }
   return fail(ErrorCode::malformed_request,
-              "The transaction's state must be sent back as an answer had it.");
+              "The transaction's state must be sent back exactly as the last response had it.");
 }
 
 }  // namespace quorate

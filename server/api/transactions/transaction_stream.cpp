@@ -11,7 +11,7 @@
 
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/http/overdue_results.hpp"
 #include "server/http/problem.hpp"

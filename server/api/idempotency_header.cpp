@@ -1,4 +1,4 @@
-#include "server/api/idempotency.hpp"
+#include "server/api/idempotency_header.hpp"
 
 #include <algorithm>
 
