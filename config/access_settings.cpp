@@ -37,7 +37,7 @@ void add_access_settings(std::vector<Setting>& settings) {
       "A file with a token of your own, at least 20 characters, that is always an admin's."));
   settings.push_back(text(
       "tls-cert", group, "FILE", [](ServeConfig& c) -> auto& { return c.http.tls.certificate; },
-      "Serve HTTPS instead of HTTP, with this certificate and those that certify it (PEM). The "
+      "Serve HTTPS instead of HTTP, with this certificate and its chain (PEM). The "
       "file is read again when it changes. `quorate certs` creates one."));
   settings.push_back(text(
       "tls-key", group, "FILE", [](ServeConfig& c) -> auto& { return c.http.tls.key; },
@@ -61,8 +61,9 @@ void add_access_settings(std::vector<Setting>& settings) {
   settings.push_back({.name = "trusted-proxies",
                       .group = group,
                       .value_name = "IP,...",
-                      .documentation = "Proxies whose X-Forwarded-For is believed, for logs and "
-                                       "for slowing down failed logins.",
+                      .documentation =
+                          "Proxies whose X-Forwarded-For header is trusted, for logs and "
+                          "for slowing down failed logins.",
                       .default_text = {},
                       .is_list = true,
                       .is_live = true,
@@ -73,10 +74,10 @@ void add_access_settings(std::vector<Setting>& settings) {
       "Set."));
   settings.push_back(text(
       "jwt-issuer", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt_issuer; },
-      "What the claim iss of these tokens must be."));
+      "The required iss claim of these tokens."));
   settings.push_back(text(
       "jwt-audience", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt_audience; },
-      "What the claim aud of these tokens must be, or contain."));
+      "The value that the aud claim of these tokens must equal or contain."));
   Setting claim = text(
       "jwt-user-claim", group, "NAME", [](ServeConfig& c) -> auto& { return c.jwt_user_claim; },
       "The claim with the name of the user, who must exist.");
@@ -84,7 +85,8 @@ void add_access_settings(std::vector<Setting>& settings) {
   settings.push_back(std::move(claim));
   settings.push_back(text(
       "audit-log", group, "FILE", [](ServeConfig& c) -> auto& { return c.audit_log; },
-      "Where to record logins and changes of users, members, mode and content. By default, the "
+      "Where to record logins and changes of users, members and mode, and restores. By default, "
+      "the "
       "server's log."));
 }
 

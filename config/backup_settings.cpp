@@ -13,14 +13,14 @@ void add_backup_settings(std::vector<Setting>& settings) {
       "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Give it to all nodes; the leader writes."));
   settings.push_back(milliseconds(
       "backup-every-ms", group, [](ServeConfig& c) -> auto& { return c.backup.every; },
-      "How often to add what was written since."));
+      "How often to back up new log entries."));
   settings.push_back(milliseconds(
       "backup-snapshot-every-ms", group,
       [](ServeConfig& c) -> auto& { return c.backup.snapshot_every; },
-      "How often to add a copy of everything. Restoring starts from the latest one."));
+      "How often to back up a full snapshot. Restoring starts from the latest one."));
   settings.push_back(milliseconds(
       "backup-keep-ms", group, [](ServeConfig& c) -> auto& { return c.backup.keep; },
-      "For how long each moment can be restored."));
+      "How far back a restore can go."));
 }
 
 }  // namespace quorate

@@ -31,26 +31,26 @@ void add_core_limits(std::vector<Setting>& settings) {
   add(count(
       "max-statements", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.statements_per_transaction; },
-      "The most statements in one transaction."));
+      "Maximum number of statements in one transaction."));
   add(bytes(
       "max-sql-bytes", limits, [](ServeConfig& c) -> auto& { return c.cluster.limits.sql_bytes; },
       "The longest text of one statement."));
   add(count(
       "max-parameters", limits, 32'766,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.parameters_per_statement; },
-      "The most parameters of one statement."));
+      "Maximum number of parameters of one statement."));
   add(count(
       "max-parameter-rows", limits, kMaxParameterRows,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.parameter_rows; },
-      "The most rows of parameters (params_batch) in one transaction."));
+      "Maximum number of parameter rows (params_batch) in one transaction."));
   add(count(
       "max-result-rows", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.result_rows; },
-      "The most rows in one response."));
+      "Maximum number of rows in one response."));
   add(bytes(
       "max-result-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.result_bytes; },
-      "The most bytes of values in one response.", kMaxResultBytes));
+      "Maximum total size of the values in one response.", kMaxResultBytes));
   add(bytes(
       "max-kept-result-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.kept_result_bytes; },
@@ -58,28 +58,28 @@ void add_core_limits(std::vector<Setting>& settings) {
   add(bytes(
       "max-result-memory-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.result_memory_bytes; },
-      "What running SQL, results, and responses that clients have not taken yet may use together; "
+      "Memory for running SQL, results and unsent responses; "
       "above it, 429. One query may use a quarter of it, one transaction half."));
   add(count(
       "max-queue-transactions", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.queue_transactions; },
-      "The most transactions waiting to be run; above it, 429."));
+      "Maximum number of queued transactions; above it, 429."));
   add(bytes(
       "max-queue-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.queue_bytes; },
-      "The most bytes of transactions waiting to be run; above it, 429."));
+      "Maximum total size of queued transactions; above it, 429."));
   add(count(
       "max-batch-transactions", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.batch_transactions; },
-      "The most transactions that are made durable together."));
+      "Maximum number of transactions in a batch, which is made durable at once."));
   add(bytes(
       "max-batch-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.batch_bytes; },
-      "The most bytes of transactions that are made durable together."));
+      "Maximum total size of the transactions in a batch."));
   add(count(
       "max-waiting-reads", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.waiting_reads; },
-      "The most queries waiting to be run; above it, 429."));
+      "Maximum number of queued queries; above it, 429."));
   add(milliseconds(
       "default-timeout-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.default_timeout; },
@@ -104,7 +104,7 @@ void add_core_limits(std::vector<Setting>& settings) {
   add(count(
       "max-streams", limits, 100'000,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.streams; },
-      "The most results streamed at once, per node; a further one is answered 429."));
+      "Maximum number of streamed results per node; further requests get 429."));
   add(milliseconds(
       "stream-time-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.stream_time; },
@@ -147,7 +147,7 @@ void add_timing(std::vector<Setting>& settings) {
   };
   add(
       "heartbeat-ms", [](ServeConfig& c) -> auto& { return c.cluster.timing.heartbeat; },
-      "How often the leader tells the other nodes that it is there.");
+      "How often the leader sends heartbeats.");
   add(
       "election-timeout-ms",
       [](ServeConfig& c) -> auto& { return c.cluster.timing.election_timeout; },
@@ -158,21 +158,21 @@ void add_timing(std::vector<Setting>& settings) {
       "dual_write: how long a node may take to prepare a transaction.");
   add(
       "commit-wait-ms", [](ServeConfig& c) -> auto& { return c.cluster.timing.commit_wait; },
-      "dual_write: how long an answer waits for all nodes to have committed.");
+      "dual_write: how long a response waits for all nodes to commit.");
   add(
       "degrade-after-ms", [](ServeConfig& c) -> auto& { return c.cluster.timing.degrade_after; },
-      "--dual-write-degrade: how long a node must be gone before dual_write goes on without it.");
+      "--dual-write-degrade: how long a node must be gone before dual_write continues without it.");
   add(
       "hand-back-after-ms",
       [](ServeConfig& c) -> auto& { return c.cluster.timing.hand_back_after; },
-      "How long the preferred leader must be healthy before it takes over again.");
+      "How long the preferred leader must be healthy before leadership returns to it.");
   add(
       "restart-delay-ms", [](ServeConfig& c) -> auto& { return c.cluster.timing.restart_delay; },
-      "When a failed node is opened again; doubles with each failure.");
+      "How long to wait before restarting a failed node; doubles with each failure.");
   add(
       "max-restart-delay-ms",
       [](ServeConfig& c) -> auto& { return c.cluster.timing.max_restart_delay; },
-      "The longest such delay.");
+      "The longest delay before a restart.");
 }
 
 }  // namespace quorate

@@ -47,7 +47,7 @@ void add_log_settings(std::vector<Setting>& settings, const std::string& group) 
   settings.push_back({.name = "log-format",
                       .group = group,
                       .value_name = "text|json",
-                      .documentation = "How lines of the log are written.",
+                      .documentation = "The format of log lines.",
                       .default_text = defaults().log_format,
                       .apply = apply_log_format});
   settings.push_back({.name = "log-slow-ms",
@@ -67,7 +67,7 @@ void add_log_settings(std::vector<Setting>& settings, const std::string& group) 
        .apply = boolean_setter([](ServeConfig& c) -> auto& { return c.http.log_requests; })});
   settings.push_back(text(
       "trace-to", group, "URL", [](ServeConfig& c) -> auto& { return c.trace.to; },
-      "An OpenTelemetry collector that takes traces over HTTP, such as http://127.0.0.1:4318."));
+      "An OpenTelemetry collector that accepts traces over HTTP, such as http://127.0.0.1:4318."));
   settings.push_back(count(
       "trace-one-in", group, 1'000'000'000, [](ServeConfig& c) -> auto& { return c.trace.one_in; },
       "Traces one in N of the requests that come without a traceparent."));

@@ -137,16 +137,15 @@ void add_member_settings(std::vector<Setting>& settings) {
       "peer-advertise", group, "HOST:PORT",
       [](ServeConfig& c) -> auto& { return c.cluster.member.advertise; },
       "Where the others reach this node, if not where it listens."));
-  settings.push_back(
-      {.name = "cluster",
-       .group = group,
-       .value_name = "ID=HOST:PORT,...",
-       .documentation =
-           "The nodes that begin the cluster, this one included, in the same order on each; the "
-           "first is the preferred leader.",
-       .default_text = {},
-       .is_list = true,
-       .apply = apply_cluster});
+  settings.push_back({.name = "cluster",
+                      .group = group,
+                      .value_name = "ID=HOST:PORT,...",
+                      .documentation = "The nodes that bootstrap the cluster, this one included, "
+                                       "in the same order on each; the "
+                                       "first is the preferred leader.",
+                      .default_text = {},
+                      .is_list = true,
+                      .apply = apply_cluster});
   settings.push_back(
       {.name = "join",
        .group = group,
@@ -160,14 +159,14 @@ void add_member_settings(std::vector<Setting>& settings) {
   settings.push_back(text(
       "witness-lock", group, "DIR",
       [](ServeConfig& c) -> auto& { return c.cluster.member.witness_lock; },
-      "For two nodes: a directory on storage that both reach. Whoever holds its lock hosts a "
+      "For two nodes: a directory on storage that both reach. The node that holds its lock hosts a "
       "witness, "
       "the third vote."));
   settings.push_back(
       {.name = "dual-write-degrade",
        .group = group,
        .value_name = "true|false",
-       .documentation = "dual_write goes on without a data node that is gone, if a majority can "
+       .documentation = "dual_write continues without a data node that is down, if a majority can "
                         "record it, and takes it back once it has caught up.",
        .default_text = "false",
        .apply =
@@ -189,7 +188,7 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .documentation =
            "The database of a node. Give it once for each node of this process: n1, "
            "the preferred leader, then n2, n3 and so on, best on different disks. An "
-           "existing database given first becomes the content of a new cluster. Each "
+           "existing database given first becomes the data of a new cluster. Each "
            "node keeps its replicated log beside it, in the directory PATH-log. In the "
            "environment, separate them by commas. With --engine postgres: "
            "postgresql://HOST,HOST/DATABASE.",
@@ -273,12 +272,13 @@ void add_http_settings(std::vector<Setting>& settings) {
       "The largest upload to ingest."));
   add(count(
       "max-ingests", limits, 10'000, [](ServeConfig& c) -> auto& { return c.http.limits.ingests; },
-      "The most uploads and streams of transactions at once, including WebSockets; above it, "
+      "Maximum number of concurrent uploads and streams of transactions, including WebSockets; "
+      "above it, "
       "429."));
   add(bytes(
       "max-header-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.http.limits.header_bytes; },
-      "The most that a request's header fields may take together."));
+      "Maximum total size of a request's header fields."));
   add(bytes(
       "max-target-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.http.limits.target_bytes; },
@@ -290,20 +290,20 @@ void add_http_settings(std::vector<Setting>& settings) {
   add(count(
       "max-json-values", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.http.limits.json_values; },
-      "The most JSON values in a body."));
+      "Maximum number of JSON values in a body."));
   add(count(
       "max-connections", limits, 1'000'000,
       [](ServeConfig& c) -> auto& { return c.http.limits.connections; },
-      "The most connections at once; a further one is answered 503. Fewer if this process may open "
-      "too few files."));
+      "Maximum number of connections; further ones get 503. The limit on open files may lower "
+      "it."));
   add(bytes(
       "max-body-memory-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.http.limits.body_memory_bytes; },
-      "What all large bodies being received may take together; above it, 429."));
+      "Memory for all large request bodies that are being received; above it, 429."));
   const std::string times = "HTTP times";
   add(milliseconds(
       "idle-timeout-ms", times, [](ServeConfig& c) -> auto& { return c.http.timeouts.idle; },
-      "How long a connection may idle, or not take its answer."));
+      "How long a connection may be idle, or leave a response unread."));
   add(milliseconds(
       "header-timeout-ms", times, [](ServeConfig& c) -> auto& { return c.http.timeouts.header; },
       "How long a request's header may take."));

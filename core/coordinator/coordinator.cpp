@@ -165,7 +165,7 @@ void MultiDbCoordinator::backup(std::filesystem::path target, CopyKind kind,
       {}, [&](DbNode& node) { node.reads().backup(std::move(target), kind, std::move(sure)); });
   if (!asked)
     sure(fail(ErrorCode::node_unavailable,
-              "No node of this process has content to read at the moment."));
+              "No node of this process has a readable copy at the moment."));
 }
 
 void MultiDbCoordinator::restore(RestoreRecord record, WriteOptions options,

@@ -10,8 +10,8 @@ namespace {
 
 Error nothing_to_read(const NodeId& node) {
   const std::string what = node.empty()
-                               ? "No node of this process has content to read at the moment."
-                               : "Node " + node + " has no content to read at the moment.";
+                               ? "No node of this process has a readable copy at the moment."
+                               : "Node " + node + " has no readable copy at the moment.";
   return {.code = ErrorCode::node_unavailable, .message = what, .node = node};
 }
 

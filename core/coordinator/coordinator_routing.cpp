@@ -37,10 +37,10 @@ Error no_leader() {
 }
 
 Error unanswered() {
-  return {
-      .code = ErrorCode::leadership_lost,
-      .message = "The leader did not answer before the deadline. The change may have been applied.",
-      .outcome = Outcome::unknown};
+  return {.code = ErrorCode::leadership_lost,
+          .message =
+              "The leader did not respond before the deadline. The change may have been applied.",
+          .outcome = Outcome::unknown};
 }
 
 void doubt(Submission& submission) {

@@ -83,16 +83,16 @@ Result<bool> ContentRestore::apply(const RestoreRecord& record, const Entry& ent
   if (!*is_whole) {
     return fail(ErrorCode::quarantined,
                 "Entry " + std::to_string(entry.index) +
-                    " replaces the content by a file that this node has not received.");
+                    " replaces the database with a file that this node has not received.");
   }
   const auto replaced = replace_content(entry, *record.end);
   if (replaced) return true;
   if (is_own_failure(replaced.error().code)) return fail(replaced);
   // The sender was able to use the file, so this node is at fault.
-  return fail(
-      ErrorCode::quarantined,
-      "Entry " + std::to_string(entry.index) +
-          " replaces the content by a file that cannot be used here: " + replaced.error().message);
+  return fail(ErrorCode::quarantined,
+              "Entry " + std::to_string(entry.index) +
+                  " replaces the database with a file that cannot be used here: " +
+                  replaced.error().message);
 }
 
 Result<void> ContentRestore::take_chunk(const RestoreRecord& chunk) {

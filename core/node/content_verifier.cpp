@@ -34,7 +34,8 @@ std::string disagreement_in(const VerifyReport& report) {
   for (std::size_t i = 0; i < std::min(report.differences.size(), kMaxDifferencesTold); ++i)
     text += (i == 0 ? "" : "; ") + report.differences[i];
   return text +
-         ". Every node goes on with its own copy. `quorate recover` lists them and lets you choose "
+         ". Every node continues with its own copy. `quorate recover` lists them and lets you "
+         "choose "
          "one.";
 }
 
@@ -134,11 +135,11 @@ void ContentVerifier::finish(std::uint64_t token) {
           state == node_.reports.end() || state->second.state == NodeState::running;
       const bool worth_waiting = member == node_.id() || (node_.reaches(member) && has_content);
       if (!late && (verification.index == 0 || worth_waiting)) return;
-      node.error = Error{
-          .code = ErrorCode::node_unavailable,
-          .message = "Node " + member +
-                     (has_content ? " did not report in time."
-                                  : " has no content at the moment. " + state->second.detail)};
+      node.error = Error{.code = ErrorCode::node_unavailable,
+                         .message = "Node " + member +
+                                    (has_content ? " did not report in time."
+                                                 : " has no copy of the database at the moment. " +
+                                                       state->second.detail)};
     } else if (!report->second.content) {
       node.error = report->second.content.error();
     } else {

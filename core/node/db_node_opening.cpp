@@ -43,7 +43,7 @@ Result<std::unique_ptr<DbNode>> DbNode::open(Options options) {
   Opened opened{.meta = std::move(**meta), .log = std::move(*stored)};
   opened.fits_log = opened.log.base.index <= lowest && !is_ahead;
   if (options.repair) {
-    opened.repair_reason = "Its content is not trusted.";
+    opened.repair_reason = "Its copy is not trusted.";
   } else if (!opened.fits_log) {
     opened.repair_reason = "Its database is at index " + std::to_string(lowest) +
                            ", but its log holds " + std::to_string(opened.log.base.index + 1) +

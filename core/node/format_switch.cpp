@@ -163,7 +163,7 @@ void FormatSwitch::take_failure(const Error& error) {
       node_.now_us() + (kPauseUs << std::min(attempt_.failures++, kMostDoublings));
   say("has failed and changed nothing, so writes wait: " + error.message +
       (error.code == ErrorCode::disk_full
-           ? " It needs room for three more copies of the database, and goes on once there is."
+           ? " It needs room for three more copies of the database, and continues once there is."
            : " It is tried again. If it keeps failing, start release 0.2 again on every node, and "
              "remove the cause there."));
 }

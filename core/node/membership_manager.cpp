@@ -103,7 +103,8 @@ void MembershipManager::check_handover() {
   }
   if (node_.now_us() < handover_->deadline_us) return;
   Handover late = std::move(*std::exchange(handover_, std::nullopt));
-  late.done(fail(ErrorCode::node_unavailable, "Node " + late.to + " did not take over in time."));
+  late.done(
+      fail(ErrorCode::node_unavailable, "Node " + late.to + " did not become leader in time."));
 }
 
 void MembershipManager::on_leadership_change() {

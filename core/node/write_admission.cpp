@@ -66,8 +66,8 @@ std::vector<Submission> WriteAdmission::admit(std::vector<Submission> submission
       pending_.is_draining = true;
     } else if (outcomes_.is_overtaken(submission)) {
       order.postpone(submission.place);
-      submission.done(fail(ErrorCode::no_leader,
-                           "Another attempt with this key has just failed. Send it again."));
+      submission.done(
+          fail(ErrorCode::no_leader, "Another attempt with this key has just failed. Retry."));
     } else {
       // What cannot have changed anything may run again. Nobody may fill the disk with results.
       if (submission.reads_only) submission.transaction.key.reset();

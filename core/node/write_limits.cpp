@@ -98,7 +98,7 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool ot
     return Error{.code = ErrorCode::statement_timeout,
                  .message =
                      "The transaction kept others from writing for too long. Send queries "
-                     "to POST /v1/query, where they are in nobody's way."};
+                     "to POST /v1/query, where they do not delay writes."};
   }
   if (!submission.is_put_back && !pending_.order.is_early(submission.place)) {
     const std::int64_t most = to_us(node_.options.limits.busy_write_time);

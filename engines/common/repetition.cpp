@@ -29,7 +29,7 @@ Result<StatementResult> check_repetition(const Statement& statement, Result<Stat
   }
   if (!may_differ) return done;
   return fail(ErrorCode::version_conflict,
-              "Others have changed what this transaction has seen. Begin it again.");
+              "Serialization conflict: data that this transaction read has changed. Retry it.");
 }
 
 }  // namespace quorate

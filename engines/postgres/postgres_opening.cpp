@@ -154,7 +154,7 @@ Result<void> PostgresConnection::check_leader() {
   const auto latest_answer = std::chrono::steady_clock::now() + kOpeningPatience;
   const auto stop = [latest_answer]() -> std::optional<Error> {
     if (std::chrono::steady_clock::now() < latest_answer) return std::nullopt;
-    return Error{.code = ErrorCode::node_unavailable, .message = "PostgreSQL does not answer."};
+    return Error{.code = ErrorCode::node_unavailable, .message = "PostgreSQL does not respond."};
   };
   if (auto asked = run(kLeader, {}, stop, note); !asked) return asked;
   const auto latest = latest_timeline_of(cluster);

@@ -33,7 +33,7 @@ void append_metric_head(std::string& out, std::string_view name, std::string_vie
 
 void HttpMetrics::append_requests(std::string& out) const {
   append_metric_head(out, "quorate_http_requests_total", "counter",
-                     "Requests answered, by route (a HEAD counts as GET) and class of status.");
+                     "Requests served, by route (a HEAD counts as GET) and class of status.");
   for (std::size_t route = 0; route < routes_.size(); ++route) {
     for (std::size_t status = 1; status < kStatusClasses; ++status) {
       const std::uint64_t count = routes_[route].statuses[status];
@@ -47,7 +47,7 @@ void HttpMetrics::append_requests(std::string& out) const {
 
 void HttpMetrics::append_durations(std::string& out) const {
   append_metric_head(out, "quorate_http_request_duration_seconds", "histogram",
-                     "From a request's last byte to its answer's last byte.");
+                     "From a request's last byte to its response's last byte.");
   for (std::size_t route = 0; route < routes_.size(); ++route) {
     const Histogram<RequestTimes>& durations = routes_[route].durations;
     if (durations.sum() != 0)

@@ -148,12 +148,12 @@ CLI::App& add_config_check(CLI::App& app, ServeFlags& flags) {
 constexpr std::array<std::string_view, 3> kAddressSettings{"listen", "tls-cert", "tls-key"};
 
 constexpr std::string_view kHealthFooter =
-    "Exits with 1 if the server does not answer. For the health checks of containers: it uses\n"
+    "Exits with 1 if the server does not respond. For the health checks of containers: it uses\n"
     "the same environment as the server, and asks for /healthz on this machine.\n";
 
 CLI::App& add_health(CLI::App& app, ServeFlags& flags) {
   CLI::App& health =
-      *app.add_subcommand("health", "Check whether the server on this machine answers");
+      *app.add_subcommand("health", "Check whether the server on this machine responds");
   std::vector<Setting> settings = serve_settings();
   std::erase_if(settings, [](const Setting& setting) {
     return std::ranges::find(kAddressSettings, setting.name) == kAddressSettings.end();

@@ -166,7 +166,7 @@ class Demo {
   }
 
   void conflict() {
-    title("A version conflict: somebody else was faster, so nothing happens");
+    title("A version conflict: the row has changed, so nothing is applied");
     auto refused =
         write({{.sql = "UPDATE accounts SET balance = balance + 10, version = version + 1 WHERE "
                        "id = 2 AND version = 2",

@@ -236,7 +236,7 @@ int migrate(MigrateFlags& flags) {
 void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<MigrateFlags>();
   CLI::App& command = add_client_command(
-      app, "migrate", "Bring the schema up to date with a folder of SQL files", chosen,
+      app, "migrate", "Bring the schema up to date with a directory of SQL files", chosen,
       [flags] { return migrate(*flags); }, flags);
   command
       .add_option(

@@ -95,7 +95,7 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
     return refuse("--keep names none of the copies: " + options.keep + ".", kConfigurationMistake);
   report_copies(copies, out);
   if (kept == nullptr) {
-    out << "Nothing was changed. To go on with one of these copies, add --keep and its node's "
+    out << "Nothing was changed. To continue with one of these copies, add --keep and its node's "
            "id.\n";
     return EXIT_SUCCESS;
   }

@@ -132,8 +132,7 @@ void shut_down(Services& services, HttpServer& server, RunningCluster& cluster,
     spdlog::warn("some requests were not finished in time");
   }
   if (services.backup_keeper) services.backup_keeper->finish();
-  if (!cluster.stop(time_to_finish))
-    spdlog::warn("some accepted writes were left without an answer");
+  if (!cluster.stop(time_to_finish)) spdlog::warn("some accepted writes got no response");
   server.wait_for_connections(kLastAnswers);
   server.stop();
 }

@@ -281,8 +281,7 @@ Result<void> initialize_node_files(const NodeConfig& node, NodeFiles& files,
 Result<void> replace_lost_database(const NodeConfig& node, NodeFiles& files, ConsistencyMode mode) {
   if (auto usable = check_no_foreign_data(node, files, files.cluster_id()); !usable) return usable;
   const std::string lost = "Node " + node.id + " has lost its database.";
-  spdlog::warn("{} It gets its content from another node, if there is one; see quorate status.",
-               lost);
+  spdlog::warn("{} It re-syncs from another node, if there is one; see quorate status.", lost);
   if (auto marked = write_quarantine_marker(node, lost); !marked) return marked;
   files.quarantined = true;
   files.meta = ClusterMeta{.cluster_id = files.cluster_id(),

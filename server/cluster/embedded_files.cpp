@@ -151,7 +151,7 @@ Result<void> take_out_lost(const ClusterConfig& config, FilesById& files) {
     return fail(ErrorCode::corrupt,
                 "of " + std::to_string(config.nodes.size()) + " nodes only " +
                     std::to_string(intact) +
-                    " still have their files: too few to go on without the risk of losing "
+                    " still have their files: too few to continue without the risk of losing "
                     "acknowledged writes. Bring back the missing database and log files, or run "
                     "`quorate recover`.");
   }

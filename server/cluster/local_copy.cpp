@@ -26,7 +26,7 @@ Result<void> read_copy(LocalCopy& copy) {
   std::getline(std::ifstream(node.database + ".quarantined"), copy.quarantine);
   if (const std::string snapshot = node.log + ".snapshot"; fs::exists(snapshot)) {
     return fail(ErrorCode::node_unavailable,
-                "It has received a newer content, which is not in place yet. Start the node once, "
+                "It has received a newer copy, which is not in place yet. Start the node once, "
                 "or move " +
                     snapshot + " away.");
   }

@@ -96,8 +96,8 @@ Error LibsqlStream::refusal() const {
   if (broken_ == Broken::by_others) {
     return {.code = ErrorCode::version_conflict,
             .message =
-                "Others have changed what this transaction has seen. Roll it back, and begin "
-                "it again."};
+                "Serialization conflict: data that this transaction read has changed. Roll it "
+                "back, and retry it."};
   }
   return {.code = ErrorCode::sql_error,
           .message = "An error has ended this transaction, as OR ROLLBACK says. Roll it back."};

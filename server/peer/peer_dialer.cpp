@@ -172,7 +172,7 @@ asio::awaitable<void> PeerDialer::call(TargetPtr target) {
   const error_code code = co_await connect(target, pending);
   if (!target->is_wanted || target->is_changed) co_return;
   if (code) {
-    report_failure(*target, pending.is_over() ? "it did not answer in time" : code.message());
+    report_failure(*target, pending.is_over() ? "it did not respond in time" : code.message());
     const bool is_gone =
         code == asio::error::connection_refused && std::exchange(target->was_connected, false);
     if (is_gone && !is_connected(*target)) peer_table_.on_refused(target->node);
@@ -247,7 +247,7 @@ asio::awaitable<std::optional<ParsedIntroduction>> PeerDialer::ask(TargetPtr tar
     if (parsed) co_return parsed;
   }
   if (target->is_wanted && !target->is_changed) {
-    report_failure(*target, pending.is_over() ? "it did not answer in time" : code.message());
+    report_failure(*target, pending.is_over() ? "it did not respond in time" : code.message());
   }
   co_return std::nullopt;
 }

@@ -234,7 +234,7 @@ std::optional<ParsedIntroduction> parse_peer_answer(std::string_view input, bool
   if (!is_over) return std::nullopt;
   if (!parser.is_header_done()) {
     const std::string reason = code ? code.message() : "the connection was closed";
-    return std::unexpected(malformed("It did not answer as a Quorate node does: " + reason + "."));
+    return std::unexpected(malformed("It did not respond like a Quorate node: " + reason + "."));
   }
   const unsigned status = parser.get().result_int();
   if (status != 101) return std::unexpected(parse_refusal(status, parser.get().body()));

@@ -137,7 +137,7 @@ asio::awaitable<ParsedIntroduction> PeerListener::introduction(PendingSocket& pe
       co_return std::unexpected(
           PeerRefusal{.status = 400,
                       .code = "malformed_request",
-                      .detail = "Nothing may be sent before the answer has come."});
+                      .detail = "Nothing may be sent before the handshake is complete."});
     }
     co_return std::move(*parsed);
   }

@@ -226,8 +226,8 @@ bool SqlShell::run_in_transaction(const std::string& sql, const SqlScan& scan) {
   if (!answer && answer.error().code == ErrorCode::version_conflict) {
     transaction_.reset();
     return fail_with(
-        "Others have changed what this transaction has read. Nothing of it was applied: begin "
-        "again.");
+        "Serialization conflict: data that this transaction read has changed. Nothing was applied. "
+        "Retry it.");
   }
   if (commits) {
     transaction_.reset();

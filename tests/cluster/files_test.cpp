@@ -252,7 +252,7 @@ TEST_CASE("a node that has lost the end of its log does not vote before it has c
   fs::rename(first.log, first.log + away);
   const auto refused = EmbeddedCluster::open(config);
   REQUIRE_FALSE(refused);
-  CHECK(refused.error().message.find("too few to go on") != std::string::npos);
+  CHECK(refused.error().message.find("too few to continue") != std::string::npos);
 
   fs::remove_all(first.log);
   fs::rename(first.log + away, first.log);
@@ -337,7 +337,7 @@ TEST_CASE("with too few intact nodes nothing is rebuilt: acknowledged writes mig
   remove_node_files(config.nodes[2]);
   const auto refused = EmbeddedCluster::open(config);
   REQUIRE_FALSE(refused);
-  CHECK(refused.error().message.find("too few to go on") != std::string::npos);
+  CHECK(refused.error().message.find("too few to continue") != std::string::npos);
 }
 
 TEST_CASE("a second process is kept away from the files") {

@@ -63,7 +63,7 @@ bool RequestGuard::is_over() {
   };
   if (is_set(&cancelled_) || is_set(limits_.is_abandoned))
     return stop(ErrorCode::statement_timeout,
-                "The statement was interrupted: nobody waits for it any more.");
+                "The statement was interrupted: its client is no longer waiting.");
   if (limits_.deadline != Deadline::max() && std::chrono::steady_clock::now() > limits_.deadline)
     return stop(ErrorCode::statement_timeout, "The statement ran longer than its time limit.");
   if (limits_.stop) refusal_ = limits_.stop();

@@ -32,7 +32,7 @@ struct NodeMetric {
 };
 
 constexpr auto kNodeMetrics = std::to_array<NodeMetric>({
-    {"quorate_node_serves", "1 if the node has content that may be read.",
+    {"quorate_node_serves", "1 if the node has a readable copy.",
      [](const NodeCounts& node) -> std::uint64_t { return node.serves ? 1 : 0; }},
     {"quorate_node_leads", "1 if the node is the leader.",
      [](const NodeCounts& node) -> std::uint64_t { return node.leads ? 1 : 0; }},
@@ -40,7 +40,7 @@ constexpr auto kNodeMetrics = std::to_array<NodeMetric>({
      [](const NodeCounts& node) { return node.term; }},
     {"quorate_node_commit_index", "The last log entry that the node knows to be decided.",
      [](const NodeCounts& node) { return node.commit_index; }},
-    {"quorate_node_applied_index", "The last log entry that is in the node's content.",
+    {"quorate_node_applied_index", "The last log entry that the node has applied.",
      [](const NodeCounts& node) { return node.applied_index; }},
     {"quorate_node_lag_entries", "Decided entries that the node has not applied.",
      [](const NodeCounts& node) {
@@ -87,7 +87,7 @@ void append_process(std::string& out, std::chrono::steady_clock::duration uptime
   append_metric_head(out, "quorate_build_info", "gauge", "Always 1; its label tells the version.");
   fmt::format_to(std::back_inserter(out), "quorate_build_info{{version=\"{}\"}} 1\n", kVersion);
   const double seconds = std::chrono::duration<double>(uptime).count();
-  append_gauge(out, "quorate_uptime_seconds", "Since the process began to serve.", seconds);
+  append_gauge(out, "quorate_uptime_seconds", "Time since the process started serving.", seconds);
   rusage used{};
   getrusage(RUSAGE_SELF, &used);
   const auto to_seconds = [](const timeval& time) {
