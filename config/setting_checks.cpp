@@ -105,7 +105,7 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
   }
   const std::string& collector = config.trace.to;
   if (!collector.empty() && !collector.starts_with("http://") && !collector.starts_with("https://"))
-    errors.push_back("--trace-to must start with http:// or https://.");
+    errors.push_back("--trace-to must begin with http:// or https://.");
   const TlsOptions& tls = config.http.tls;
   if (tls.certificate.empty() != tls.key.empty())
     errors.push_back("--tls-cert and --tls-key need each other.");

@@ -28,8 +28,10 @@ Result<StatementResult> check_repetition(const Statement& statement, Result<Stat
                            .last_insert_id = done->last_insert_id};
   }
   if (!may_differ) return done;
-  return fail(ErrorCode::version_conflict,
-              "Serialization conflict: data that this transaction read has changed. Retry it.");
+  // libSQL clients tell this from other SQLITE_BUSY errors by the last sentence.
+  return fail(
+      ErrorCode::version_conflict,
+      "Serialization conflict: data that this transaction read has changed. Begin it again.");
 }
 
 }  // namespace quorate

@@ -97,7 +97,7 @@ Error LibsqlStream::refusal() const {
     return {.code = ErrorCode::version_conflict,
             .message =
                 "Serialization conflict: data that this transaction read has changed. Roll it "
-                "back, and retry it."};
+                "back, and begin it again."};
   }
   return {.code = ErrorCode::sql_error,
           .message = "An error has ended this transaction, as OR ROLLBACK says. Roll it back."};

@@ -7,7 +7,8 @@ from prometheus_client.parser import text_string_to_metric_families
 
 
 def families(server):
-    response = requests.get(server.url + "/metrics", timeout=10)
+    """A request is counted after its last byte is sent. Only its own connection is sure to see that."""
+    response = server.session.get(server.url + "/metrics", timeout=10)
     assert response.status_code == 200
     assert response.headers["Content-Type"] == "text/plain; version=0.0.4; charset=utf-8"
     parsed = {family.name: family for family in text_string_to_metric_families(response.text)}

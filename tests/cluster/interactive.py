@@ -98,7 +98,7 @@ class LibsqlTransaction:
                 return [[int(value["value"]) for value in row] for row in result["response"]["result"]["rows"]]
             if result["error"]["code"] not in ("SQLITE_BUSY", "SQLITE_BUSY_SNAPSHOT"):
                 raise AssertionError(result)
-            if "Serialization conflict" in result["error"]["message"]:
+            if "Begin it again" in result["error"]["message"] or "begin it" in result["error"]["message"]:
                 raise Conflict
             time.sleep(0.05)  # no leader right now
 
