@@ -149,7 +149,15 @@ int show_history(const BackupFlags& flags) {
       print_history(*source->store, source->catalog, since->time_ms.value_or(0) / 1'000 * 1'000,
                     source->moment.time_ms.value_or(std::numeric_limits<std::int64_t>::max()),
                     flags.table, std::cout);
-  return shown ? EXIT_SUCCESS : fail_with(shown.error().message);
+  if (!shown) return fail_with(shown.error().message);
+  if (*shown == 0)
+    std::cerr << "quorate: No changes found" << (flags.table.empty() ? "" : " in ") << flags.table
+              << ".\n";
+  if (const auto& logs = source->catalog.logs; !logs.empty() && !source->moment.time_ms) {
+    std::cerr << "quorate: The backup ends at " << time_text(logs.back().time_ms) << ", index "
+              << logs.back().last << ". Newer writes follow with the next backup.\n";
+  }
+  return EXIT_SUCCESS;
 }
 
 // Shows how far restore_node() or verify_backup() is, and warns if the backup may lack something.
@@ -212,8 +220,7 @@ int restore(const BackupFlags& flags) {
   if (!restored) return fail_with(restored.error().message);
   std::cout << flags.database << " has the content of index " << restored->index
             << ". Read it with sqlite3, or serve it as a new cluster: quorate serve --db "
-            << flags.database
-            << "\nTo have more nodes, give each one a --db of its own behind it.\n";
+            << flags.database << "\nFor more nodes, add one more --db PATH for each.\n";
   return EXIT_SUCCESS;
 }
 
@@ -249,7 +256,7 @@ void add_moment(CLI::App& command, BackupFlags& flags) {
 
 void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& backup = *app.add_subcommand(
-      "backup", "List the backups that `quorate serve --backup-to` keeps, and verify them");
+      "backup", "Inspect and verify the backups that `quorate serve --backup-to` keeps");
   backup.require_subcommand(1);
   add_command(backup, "list", "Show which moments can be restored", chosen, list_backups,
               std::make_shared<BackupFlags>());
@@ -272,7 +279,7 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
       ->default_str(verified->directory);
   const auto restored = std::make_shared<BackupFlags>();
   CLI::App& command =
-      add_command(app, "restore", "Go back to any moment that a backup covers, as a new cluster",
+      add_command(app, "restore", "Write a database file as of any moment that a backup covers",
                   chosen, restore, restored);
   add_moment(command, *restored);
   command.add_option("--db", restored->database, "The database to create. Required.")

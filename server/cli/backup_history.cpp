@@ -91,11 +91,13 @@ Result<Done> done_by(const Entry& entry, std::string& changes, const std::string
 
 }  // namespace
 
-Result<void> print_history(BackupStore& store, const BackupCatalog& catalog, std::int64_t since_ms,
-                           std::int64_t until_ms, const std::string& table, std::ostream& out) {
+Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catalog,
+                                  std::int64_t since_ms, std::int64_t until_ms,
+                                  const std::string& table, std::ostream& out) {
   // Of a transaction in several entries.
   std::string changes;
   Index seen = 0;
+  std::size_t lines = 0;
   for (const BackupLog& log : catalog.logs) {
     if (log.time_ms < since_ms) continue;
     const Result<std::string> bytes = read_file(store, catalog, name_of(log));
@@ -108,13 +110,14 @@ Result<void> print_history(BackupStore& store, const BackupCatalog& catalog, std
       seen = entry.index;
       Result<Done> done = done_by(entry, changes, table);
       if (!done) return fail(done);
-      if (done->time_ms > until_ms) return {};
-      if (done->time_ms >= since_ms && !done->text.empty())
-        out << time_text(done->time_ms) << "  index " << entry.index << "  "
-            << on_one_line(done->text) << "\n";
+      if (done->time_ms > until_ms) return lines;
+      if (done->time_ms < since_ms || done->text.empty()) continue;
+      out << time_text(done->time_ms) << "  index " << entry.index << "  "
+          << on_one_line(done->text) << "\n";
+      ++lines;
     }
   }
-  return {};
+  return lines;
 }
 
 }  // namespace quorate

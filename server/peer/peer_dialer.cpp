@@ -274,7 +274,7 @@ void PeerDialer::on_answer(Target& target, const PeerRefusal& refusal) {
 
 void PeerDialer::report_failure(Target& target, const std::string& why) {
   if (std::exchange(target.last_failure, why) == why) return;
-  spdlog::warn("{} cannot be reached: {}; trying on", target.name(), why);
+  spdlog::warn("{} cannot be reached: {}; retrying", target.name(), why);
 }
 
 }  // namespace quorate

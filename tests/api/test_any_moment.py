@@ -90,6 +90,9 @@ def test_a_time_comes_back(make_server, tmp_path):
     assert restored.returncode == 0 and content_of(tmp_path / "r.db", tmp_path / "r") == "1before", restored.stderr
     history = run("backup", "log", "--from", tmp_path / "backups", "--table", "t", "--since", moment).stdout.splitlines()
     assert len(history) == 1 and history[0].endswith("t: 1 deleted"), history
+    misspelt = run("backup", "log", "--from", tmp_path / "backups", "--table", "ts")
+    assert (misspelt.returncode, misspelt.stdout) == (0, "")
+    assert "No changes found in ts." in misspelt.stderr and "The backup ends at" in misspelt.stderr
     early = run("restore", "--from", tmp_path / "backups", "--to", "2020-01-01T00:00:00Z", "--db", tmp_path / "s.db")
     assert early.returncode == 1 and "begins later" in early.stderr
     assert "UTC" in run("restore", "--from", tmp_path / "backups", "--to", "yesterday", "--db", tmp_path / "s.db").stderr
