@@ -1,7 +1,10 @@
 #include "server/cli/backup_history.hpp"
 
+#include <cctype>
+
 #include "core/data/changes.hpp"
 #include "core/storage/file_log_store.hpp"
+#include "core/util/ascii.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
 #include "server/shell/text_table.hpp"
@@ -47,9 +50,23 @@ BatchSummary summary_of_rows(const std::string& changes) {
   return summary;
 }
 
+// Whether the name occurs in the SQL, other than as part of a longer one.
+bool mentions_table(const std::string& sql, const std::string& name) {
+  const std::string text = " " + to_lower(sql) + " ";
+  const std::string word = to_lower(name);
+  const auto is_apart = [](unsigned char c) {
+    return c < 0x80 && c != '_' && std::isalnum(c) == 0;
+  };
+  for (auto at = text.find(word, 1); at != std::string::npos; at = text.find(word, at + 1)) {
+    if (is_apart(text[at - 1]) && is_apart(text[at + word.size()])) return true;
+  }
+  return false;
+}
+
 // Returns what the batch did, or an empty string if that was nothing to this table.
 std::string describe(const BatchSummary& summary, const std::string& only) {
-  std::string text = only.empty() ? summary.definitions : "";
+  std::string text =
+      only.empty() || mentions_table(summary.definitions, only) ? summary.definitions : "";
   for (const auto& [name, rows] : summary.tables) {
     const std::string line = only.empty() || only == name ? text_of(name, rows) : "";
     if (!line.empty()) text += (text.empty() ? "" : "; ") + line;

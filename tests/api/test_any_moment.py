@@ -98,6 +98,17 @@ def test_a_time_comes_back(make_server, tmp_path):
     assert "UTC" in run("restore", "--from", tmp_path / "backups", "--to", "yesterday", "--db", tmp_path / "s.db").stderr
 
 
+def test_the_history_of_a_table_shows_when_it_was_dropped(make_server, tmp_path):
+    server = make_server("--backup-to", tmp_path / "backups", *EVERY)
+    server.must_write("CREATE TABLE book (a)", "CREATE TABLE book_loan (a)")
+    wait_for_backup(server)
+    server.must_write("DROP TABLE book_loan")
+    server.must_write('DROP TABLE "Book"')
+    wait_for_backup(server)
+    history = run("backup", "log", "--from", tmp_path / "backups", "--table", "book").stdout
+    assert 'DROP TABLE "Book"' in history and "DROP TABLE book_loan" not in history, history
+
+
 def test_damage_is_noticed(make_server, tmp_path):
     server = make_server("--backup-to", tmp_path / "backups", *EVERY)
     server.must_write("CREATE TABLE t (a, b)")
