@@ -21,6 +21,8 @@ namespace fs = std::filesystem;
 constexpr std::array<char, 8> kMagic{'Q', 'L', 'o', 'g', '1', '\r', '\n', '\xff'};
 constexpr std::string_view kSuffix = ".segment";
 constexpr std::size_t kNameDigits = 16;
+// A segment can be left early once it has more than 1/kShare of its size.
+constexpr std::size_t kShare = 16;
 
 std::string damage_text(const fs::path& path, std::size_t at) {
   return path.string() + " is damaged at byte " + std::to_string(at);
@@ -159,8 +161,6 @@ bool LogSegments::next_begins_segment() const {
 }
 
 bool LogSegments::leave_if_needless(LogOffset frame) {
-  // A segment is left once more than 1/kShare of its size is not needed.
-  constexpr std::size_t kShare = 16;
   leaves_ = frame > starts_.back() && frame - starts_.back() > options_.segment_bytes / kShare;
   return leaves_;
 }
@@ -171,9 +171,17 @@ std::size_t LogSegments::size_after(std::size_t content_bytes) const {
   return (needed / options_.growth_bytes + 1) * options_.growth_bytes;
 }
 
+// A segment stays until its last entry is applied, so it must not take the room for applying that.
+bool LogSegments::is_large_for_disk() const {
+  const LogOffset used = end_ - starts_.back();
+  return options_.space != nullptr && used > options_.segment_bytes / kShare &&
+         !options_.space->has_free(4 * used);
+}
+
 Result<void> LogSegments::allocate(std::size_t bytes, std::size_t unapplied_bytes) {
   if (!has_room_for(bytes, unapplied_bytes))
     return fail(ErrorCode::disk_full, "the disk is nearly full");
+  if (is_large_for_disk()) leaves_ = true;
   return options_.broken == Rule::allocate_before_accepting ? Result<void>() : take_space(bytes);
 }
 

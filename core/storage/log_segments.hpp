@@ -43,7 +43,8 @@ using LogOffset = std::uint64_t;
 class LogSegments {
  public:
   struct Options {
-    // Once a segment has this size, the next frame begins a new one.
+    // Once a segment has this size, the next frame begins a new one. A nearly full disk gets
+    // smaller segments.
     std::size_t segment_bytes = 16UL * 1024 * 1024;
     std::size_t growth_bytes = 256UL * 1024;
     Disk& disk = system_disk();
@@ -140,6 +141,7 @@ class LogSegments {
   bool has_room_for(std::size_t bytes, std::size_t unapplied_bytes) const {
     return options_.space == nullptr || options_.space->has_room_for(bytes, unapplied_bytes);
   }
+  bool is_large_for_disk() const;
   std::size_t size_after(std::size_t content_bytes) const;
   Result<void> take_space(std::size_t content_bytes);
   Result<void> write_with_room(auto write);

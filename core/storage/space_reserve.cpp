@@ -56,11 +56,15 @@ bool SpaceReserve::has_room_for(std::uint64_t entry_bytes, std::uint64_t logged_
                                 std::size_t nodes) {
   // The content takes the same again, first in a log of its own and then in the database.
   const std::uint64_t needed = nodes * (3 * entry_bytes + 2 * logged_bytes + kLogStepBytes);
+  return has_free(needed) || (release() && free_bytes() >= needed);
+}
+
+bool SpaceReserve::has_free(std::uint64_t bytes) {
   const auto now = std::chrono::steady_clock::now();
-  if (needed <= kAmpleBytes / 4 && now < ample_until_.load()) return true;
+  if (bytes <= kAmpleBytes / 4 && now < ample_until_.load()) return true;
   const std::uint64_t free = free_bytes();
   if (free >= kAmpleBytes) ample_until_ = now + kAmpleTime;
-  return free >= needed || (release() && free_bytes() >= needed);
+  return free >= bytes;
 }
 
 bool SpaceReserve::release() {

@@ -34,6 +34,9 @@ class SpaceReserve {
   // Returns the free space, not counting the reserve. It is also low if there are few free inodes.
   std::uint64_t free_bytes() const;
 
+  // Like free_bytes() >= bytes, but rarely measures a disk that has ample room.
+  bool has_free(std::uint64_t bytes);
+
   // Returns true if this many nodes, all on this disk, can log an entry of this size and apply it,
   // after earlier ones of `logged_bytes` that they have logged already. Releases the reserve if
   // there is not enough room otherwise.

@@ -116,13 +116,13 @@ SCATTERED_ROWS = ("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM 
                   "INSERT INTO t (v) SELECT randomblob(400) FROM n")
 
 
-@pytest.mark.parametrize("indexes, insert, times", [([], INSERT, 460), (INDEXES, SCATTERED_ROWS, 220)],
+@pytest.mark.parametrize("indexes, insert, times, disk", [([], INSERT, 460, "64m"), (INDEXES, SCATTERED_ROWS, 220, "58m")],
                          ids=["large rows", "small changes to many pages"])
-def test_a_follower_that_catches_up_has_room_for_what_fits(make_small_cluster, indexes, insert, times):
+def test_a_follower_that_catches_up_has_room_for_what_fits(make_small_cluster, indexes, insert, times, disk):
     """Three copies of it do not fit: in the log, in SQLite's write-ahead log and in the database."""
     cluster = make_small_cluster()
     enlarge(cluster["n1"], cluster["n2"])
-    subprocess.run(["mount", "-o", "remount,size=64m", cluster["n3"].volume.path], check=True)
+    subprocess.run(["mount", "-o", f"remount,size={disk}", cluster["n3"].volume.path], check=True)
     if indexes:
         cluster["n1"].must_write("DELETE FROM t", *indexes)
     cluster["n3"].kill()
