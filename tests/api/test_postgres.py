@@ -336,37 +336,6 @@ def psql(*commands):
                           timeout=60).stdout
 
 
-def test_a_commit_counts_once_a_standby_has_it(two):
-    """When somebody cancels PostgreSQL's waiting for a standby, it only warns, and the client would lose the write with
-    the server."""
-    psql("ALTER SYSTEM SET synchronous_standby_names = 'nobody'", "SELECT pg_reload_conf()")
-    waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
-    # PostgreSQL takes a moment until it waits for standbys.
-    while not psql("SELECT pid " + waiting):
-        probe = subprocess.Popen(["psql", "-qAt", POSTGRES, "-c", "DROP TABLE IF EXISTS probe; CREATE TABLE probe ()"])
-        time.sleep(0.2)
-    psql("SELECT pg_cancel_backend(pid) " + waiting)
-    assert probe.wait(60) == 0
-    answers = []
-
-    def write():
-        answers.append(two[0].write("INSERT INTO account (id, owner) VALUES (-1, 'Eve')", timeout_ms=30000))
-
-    writer = threading.Thread(target=write)
-    try:
-        writer.start()
-        for _ in range(3):
-            while not psql("SELECT pid " + waiting):
-                assert not answers
-            psql("SELECT pg_cancel_backend(pid) " + waiting)
-        assert not answers
-    finally:
-        psql("ALTER SYSTEM RESET synchronous_standby_names", "SELECT pg_reload_conf()")
-    writer.join()
-    assert answers[0].status_code == 200
-    assert two[1].rows("SELECT owner FROM account WHERE id = -1") == [["Eve"]]
-
-
 def test_a_key_that_is_always_generated_is_not_chosen(two):
     one, _ = two
     one.must_write("CREATE TABLE counted (id BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, t TEXT, version INTEGER)")

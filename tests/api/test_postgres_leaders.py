@@ -37,6 +37,11 @@ class Machine:
     def start(self):
         self.control("start", "-o", f"-k {self.folder} -c listen_addresses=")
 
+    def psql(self, *commands):
+        arguments = [part for command in commands for part in ("-c", command)]
+        return subprocess.run(["psql", "-qAt", "-h", self.folder, "-U", "postgres", *arguments], check=True,
+                              capture_output=True, text=True, timeout=60).stdout
+
     def remove(self):
         with contextlib.suppress(subprocess.CalledProcessError):  # it does not run
             self.control("stop", "-m", "immediate")
@@ -131,4 +136,37 @@ def test_what_waits_for_a_former_leader_is_asked_again(machines, tmp_path):
         signal_all(old, "CONT")
     assert [answer.status_code for answer in answers] == [200] * 3, [answer.text for answer in answers]
     assert [answer.json()["rows"] for answer in answers[:2]] == [[[2]]] * 2
+    assert server.stop() == 0
+
+
+def test_a_commit_counts_once_a_standby_has_it(machines, tmp_path):
+    """When somebody cancels PostgreSQL's waiting for a standby, it only warns, and the client would lose the write with
+    the server. The missing standby stops every commit of that server, so no other test can share it."""
+    machine = machines[0]
+    machine.run("initdb", "-D", machine.folder / "data", "-A", "trust", "-U", "postgres", "--no-sync")
+    machine.start()
+    server = Server(tmp_path, "--engine", "postgres", "--db", f"postgresql://postgres@{machine.host}/postgres").start()
+    server.must_write("CREATE TABLE account (owner TEXT)")
+    machine.psql("ALTER SYSTEM SET synchronous_standby_names = 'nobody'", "SELECT pg_reload_conf()")
+    waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+
+    def cancel_the_wait_of(work):
+        """Returns False if the work ends without waiting for a standby."""
+        while not work.done():
+            if machine.psql("SELECT pg_cancel_backend(pid) " + waiting):
+                return True
+        return False
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        # PostgreSQL takes a moment until it waits for standbys.
+        while not cancel_the_wait_of(probe := pool.submit(machine.psql, "DROP TABLE IF EXISTS probe; CREATE TABLE probe ()")):
+            probe.result()
+        probe.result()
+        write = pool.submit(server.write, "INSERT INTO account VALUES ('Eve')", timeout_ms=30000)
+        for _ in range(3):
+            assert cancel_the_wait_of(write)
+        assert not write.done()
+        machine.psql("ALTER SYSTEM RESET synchronous_standby_names", "SELECT pg_reload_conf()")
+        assert write.result().status_code == 200
+    assert server.rows("SELECT owner FROM account") == [["Eve"]]
     assert server.stop() == 0
