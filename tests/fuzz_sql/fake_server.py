@@ -8,13 +8,13 @@ import json
 import os
 import pathlib
 import signal
-import sqlite3
 import sys
 import threading
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from tests.fuzz_sql.files import compare_files  # noqa: E402  (found only now)
+# The package loads the SQLite that checks the files, and must come before sqlite3.
+from tests.fuzz_sql.files import compare_files, sqlite3  # noqa: E402  (found only now)
 from tests.fuzz_sql.sql_text import as_literal  # noqa: E402
 
 NODES = ("n1", "n2", "n3")

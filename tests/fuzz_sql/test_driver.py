@@ -4,11 +4,9 @@ finds out why."""
 import pathlib
 
 from . import __main__ as driver
-from . import episode, features
+from . import episode
 
 FAKE = pathlib.Path(__file__).with_name("fake_server.py")
-# The stand-in runs Python's SQLite, and Debian's crashes in FTS5.
-FEATURES = ",".join(sorted(set(features.ALL) - {"full_text"}))
 
 
 def fuzz(folder, minutes):
@@ -20,8 +18,6 @@ def fuzz(folder, minutes):
             "embedded",
             "--compare",
             "never",
-            "--sql",
-            FEATURES,
             "--minutes",
             str(minutes),
             "--seed",
