@@ -59,7 +59,10 @@ unpack() {
 
 get_proxies() { unpack "$1" nginx caddy; }
 get_etcd() { unpack "$1" etcd-server; }
-get_prometheus() { unpack "$1" prometheus; }
+# Debian 13 has promtool in a package of its own.
+get_prometheus() {
+  if (($(debian_version) > 12)); then unpack "$1" prometheus promtool; else unpack "$1" prometheus; fi
+}
 
 # Unless told otherwise, Debian's package starts a server.
 install_postgres() {
@@ -85,7 +88,7 @@ install_for_group() {
     packages) install_packages "${CHAOS_PACKAGES[@]}" systemd ;;
     api)
       install_postgres
-      install_packages chromium
+      install_packages chromium e2fsprogs
       install_tool proxies "$(debian_version)" get_proxies
       install_tool prometheus "$(debian_version)" get_prometheus
       ;;

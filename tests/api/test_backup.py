@@ -218,9 +218,9 @@ def test_one_that_breaks_off_changes_nothing(own, tmp_path):
 
     def half():
         yield data[:1_000_000]
-        raise BrokenPipeError
+        raise EOFError
 
-    with pytest.raises(Exception):
+    with pytest.raises(EOFError):
         restore(own, half())
     assert own.rows("SELECT count(*) FROM t") == [[0]]
     deadline = time.monotonic() + 20

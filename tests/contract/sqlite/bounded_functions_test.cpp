@@ -2,6 +2,7 @@
 #include <SQLiteCpp/Statement.h>
 #include <SQLiteCpp/VariadicBind.h>
 
+#include <algorithm>
 #include <random>
 #include <string>
 
@@ -153,7 +154,8 @@ TEST_CASE("sqlite: snippet() returns what SQLite's own returns") {
       insert.exec();
       SQLite::Statement select(
           *database, "SELECT quote(snippet(f, ?, '[', ']', '~', ?)) FROM f WHERE f MATCH ?");
-      SQLite::bind(select, column, tokens, query);
+      // Early releases of SQLite 3.53 do not enforce the documented limit of 64 tokens.
+      SQLite::bind(select, column, database == &original ? std::min(tokens, 64) : tokens, query);
       snippets.push_back(select.executeStep() ? select.getColumn(0).getString() : "none");
     }
     INFO(row[0] << "| " << row[1] << "| " << query << ", " << column << ", " << tokens);
