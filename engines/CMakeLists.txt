@@ -40,8 +40,10 @@ add_library(quorate_engines STATIC
   sqlite/base/request_limits.cpp
   sqlite/base/sqlite_error.cpp
   sqlite/base/statement_text.cpp
+  sqlite/base/table_function.cpp
   sqlite/connection/authorizer.cpp
   sqlite/connection/client_modules.cpp
+  sqlite/connection/client_schema.cpp
   sqlite/connection/connection.cpp
   sqlite/connection/sqlite_setup.cpp
   sqlite/functions/bounded_functions.cpp
@@ -88,6 +90,7 @@ add_library(quorate_engines STATIC
   sqlite/statement/compiled_statement.cpp
   sqlite/statement/fixed_settings.cpp
   sqlite/statement/point_read.cpp
+  sqlite/statement/schema_reads.cpp
   sqlite/statement/statement_cache.cpp
   sqlite/statement/statement_program.cpp
   sqlite/write/definition_checks.cpp

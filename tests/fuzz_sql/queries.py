@@ -28,12 +28,13 @@ CATALOG_COLUMNS = {
     "pragma_index_list('{}')": ("name", "seq"),
     "pragma_index_info('{}')": ("cid", "name"),
 }
-# Without page numbers, Quorate's own table, and the order in which a connection lists its tables.
+# Without page numbers, the tables that Quorate hides, and the order in which a connection lists its tables.
 REPEATABLE_CATALOG = {
     "pragma_table_list": "(SELECT name, ncol FROM pragma_table_list WHERE schema = 'main' "
-    "AND type = 'table' AND name NOT GLOB '_cluster_*' ORDER BY name LIMIT 99)",
+    "AND type = 'table' AND name NOT GLOB '_cluster_*' AND name <> 'sqlite_stat1' "
+    "ORDER BY name LIMIT 99)",
     "sqlite_schema": "(SELECT name, rootpage > 0 AS rootpage FROM sqlite_schema "
-    "WHERE name NOT GLOB '_cluster_*')",
+    "WHERE name NOT GLOB '_cluster_*' AND name <> 'sqlite_stat1')",
     "pragma_integrity_check": "pragma_integrity_check('{}')",
     "pragma_foreign_key_check": "pragma_foreign_key_check('{}')",
 }

@@ -7,6 +7,7 @@
 
 #include "core/storage/file.hpp"
 #include "engines/sqlite/connection/client_modules.hpp"
+#include "engines/sqlite/connection/client_schema.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/functions/bounded_functions.hpp"
 #include "engines/sqlite/functions/fts5.hpp"
@@ -112,6 +113,7 @@ Connection::Connection(const std::filesystem::path& file, Access access, const s
   }
   sqlite3_limit(handle(), SQLITE_LIMIT_ATTACHED, 0);
   keep_only_client_modules(handle());
+  install_client_schema(handle());
   const auto is_over = [](void* context) {
     return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
   };

@@ -9,9 +9,11 @@
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/connection/client_schema.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 #include "engines/sqlite/statement/fixed_settings.hpp"
 #include "engines/sqlite/statement/point_read.hpp"
+#include "engines/sqlite/statement/schema_reads.hpp"
 #include "engines/sqlite/statement/statement_program.hpp"
 
 namespace quorate {
@@ -154,8 +156,10 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
   CompiledStatement statement;
   statement.guard_ = &connection.guard();
   statement.times_ = &statement_times().entry_of(sql, SqlDialect::sqlite);
+  const Result<std::optional<std::string>> translated = statement.translate(sql);
+  if (!translated) return fail(translated);
   sqlite3_stmt* handle = nullptr;
-  std::string_view rest = sql;
+  std::string_view rest = *translated ? **translated : sql;
   const Authorizer::ClientScope scope(connection.authorizer());
   const RequestGuard::Scope counted(connection.guard());
   while (handle == nullptr && !rest.empty()) {
@@ -190,6 +194,14 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
   statement.uses_patterns_ = connection.authorizer().uses_patterns();
   statement.drops_ = connection.authorizer().dropped_table();
   return statement;
+}
+
+Result<std::optional<std::string>> CompiledStatement::translate(const std::string& sql) {
+  lists_tables_ = is_table_list(sql);
+  std::optional<std::string> redirected = redirect_schema_reads(sql);
+  is_redirected_ = redirected.has_value();
+  if (is_redirected_) is_point_read_ = false;
+  return redirected;
 }
 
 const char* CompiledStatement::text() const {
@@ -269,7 +281,11 @@ Result<bool> CompiledStatement::step(Connection& connection) {
   }
   const Authorizer::ClientScope scope(connection.authorizer());
   const RequestGuard::Scope counted(connection.guard());
-  const int code = sqlite3_step(handle_.get());
+  int code = sqlite3_step(handle_.get());
+  for (; lists_tables_ && code == SQLITE_ROW; code = sqlite3_step(handle_.get())) {
+    Result<bool> is_shown = guarded([&]() -> Result<bool> { return is_listed_row(handle_.get()); });
+    if (!is_shown || *is_shown) return is_shown;
+  }
   if (code == SQLITE_ROW) return true;
   if (code == SQLITE_DONE) return false;
   return std::unexpected(client_error(connection));
@@ -314,7 +330,8 @@ const ResultNames& CompiledStatement::names() {
   names_compilation_ = compilation;
   names_.emplace();
   for (int i = 0; i < sqlite3_column_count(statement); ++i) {
-    names_->columns.emplace_back(sqlite3_column_name(statement, i));
+    const char* name = sqlite3_column_name(statement, i);
+    names_->columns.push_back(is_redirected_ ? without_redirection(name) : name);
     const char* declared = sqlite3_column_decltype(statement, i);
     names_->types.push_back(to_upper(declared == nullptr ? "" : declared));
   }

@@ -86,6 +86,8 @@ class CompiledStatement {
   };
 
   static Result<CompiledStatement> compile_once(Connection& connection, const std::string& sql);
+  // Returns the text that SQLite must compile, if that is another one.
+  Result<std::optional<std::string>> translate(const std::string& sql);
 
   // The connection's guard.
   RequestGuard* guard_ = nullptr;
@@ -99,6 +101,9 @@ class CompiledStatement {
   bool changes_view_ = false;
   bool uses_patterns_ = false;
   bool may_check_integrity_ = false;
+  // See schema_reads.hpp.
+  bool is_redirected_ = false;
+  bool lists_tables_ = false;
   int longest_value_ = 0;
   // The connection's own limit on the length of values, which finish() restores.
   int former_limit_ = 0;
