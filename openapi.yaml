@@ -1538,6 +1538,33 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /:
+    get:
+      tags: [libSQL]
+      operationId: getLibsqlSocket
+      x-permission: none
+      summary: Open a WebSocket for a client of libSQL
+      description: |
+        Hrana 1, 2 and 3 in JSON: offer the protocol `hrana3`, `hrana2` or `hrana1`. The first message is a `hello`,
+        whose `jwt` is the token; without one, the Authorization header or the certificate counts. Each request that runs
+        SQL is checked and counted like a POST to /v3/pipeline. Only pages of this server, or of `--cors-origins`, can
+        connect. A request that does not ask for a WebSocket gets 404.
+      responses:
+        '101':
+          description: The connection is a WebSocket now.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        default:
+          $ref: '#/components/responses/HttpError'
   /v1/execute:
     post:
       tags: [libSQL]

@@ -71,6 +71,7 @@ add_library(quorate_server STATIC
   api/transactions/open_transaction.cpp
   api/transactions/transaction_json.cpp
   api/transactions/transaction_stream.cpp
+  api/web_socket_upgrade.cpp
   app/access_options.cpp
   app/api.cpp
   app/request_log.cpp
@@ -148,11 +149,19 @@ add_library(quorate_server STATIC
   legacy/log_agreement.cpp
   legacy/sql_log_upgrade.cpp
   libsql/handle_libsql.cpp
+  libsql/handle_libsql_socket.cpp
   libsql/libsql_baton.cpp
   libsql/libsql_control.cpp
+  libsql/libsql_cursor.cpp
   libsql/libsql_json.cpp
+  libsql/libsql_request.cpp
+  libsql/libsql_response.cpp
+  libsql/libsql_socket.cpp
+  libsql/libsql_socket_requests.cpp
   libsql/libsql_steps.cpp
   libsql/libsql_stream.cpp
+  libsql/socket_login.cpp
+  libsql/socket_stream.cpp
   migrations/migration_markers.cpp
   migrations/migration_names.cpp
   migrations/migration_sections.cpp

@@ -187,6 +187,12 @@ boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
   co_return std::move(*response);
 }
 
+boost::asio::awaitable<std::optional<HttpResponse>> Api::admit_message(HttpRequest& request) const {
+  begin(request);
+  co_return admit(request,
+                  co_await services_.authenticator.identify(request, request.route->needs));
+}
+
 // Returns nullopt if there is a route for the request.
 std::optional<HttpResponse> Api::answer_without_route(const HttpRequest& request) const {
   if (!request.allowed_methods.empty() && services_.settings.now().cors.is_preflight(request))

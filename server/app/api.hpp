@@ -18,6 +18,8 @@ class Api final : public Application {
   BodyPlan route(HttpRequest& request) const override;
   // Turns errors, including exceptions thrown by a handler, into problem responses.
   boost::asio::awaitable<HttpResponse> handle(HttpRequest& request) const override;
+  boost::asio::awaitable<std::optional<HttpResponse>> admit_message(
+      HttpRequest& request) const override;
   HttpResponse reject(HttpRequest& request, const Error& error) const override;
   HttpResponse reject(HttpRequest& request, HttpProblem problem,
                       std::string_view detail) const override;

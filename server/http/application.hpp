@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "core/util/error.hpp"
@@ -46,6 +47,11 @@ class Application {
   // Handles a request that is complete, or whose body is an upload. Never throws. The request must
   // outlive the coroutine.
   virtual boost::asio::awaitable<HttpResponse> handle(HttpRequest& request) const = 0;
+
+  // Does for a request that came as a message of a WebSocket what handle() does before it calls
+  // the handler of the request's route. Returns the response if the client may not send it.
+  virtual boost::asio::awaitable<std::optional<HttpResponse>> admit_message(
+      HttpRequest& request) const = 0;
 
   // Responds to input that never became a request: a malformed header, a body that is too large, a
   // timeout.

@@ -14,6 +14,10 @@ void HeaderMap::add(std::string_view name, std::string_view value) {
   text_.append(name).append(value);
 }
 
+void HeaderMap::remove(std::string_view name) {
+  std::erase_if(fields_, [&](const Field& field) { return is_named(field, name); });
+}
+
 bool HeaderMap::is_named(const Field& field, std::string_view name) const {
   if (field.name_size != name.size()) return false;
   return equal_ignoring_case(std::string_view(text_).substr(field.name_begin, name.size()), name);

@@ -11,6 +11,8 @@ namespace quorate {
 class HeaderMap {
  public:
   void add(std::string_view name, std::string_view value);
+  // Removes all fields with this name.
+  void remove(std::string_view name);
 
   // Returns the value of the first field with this name, ignoring case; empty if there is none. The
   // view is valid until add() or clear().

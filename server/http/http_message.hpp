@@ -20,6 +20,8 @@ namespace quorate {
 
 // Defined by the application.
 struct Route;
+class Application;
+class MessageChannel;
 
 enum class HttpMethod { get, head, post, put, patch, del, options, other };
 
@@ -83,10 +85,11 @@ struct HttpRequest {
   void drop_body();
 };
 
-// Summary of a problem response, for logs.
+// Summary of a problem response, for logs and for clients of other protocols.
 struct ProblemNote {
   std::string_view code;
   Outcome outcome;
+  std::string detail;
 };
 
 struct HttpResponse {
@@ -102,6 +105,9 @@ struct HttpResponse {
   // If set, the connection becomes a WebSocket. Each message of the client is a line of the source,
   // and each line of the stream a message to the client.
   std::function<std::unique_ptr<BodyStream>(BodySource& source)> web_socket = {};
+  // If set, the connection becomes a WebSocket, which this serves until it returns.
+  std::function<boost::asio::awaitable<void>(MessageChannel&, const Application&)> conversation =
+      {};
   // Set for problem responses.
   std::optional<ProblemNote> problem = {};
   // Closes the connection after the response.

@@ -26,9 +26,10 @@ void append_constraint(std::string& out, const FailedConstraint& failed) {
 
 HttpResponse make_response(const ProblemKind& kind, const Error& error, bool retryable,
                            std::string_view request_id, std::string_view members = {}) {
-  HttpResponse response{.status = kind.status,
-                        .content_type = "application/problem+json",
-                        .problem = ProblemNote{.code = kind.code, .outcome = error.outcome}};
+  HttpResponse response{
+      .status = kind.status,
+      .content_type = "application/problem+json",
+      .problem = ProblemNote{.code = kind.code, .outcome = error.outcome, .detail = error.message}};
   std::string& out = response.body;
   out += R"({"type":"/problems/)";
   out += kind.code;

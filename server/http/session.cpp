@@ -82,6 +82,7 @@ asio::awaitable<void> Session::refuse() {
 
 void Session::finish_soon() {
   asio::dispatch(socket_.get_executor(), [self = shared_from_this()] {
+    if (self->channel_ != nullptr) return self->look_at_channel();
     boost::system::error_code ignored;
     const bool waits =
         self->phase_ == Phase::idle || (self->phase_ == Phase::body && self->ends_on_stop_);
@@ -124,7 +125,7 @@ asio::awaitable<void> Session::serve_requests() {
     keep_alive =
         request_.keep_alive && has_end && !response.close && !context_.stopping && is_at_end;
     Sent sent = Sent::failed;
-    if (response.web_socket) {
+    if (response.web_socket || response.conversation) {
       keep_alive = false;
       const bool is_whole = co_await serve_web_socket(response);
       sent = is_whole ? Sent::whole : Sent::failed;
@@ -305,6 +306,7 @@ void Session::on_timer() {
     wait_for_timer(std::min(deadline_, now + context_.options.timeouts.idle));
     return;
   }
+  if (channel_ != nullptr) return look_at_channel();
   if (phase_ == Phase::working) return check_client_connected();
   timed_out_ = true;
   boost::system::error_code ignored;

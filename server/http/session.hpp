@@ -93,8 +93,10 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   // session_web_socket.cpp. Returns true if the client has ended the conversation.
   class Wire;
   class Messages;
+  class Channel;
   using WireOutcome = std::tuple<boost::system::error_code, std::size_t>;
   boost::asio::awaitable<bool> serve_web_socket(const HttpResponse& response);
+  void look_at_channel();
   boost::asio::awaitable<WireOutcome> read_wire(boost::asio::mutable_buffer buffer);
   boost::asio::awaitable<WireOutcome> write_wire(boost::asio::const_buffer buffer);
   boost::asio::awaitable<void> linger();
@@ -140,6 +142,8 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   bool continue_sent_ = false;
   // See BodySource::end_on_stop().
   bool ends_on_stop_ = false;
+  // Set while the connection serves an HttpResponse::conversation.
+  Channel* channel_ = nullptr;
 
   // A single timer guards every wait for the client. It is rescheduled only if a deadline moves
   // closer; if it fires early, it is rearmed for the current deadline. That way a busy connection

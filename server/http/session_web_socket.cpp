@@ -7,9 +7,12 @@
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/message.hpp>
 #include <boost/beast/websocket.hpp>
+#include <list>
 #include <utility>
 
+#include "server/http/message_channel.hpp"
 #include "server/http/session.hpp"
+#include "server/http/strand_signal.hpp"
 
 namespace quorate {
 
@@ -20,6 +23,16 @@ namespace websocket = boost::beast::websocket;
 namespace {
 
 constexpr std::size_t kMaxMessageBytes = 16UL * 1024 * 1024;
+// Beast offers the head of a frame and its payload apart. Up to this size, they are written as one.
+constexpr std::size_t kJoinedFrameBytes = 15UL * 1024;
+// How much of a message is read before its memory is counted again.
+constexpr std::size_t kMessagePieceBytes = 64UL * 1024;
+// RFC 6455 §5.5: a control frame has 125 bytes, and two are the code.
+constexpr std::size_t kCloseReasonBytes = 123;
+// How often the deadlines of a channel are checked.
+constexpr std::chrono::seconds kChannelLookTime{1};
+// How long a client may take to confirm the end, or stop reading while others need the memory.
+constexpr std::chrono::seconds kChannelPatience{2};
 
 }  // namespace
 
@@ -39,13 +52,19 @@ class Session::Wire {
 
   template <typename Buffers, typename Token>
   auto async_write_some(const Buffers& buffers, Token&& token) {
+    ++writes_;
+    if (const std::size_t size = asio::buffer_size(buffers); size <= kJoinedFrameBytes) {
+      joined_.resize(size);
+      asio::buffer_copy(asio::buffer(joined_), buffers);
+      return start(session_.write_wire(asio::buffer(joined_)), std::forward<Token>(token));
+    }
     auto buffer = asio::buffer_sequence_begin(buffers);
-    while (buffer != asio::buffer_sequence_end(buffers) && asio::const_buffer(*buffer).size() == 0)
-      ++buffer;
-    const bool is_empty = buffer == asio::buffer_sequence_end(buffers);
-    const asio::const_buffer first = is_empty ? asio::const_buffer() : asio::const_buffer(*buffer);
-    return start(session_.write_wire(first), std::forward<Token>(token));
+    while (asio::const_buffer(*buffer).size() == 0) ++buffer;
+    return start(session_.write_wire(*buffer), std::forward<Token>(token));
   }
+
+  // Grows for as long as the client takes what is sent.
+  std::uint64_t writes() const { return writes_; }
 
   // Beast calls these to end a connection.
   void close() {
@@ -80,6 +99,9 @@ class Session::Wire {
   }
 
   Session& session_;
+  // Beast begins a write only after the one before it has ended.
+  std::string joined_;
+  std::uint64_t writes_ = 0;
 };
 
 asio::awaitable<Session::WireOutcome> Session::read_wire(asio::mutable_buffer buffer) {
@@ -129,6 +151,119 @@ class Session::Messages final : public BodySource {
   websocket::stream<Wire>& socket_;
 };
 
+// The session's timer would cancel reading and writing alike, so look() checks the deadlines.
+class Session::Channel final : public MessageChannel {
+ public:
+  Channel(Session& session, websocket::stream<Wire>& socket) : session_(session), socket_(socket) {
+    session_.channel_ = this;
+    socket_.auto_fragment(false);
+    set_working(false);
+  }
+  ~Channel() override { session_.channel_ = nullptr; }
+  Channel(const Channel&) = delete;
+  Channel& operator=(const Channel&) = delete;
+
+  asio::awaitable<std::expected<Message, CloseReason>> receive(std::size_t max_bytes,
+                                                               TimePoint deadline) override {
+    Message message{.text = {}, .memory = MemoryShare(session_.context_.body_budget)};
+    auto buffer = asio::dynamic_buffer(message.text);
+    socket_.read_message_max(max_bytes);
+    receive_by_ = deadline;
+    do {
+      const auto [code, size] =
+          co_await socket_.async_read_some(buffer, kMessagePieceBytes, kNoThrow);
+      if (code) co_return std::unexpected(CloseReason{});
+      if (socket_.got_binary())
+        co_return std::unexpected(CloseReason{CloseCode::unsupported_data, "Send only text."});
+      if (!message.memory.grow_to(message.text.capacity())) {
+        co_return std::unexpected(CloseReason{
+            CloseCode::try_again_later, "Other requests take up the memory. Retry after 1 s."});
+      }
+      receive_by_ = std::min(receive_by_, now() + session_.context_.options.timeouts.body);
+    } while (!socket_.is_message_done());
+    receive_by_ = TimePoint::max();
+    co_return message;
+  }
+
+  asio::awaitable<bool> send(std::string_view text) override {
+    co_await begin_sending();
+    bool is_sent = false;
+    if (socket_.is_open()) {
+      const auto [code, size] = co_await socket_.async_write(asio::buffer(text), kNoThrow);
+      session_.sent_bytes_ += size;
+      is_sent = !code;
+    }
+    end_sending();
+    co_return is_sent;
+  }
+
+  asio::awaitable<void> close(CloseReason reason) override {
+    co_await begin_sending();
+    if (reason.code != CloseCode::lost && socket_.is_open()) {
+      std::size_t size = std::min(reason.text.size(), kCloseReasonBytes);
+      // Not in the middle of a character.
+      while (size != 0 && (static_cast<unsigned char>(reason.text[size]) & 0xC0U) == 0x80U) --size;
+      const websocket::close_reason frame(static_cast<websocket::close_code>(reason.code),
+                                          boost::beast::string_view(reason.text.data(), size));
+      close_by_ = now() + kChannelPatience;
+      co_await socket_.async_close(frame, kNoThrow);
+    }
+    socket_.next_layer().close();
+    end_sending();
+  }
+
+  void on_stop(std::function<void()> stop) override {
+    stop_ = std::move(stop);
+    session_.look_at_channel();
+  }
+
+  void set_working(bool is_working) override {
+    session_.is_in_request_ = is_working;
+    session_.idle_since_ = is_working ? kServed : now();
+  }
+
+  void look() {
+    if (session_.context_.stopping && stop_) std::exchange(stop_, nullptr)();
+    const std::uint64_t writes = socket_.next_layer().writes();
+    if (std::exchange(writes_, writes) != writes || senders_.empty()) taken_at_ = now();
+    const auto stalled = now() - taken_at_;
+    const bool is_in_the_way =
+        stalled >= kChannelPatience && result_memory().was_short(kChannelPatience);
+    if (is_in_the_way || stalled >= session_.context_.options.timeouts.stream_write ||
+        now() >= std::min(receive_by_, close_by_))
+      socket_.next_layer().close();
+  }
+
+ private:
+  static TimePoint now() { return std::chrono::steady_clock::now(); }
+
+  // Beast takes one message at a time.
+  asio::awaitable<void> begin_sending() {
+    StrandSignal& turn = senders_.emplace_back(socket_.get_executor());
+    while (&senders_.front() != &turn) co_await turn.wait();
+  }
+  void end_sending() {
+    senders_.pop_front();
+    if (!senders_.empty()) senders_.front().notify();
+  }
+
+  Session& session_;
+  websocket::stream<Wire>& socket_;
+  std::function<void()> stop_;
+  // The first is sending, and the others wait.
+  std::list<StrandSignal> senders_;
+  TimePoint receive_by_ = TimePoint::max();
+  TimePoint close_by_ = TimePoint::max();
+  // What Wire::writes() was at the last look, and when the client last kept up.
+  std::uint64_t writes_ = 0;
+  TimePoint taken_at_ = now();
+};
+
+void Session::look_at_channel() {
+  channel_->look();
+  expire_at(std::chrono::steady_clock::now() + kChannelLookTime);
+}
+
 asio::awaitable<bool> Session::serve_web_socket(const HttpResponse& response) {
   http::request<http::empty_body> handshake(http::verb::get, request_.target, 11);
   for (const char* name :
@@ -148,6 +283,12 @@ asio::awaitable<bool> Session::serve_web_socket(const HttpResponse& response) {
   }));
   const auto [accepted] = co_await socket.async_accept(handshake, kNoThrow);
   if (accepted) co_return false;
+  if (response.conversation) {
+    sent_bytes_ = 0;
+    Channel channel(*this, socket);
+    co_await response.conversation(channel, context_.application);
+    co_return true;
+  }
   Messages messages(*this, socket);
   const std::unique_ptr<BodyStream> stream = response.web_socket(messages);
   for (auto then = BodyStream::Progress::more; then == BodyStream::Progress::more;) {

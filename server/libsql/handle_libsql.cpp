@@ -1,9 +1,10 @@
 // POST /v2/pipeline, /v3/pipeline, /v3/cursor, /v1/execute, /v1/batch
-#include <algorithm>
+#include <limits>
 
 #include "server/api/handler_tools.hpp"
+#include "server/libsql/libsql_cursor.hpp"
 #include "server/libsql/libsql_handlers.hpp"
-#include "server/libsql/libsql_stream.hpp"
+#include "server/libsql/libsql_response.hpp"
 
 namespace quorate {
 namespace {
@@ -17,148 +18,51 @@ HttpResponse refuse(const Error& error) {
   return response;
 }
 
-// The response counts for as long as it is being sent.
-Result<void> hold(const std::string& text, MemoryShare& memory) {
-  if (memory.grow_to(text.capacity())) return {};
-  return fail(ErrorCode::overloaded,
-              "Other results take up the memory that there is for them. Retry after 1 s.");
-}
-
-void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers) {
-  const auto append_all = [&](std::string_view name, auto append) {
-    out.append("\"").append(name).append("\":[");
-    for (std::size_t i = 0; i < answers.size(); ++i) {
-      if (i != 0) out += ',';
-      append(answers[i]);
-    }
-    out += ']';
-  };
-  out += '{';
-  append_all("step_results", [&out](const auto& answer) {
-    answer && *answer ? append_libsql_answer(out, **answer) : void(out += "null");
-  });
-  out += ',';
-  append_all("step_errors", [&out](const auto& answer) {
-    answer && !*answer ? append_libsql_error(out, answer->error()) : void(out += "null");
-  });
-  out += '}';
-}
-
-// Runs a SELECT with nulls, and no row is asked for.
-awaitable<Result<std::string>> describe(LibsqlStream& stream, std::string sql) {
-  const SqlScan scan = scan_sql(sql);
-  if (!scan.has_statement) co_return fail(ErrorCode::sql_error, "There is no SQL statement.");
-  std::string out = "{\"params\":[";
-  std::vector<std::string> named;
-  Statement statement{.sql = std::move(sql)};
-  for (const std::string& placeholder : scan.placeholders) {
-    const bool has_name = placeholder != "?";
-    if (has_name && std::ranges::find(named, placeholder) != named.end()) continue;
-    if (has_name) named.push_back(placeholder);
-    if (out.back() == '}') out += ',';
-    out += "{\"name\":";
-    has_name ? append_json_string(out, placeholder) : void(out += "null");
-    out += '}';
-    const bool is_numbered = placeholder.size() > 1 && placeholder.front() == '?';
-    if (has_name && !is_numbered)
-      statement.parameters.named.emplace_back(placeholder.substr(1), Null{});
-    else
-      statement.parameters.positional.emplace_back(Null{});
-  }
-  const bool is_explain = scan.verb == "EXPLAIN";
-  const Result<LibsqlAnswer> columns = co_await stream.describe(std::move(statement));
-  if (!columns) co_return fail(columns);
-  const bool writes =
-      !is_explain && scan.verb != "SELECT" && scan.verb != "VALUES" && scan.verb != "PRAGMA";
-  out += "],";
-  append_libsql_columns(out, *columns);
-  out.append(",\"is_explain\":").append(is_explain ? "true" : "false");
-  out.append(",\"is_readonly\":").append(writes ? "false" : "true").append("}");
-  co_return out;
-}
-
 // Answers one request of a pipeline.
 class PipelineRun {
  public:
-  PipelineRun(const Services& services, LibsqlStream& stream)
-      : services_(services), stream_(stream) {}
+  explicit PipelineRun(LibsqlCall& call) : call_(call), store_(call.stream.stored_sql()) {}
 
   awaitable<void> answer(JsonValue& request) {
-    const std::string* const named = find_member<std::string>(request, "type");
-    const std::string type = named == nullptr ? "" : *named;
-    const std::size_t begin = out_.size();
-    out_ += R"({"type":"ok","response":{"type":)";
-    append_json_string(out_, type);
-    Result<void> done = co_await run(type, request);
-    if (done) done = hold(out_, memory_);
+    const std::string type = libsql_type_of(request);
+    std::string& text = out_.text;
+    if (!text.empty()) text += ',';
+    const std::size_t begin = text.size();
+    text += R"({"type":"ok","response":{"type":)";
+    append_json_string(text, type);
+    const Result<void> done = co_await run(type, request);
     if (done) {
-      out_ += "}}";
+      text += "}}";
       co_return;
     }
-    out_.resize(begin);
-    out_ += R"({"type":"error","error":)";
-    append_libsql_error(out_, done.error());
-    out_ += '}';
+    text.resize(begin);
+    text += R"({"type":"error","error":)";
+    append_libsql_error(text, done.error());
+    text += '}';
   }
 
-  std::string& out() { return out_; }
+  LibsqlOutput& out() { return out_; }
   bool is_closed() const { return is_closed_; }
-  MemoryShare take_memory() { return std::move(memory_); }
 
  private:
   awaitable<Result<void>> run(std::string_view type, JsonValue& request) {
-    const CoreLimits& limits = services_.limits;
-    StoredSql& stored = stream_.stored_sql();
     if (is_closed_) co_return fail(ErrorCode::malformed_request, "The stream is closed.");
-    if (type == "execute") {
-      const Result<JsonValue*> given = need_member(request, "stmt");
-      if (!given) co_return fail(given);
-      Result<LibsqlStatement> statement = decode_libsql_statement(**given, stored, limits);
-      if (!statement) co_return fail(statement);
-      Result<LibsqlAnswer> answer = co_await stream_.run(std::move(statement->statement));
-      if (!answer) co_return fail(answer);
-      if (!statement->wants_rows) answer->rows.clear();
-      out_ += ",\"result\":";
-      append_libsql_answer(out_, *answer);
-    } else if (type == "batch") {
-      const Result<JsonValue*> given = need_member(request, "batch");
-      if (!given) co_return fail(given);
-      Result<std::vector<LibsqlStep>> steps = decode_libsql_steps(**given, stored, limits);
-      if (!steps) co_return fail(steps);
-      out_ += ",\"result\":";
-      append_steps(out_, co_await stream_.run_steps(std::move(*steps)));
-    } else if (type == "sequence" || type == "describe") {
-      Result<std::string> sql = decode_libsql_sql(request, stored, limits);
-      if (!sql) co_return fail(sql);
-      if (type == "sequence") co_return co_await stream_.run_script(*sql);
-      const Result<std::string> described = co_await describe(stream_, std::move(*sql));
-      if (!described) co_return fail(described);
-      out_.append(",\"result\":").append(*described);
-    } else if (type == "store_sql" || type == "close_sql") {
-      const auto* const id = find_member<std::int64_t>(request, "sql_id");
-      if (id == nullptr) co_return fail(ErrorCode::malformed_request, "There is no \"sql_id\".");
-      const std::int64_t number = *id;
-      stored.erase(number);
-      if (type == "close_sql") co_return Result<void>();
-      Result<std::string> sql = decode_libsql_sql(request, {}, limits);
-      if (!sql) co_return fail(sql);
-      stored.emplace(number, std::move(*sql));
-    } else if (type == "get_autocommit") {
-      out_.append(",\"is_autocommit\":").append(stream_.is_autocommit() ? "true" : "false");
-    } else if (type == "close") {
+    if (type == "store_sql") co_return store_.store(request, call_.services.limits);
+    if (type == "close_sql") co_return store_.close(request);
+    if (type == "close") {
       is_closed_ = true;
-    } else {
-      co_return fail(ErrorCode::malformed_request,
-                     "There is no request of the type \"" + std::string(type) + "\".");
+      co_return Result<void>();
     }
-    co_return Result<void>();
+    Result<LibsqlRequest> decoded =
+        decode_libsql_request(type, request, call_.stream.stored_sql(), call_.services);
+    if (!decoded) co_return fail(decoded);
+    co_return co_await answer_libsql_request(call_, std::move(*decoded), out_);
   }
 
-  const Services& services_;
-  LibsqlStream& stream_;
-  std::string out_;
+  LibsqlCall& call_;
+  SqlStore store_;
+  LibsqlOutput out_;
   bool is_closed_ = false;
-  MemoryShare memory_;
 };
 
 // JavaScript sends 1e19 with all its digits.
@@ -175,6 +79,25 @@ Result<void> resume(LibsqlStream& stream, JsonValue& body) {
   return fail(ErrorCode::malformed_request, "The \"baton\" must be a string.");
 }
 
+// In version 1, the body is a single request without a "type".
+HandlerResult answer_alone(const Services& services, const HttpRequest& request,
+                           std::string_view type) {
+  Result<JsonValue> body = co_await read_exactly(services, request);
+  if (!body) co_return fail(body);
+  Result<LibsqlRequest> decoded = decode_libsql_request(type, *body, {}, services);
+  if (!decoded) co_return fail(decoded);
+  LibsqlCall call(services, request);
+  LibsqlOutput out;
+  const Result<void> done = co_await answer_libsql_request(call, std::move(*decoded), out);
+  if (!done && type == "execute") co_return refuse(done.error());
+  if (!done) co_return fail(done);
+  // It was the comma before the first member.
+  out.text.front() = '{';
+  out.text += '}';
+  co_return HttpResponse{
+      .index = call.stream.index(), .body = std::move(out.text), .memory = std::move(out.memory)};
+}
+
 }  // namespace
 
 HandlerResult get_libsql(const Services&, const HttpRequest&) {
@@ -184,108 +107,59 @@ HandlerResult get_libsql(const Services&, const HttpRequest&) {
 HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& request) {
   Result<JsonValue> body = co_await read_exactly(services, request);
   if (!body) co_return fail(body);
-  LibsqlStream stream(services, request, deadline_after(services.limits.default_timeout));
-  if (auto resumed = resume(stream, *body); !resumed) co_return fail(resumed);
+  LibsqlCall call(services, request);
+  if (auto resumed = resume(call.stream, *body); !resumed) co_return fail(resumed);
   auto* const requests = find_member<JsonValue::Array>(*body, "requests");
   if (requests == nullptr)
     co_return fail(ErrorCode::malformed_request, "There are no \"requests\".");
-  PipelineRun run(services, stream);
-  for (JsonValue& each : *requests) {
-    if (!run.out().empty()) run.out() += ',';
-    co_await run.answer(each);
-  }
-  HttpResponse response{.index = stream.index(), .body = "{\"baton\":"};
+  PipelineRun run(call);
+  for (JsonValue& each : *requests) co_await run.answer(each);
+  HttpResponse response{.index = call.stream.index(), .body = "{\"baton\":"};
   if (run.is_closed()) {
     response.body += "null";
   } else {
-    const Result<std::string> baton = stream.baton();
+    const Result<std::string> baton = call.stream.baton();
     if (!baton) co_return fail(baton);
     append_json_string(response.body, *baton);
   }
-  response.body.append(",\"base_url\":null,\"results\":[").append(run.out()).append("]}");
-  response.memory = run.take_memory();
+  response.body.append(",\"base_url\":null,\"results\":[").append(run.out().text).append("]}");
+  response.memory = std::move(run.out().memory);
   co_return response;
 }
 
 HandlerResult post_libsql_cursor(const Services& services, const HttpRequest& request) {
   Result<JsonValue> body = co_await read_exactly(services, request);
   if (!body) co_return fail(body);
-  LibsqlStream stream(services, request, deadline_after(services.limits.default_timeout));
-  if (auto resumed = resume(stream, *body); !resumed) co_return fail(resumed);
-  const Result<JsonValue*> given = need_member(*body, "batch");
-  if (!given) co_return fail(given);
-  auto steps = decode_libsql_steps(**given, stream.stored_sql(), services.limits);
-  if (!steps) co_return fail(steps);
-  const LibsqlStream::StepAnswers answers = co_await stream.run_steps(std::move(*steps));
-  const Result<std::string> baton = stream.baton();
+  LibsqlCall call(services, request);
+  if (auto resumed = resume(call.stream, *body); !resumed) co_return fail(resumed);
+  Result<LibsqlRequest> batch =
+      decode_libsql_request("batch", *body, call.stream.stored_sql(), services);
+  if (!batch) co_return fail(batch);
+  LibsqlCursor cursor(co_await call.stream.run_steps(std::move(batch->steps)),
+                      IntegerStyle::number);
+  const Result<std::string> baton = call.stream.baton();
   if (!baton) co_return fail(baton);
 
-  HttpResponse response{
-      .content_type = "application/x-ndjson", .index = stream.index(), .body = "{\"baton\":"};
-  std::string& out = response.body;
-  append_json_string(out, *baton);
-  out += ",\"base_url\":null}\n";
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    if (!answers[i]) continue;
-    const std::string step = ",\"step\":" + std::to_string(i);
-    if (!*answers[i]) {
-      out.append(R"({"type":"step_error")").append(step).append(",\"error\":");
-      append_libsql_error(out, answers[i]->error());
-      out += "}\n";
-      continue;
-    }
-    const LibsqlAnswer& answer = **answers[i];
-    out.append(R"({"type":"step_begin")").append(step).append(",");
-    append_libsql_columns(out, answer);
-    out += "}\n";
-    for (const Row& row : answer.rows) {
-      out += R"({"type":"row","row":)";
-      append_libsql_row(out, row);
-      out += "}\n";
-    }
-    out += R"({"type":"step_end","affected_row_count":)";
-    append_json_integer(out, answer.rows_affected);
-    out += ",\"last_insert_rowid\":";
-    answer.last_insert_id == 0 ? void(out += "null")
-                               : append_json_integer(out, answer.last_insert_id);
-    out += "}\n";
-    if (auto held = hold(out, response.memory); !held) co_return fail(held);
+  LibsqlOutput out{.text = "{\"baton\":"};
+  append_json_string(out.text, *baton);
+  out.text += ",\"base_url\":null}\n";
+  while (!cursor.is_done()) {
+    cursor.fetch(out.text, std::numeric_limits<std::size_t>::max(), '\n');
+    if (auto held = out.hold(); !held) co_return fail(held);
   }
-  out += "{\"type\":\"replication_index\",\"replication_index\":null}\n";
-  co_return response;
+  out.text += "{\"type\":\"replication_index\",\"replication_index\":null}\n";
+  co_return HttpResponse{.content_type = "application/x-ndjson",
+                         .index = call.stream.index(),
+                         .body = std::move(out.text),
+                         .memory = std::move(out.memory)};
 }
 
 HandlerResult post_libsql_execute(const Services& services, const HttpRequest& request) {
-  Result<JsonValue> body = co_await read_exactly(services, request);
-  if (!body) co_return fail(body);
-  LibsqlStream stream(services, request, deadline_after(services.limits.default_timeout));
-  const Result<JsonValue*> given = need_member(*body, "stmt");
-  if (!given) co_return fail(given);
-  Result<LibsqlStatement> statement = decode_libsql_statement(**given, {}, services.limits);
-  if (!statement) co_return fail(statement);
-  Result<LibsqlAnswer> answer = co_await stream.run(std::move(statement->statement));
-  if (!answer) co_return refuse(answer.error());
-  HttpResponse response{.index = stream.index(), .body = "{\"result\":"};
-  append_libsql_answer(response.body, *answer);
-  response.body += '}';
-  response.memory = std::move(answer->memory);
-  co_return response;
+  return answer_alone(services, request, "execute");
 }
 
 HandlerResult post_libsql_batch(const Services& services, const HttpRequest& request) {
-  Result<JsonValue> body = co_await read_exactly(services, request);
-  if (!body) co_return fail(body);
-  LibsqlStream stream(services, request, deadline_after(services.limits.default_timeout));
-  const Result<JsonValue*> given = need_member(*body, "batch");
-  if (!given) co_return fail(given);
-  Result<std::vector<LibsqlStep>> steps = decode_libsql_steps(**given, {}, services.limits);
-  if (!steps) co_return fail(steps);
-  HttpResponse response{.body = "{\"result\":"};
-  append_steps(response.body, co_await stream.run_steps(std::move(*steps)));
-  response.index = stream.index();
-  response.body += '}';
-  if (auto held = hold(response.body, response.memory); !held) co_return fail(held);
-  co_return response;
+  return answer_alone(services, request, "batch");
 }
 
 }  // namespace quorate

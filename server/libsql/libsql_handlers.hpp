@@ -5,6 +5,8 @@
 
 namespace quorate {
 
+// GET / opens a WebSocket. The client logs in with its first message.
+HandlerResult get_libsql_socket(const Services& services, const HttpRequest& request);
 // GET /v2 and /v3 tell clients that this version of the protocol is spoken.
 HandlerResult get_libsql(const Services& services, const HttpRequest& request);
 HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& request);

@@ -12,6 +12,8 @@ namespace quorate {
 namespace {
 
 constexpr std::size_t kMaxConditions = 10'000;
+// A few bytes of a step can stand for a long stored text.
+constexpr std::size_t kMaxBatchSqlBytes = 64UL * 1024 * 1024;
 
 std::unexpected<Error> malformed_field(std::string_view what) {
   return fail(ErrorCode::malformed_request, std::string(what));
@@ -236,6 +238,7 @@ Result<std::vector<LibsqlStep>> decode_libsql_steps(JsonValue& batch, const Stor
   }
   std::vector<LibsqlStep> decoded;
   std::size_t conditions = 0;
+  std::size_t stored_bytes = 0;
   for (JsonValue& step : *steps) {
     LibsqlStep& next = decoded.emplace_back();
     if (JsonValue* const condition = find_member(step, "condition")) {
@@ -248,6 +251,13 @@ Result<std::vector<LibsqlStep>> decode_libsql_steps(JsonValue& batch, const Stor
     Result<LibsqlStatement> read = decode_libsql_statement(**statement, stored, limits);
     if (!read) return fail(read);
     next.statement = std::move(*read);
+    if (find_member(**statement, "sql") == nullptr)
+      stored_bytes += next.statement.statement.sql.size();
+    if (stored_bytes > kMaxBatchSqlBytes) {
+      return fail(ErrorCode::limit_exceeded, "The steps of the batch refer to more than " +
+                                                 std::to_string(kMaxBatchSqlBytes) +
+                                                 " bytes of stored SQL.");
+    }
   }
   return decoded;
 }

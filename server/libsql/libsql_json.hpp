@@ -1,4 +1,4 @@
-// The JSON of the libSQL protocol (Hrana 2 and 3 over HTTP). Unknown fields are ignored, so that
+// The JSON of the libSQL protocol (Hrana 1 to 3). Unknown fields are ignored, so that
 // later versions of clients go on to work.
 #pragma once
 

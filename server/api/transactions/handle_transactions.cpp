@@ -1,11 +1,11 @@
 // POST /v1/transactions, GET /v1/transactions/{key}, GET /v1/stream
-#include "core/util/ascii.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/services.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/api/transactions/transaction_stream.hpp"
+#include "server/api/web_socket_upgrade.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
 
@@ -49,17 +49,6 @@ HandlerResult post_stream(const Services& services, const HttpRequest& request,
   co_return response;
 }
 
-// Browsers let every page open a WebSocket to any server, and do not ask the server first.
-Result<void> check_origin(const Services& services, const HttpRequest& request) {
-  const std::string_view origin = request.headers.find("Origin");
-  const std::string_view host = request.headers.find("Host");
-  const bool is_own =
-      origin.ends_with(host) && origin.substr(0, origin.size() - host.size()).ends_with("://");
-  if (origin.empty() || is_own || services.settings.now().cors.allows(origin)) return {};
-  return fail(ErrorCode::not_permitted,
-              "Pages of " + std::string(origin) + " may not connect: see --cors-origins.");
-}
-
 }  // namespace
 
 HandlerResult post_transaction(const Services& services, const HttpRequest& request) {
@@ -93,7 +82,7 @@ HandlerResult get_stream(const Services& services, const HttpRequest& request) {
   if (!parameters) co_return fail(parameters);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) co_return fail(integers);
-  if (!equal_ignoring_case(request.headers.find("Upgrade"), "websocket") || !request.http_1_1)
+  if (!asks_for_web_socket(request))
     co_return fail(ErrorCode::malformed_request, "Connect to this path with a WebSocket.");
   if (auto allowed = check_origin(services, request); !allowed) co_return fail(allowed);
   Result<SharedSlots::Slot> turn = take_turn(services, request);

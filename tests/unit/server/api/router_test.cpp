@@ -68,7 +68,7 @@ TEST_CASE("a path matches whole") {
   CHECK(route(HttpMethod::get, "/problems/sql_error").path_arguments ==
         std::vector<std::string>{"sql_error"});
   for (const char* const path :
-       {"", "/", "/healthz/", "/healthzz", "/problems/", "/problems", "/problems/a/b", "/HEALTHZ",
+       {"", "//", "/healthz/", "/healthzz", "/problems/", "/problems", "/problems/a/b", "/HEALTHZ",
         "/v1/tables//rows", "/v1/tables/t/rows/", "/v1/tables/t/rows/1/2", "healthz"}) {
     CAPTURE(path);
     CHECK(route(HttpMethod::get, path).route == nullptr);

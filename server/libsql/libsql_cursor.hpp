@@ -1,0 +1,40 @@
+// The results of a batch as a sequence of entries, which a client reads piece by piece. Runs on the
+// connection's strand.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <utility>
+
+#include "server/json/json_writer.hpp"
+#include "server/libsql/libsql_stream.hpp"
+
+namespace quorate {
+
+class LibsqlCursor {
+ public:
+  // Clients expect `last_insert_rowid` as a number over HTTP, and as a string on a WebSocket.
+  LibsqlCursor(LibsqlStream::StepAnswers answers, IntegerStyle row_ids)
+      : answers_(std::move(answers)), row_ids_(row_ids) {}
+
+  // Appends the next entries, each followed by `separator`: at most `max_entries`, and no further
+  // one after 256 KiB.
+  void fetch(std::string& out, std::size_t max_entries, char separator);
+
+  bool is_done() const { return step_ == answers_.size(); }
+
+ private:
+  void append_entry(std::string& out);
+  void end_step();
+  void pass_skipped_steps();
+
+  LibsqlStream::StepAnswers answers_;
+  IntegerStyle row_ids_;
+  std::size_t step_ = 0;
+  // Whether the step's `step_begin` is written.
+  bool is_begun_ = false;
+  // The next one of the step's rows.
+  std::size_t row_ = 0;
+};
+
+}  // namespace quorate

@@ -1,0 +1,19 @@
+"""libSQL's published clients for JavaScript work with a ws:// URL."""
+
+import pathlib
+import shutil
+import subprocess
+
+import languages
+
+
+def test_the_clients_work_on_a_web_socket_to_a_follower(cluster):
+    folder = languages.ROOT / "build/sdk/libsql_web_socket"
+    shutil.copytree(languages.ROOT / "docs/libsql", folder, dirs_exist_ok=True)
+    program = shutil.copy(pathlib.Path(__file__).with_name("libsql_web_socket.mjs"), folder)
+    languages.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline",
+                  cwd=folder)
+    leader = cluster.leader()
+    url = next(node for node in cluster if node is not leader).url.replace("http", "ws", 1)
+    done = subprocess.run(["node", program, url], capture_output=True, text=True, timeout=120)
+    assert (done.returncode, done.stdout) == (0, "103 notes, the last is 102\n"), done.stderr
