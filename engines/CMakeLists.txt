@@ -81,6 +81,9 @@ add_library(quorate_engines STATIC
   sqlite/read/database_inspection.cpp
   sqlite/read/sqlite_cursor.cpp
   sqlite/read/sqlite_reader.cpp
+  sqlite/schema/alter_column.cpp
+  sqlite/schema/column_storage.cpp
+  sqlite/schema/column_text.cpp
   sqlite/schema/indexes.cpp
   sqlite/schema/references.cpp
   sqlite/schema/schema.cpp

@@ -5,6 +5,7 @@ import sqlite3
 
 import pytest
 from conftest import assert_problem
+from test_libsql import Stream
 
 LISTINGS = [
     "SELECT * FROM sqlite_master",
@@ -76,3 +77,138 @@ def test_statistics_are_listed_once_there_are_any(make_server):
     assert [row[1] for row in server.rows("PRAGMA main.table_list")] == ["sqlite_schema"]
     server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (1)", "ANALYZE")
     assert server.rows("SELECT name FROM sqlite_master ORDER BY name") == [["sqlite_stat1"], ["t"]]
+
+
+# --- ALTER COLUMN ---
+
+PERSON = """CREATE TABLE person (
+  id INTEGER PRIMARY KEY AUTOINCREMENT, -- first, (and
+  "full, name" TEXT DEFAULT ('a,' || 'b)') /* , */,
+  age DECIMAL(3, 0) CHECK (person.age IN (1, 2, 30)),
+  mail TEXT UNIQUE, twice AS (age * 2),
+  CHECK (id > 0))"""
+
+
+def definition_of(server, table):
+    return server.rows("SELECT sql FROM sqlite_schema WHERE name = ?", [table])[0][0]
+
+
+def assert_sound(server):
+    assert server.rows("PRAGMA integrity_check") == [["ok"]]
+    assert server.verify()["equal"]
+
+
+@pytest.fixture
+def person(server):
+    server.must_write("DROP TABLE IF EXISTS person", PERSON, "INSERT INTO person VALUES (1, NULL, 30, 'a')")
+    yield
+    server.must_write("DROP TABLE person")
+
+
+def test_a_column_gets_a_new_definition(server, person):
+    server.must_write("ALTER TABLE main.`Person` ALTER COLUMN [full, name] "
+                      "TO \"full, name\" text NOT NULL DEFAULT 'x' -- c",
+                      "INSERT INTO person (age) VALUES (1)",
+                      "alter table person alter column AGE to age INT CHECK (person.age < 50);")
+    assert definition_of(server, "person") == PERSON.replace(
+        "TEXT DEFAULT ('a,' || 'b)')", "text NOT NULL DEFAULT 'x'").replace(
+        "DECIMAL(3, 0) CHECK (person.age IN (1, 2, 30))", "INT CHECK (person.age < 50)")
+    server.must_write("INSERT INTO person (age) VALUES (49)")
+    assert_problem(server.write("INSERT INTO person (age) VALUES (50)"), 422, "constraint_failed")
+    assert_problem(server.write('INSERT INTO person ("full, name") VALUES (NULL)'), 422, "constraint_failed")
+    assert server.rows('SELECT "full, name", twice FROM person') == [[None, 60], ["x", 2], ["x", 98]]
+    assert server.verify()["equal"]
+
+
+def test_a_reference_is_added_and_removed(server, person, make_table):
+    make_table("CREATE TABLE {} (owner INT)", "pet")
+    server.must_write("ALTER TABLE pet ALTER COLUMN owner TO owner INT REFERENCES person")
+    assert_problem(server.write("INSERT INTO pet VALUES (7)"), 422, "constraint_failed")
+    server.must_write("ALTER TABLE pet ALTER COLUMN owner TO owner INT", "INSERT INTO pet VALUES (7)")
+
+
+@pytest.mark.parametrize("change", [
+    "age TO", "age TO years INT", "absent TO absent INT", "rowid TO rowid INT", "age TO age INT, more INT",
+    "age TO age INT) --", "age TO age INT CHECK (age > 0", "age TO age TEXT DEFAULT 'open", "age TO age INT NOT",
+    "age TO age INT CHECK (absent > 0)", "age TO age INT CHECK (age > ?)", "age TO age INT DEFAULT (id)",
+    "age TO age INT COLLATE absent", "age TO age INT CHECK (absent(age))", "age TO age INT; DELETE FROM person",
+    "age TO age INT UNIQUE", "age TO age INT PRIMARY KEY", "age TO age AS (1)", "mail TO mail TEXT",
+    "twice TO twice INT", "id TO id INTEGER", "id TO id INTEGER PRIMARY KEY", "id TO id INT PRIMARY KEY",
+    "age TO age INT REFERENCES _cluster_meta", "age TO age INT CHECK (load_extension(age))",
+])
+def test_a_bad_definition_changes_nothing(server, person, change):
+    response = server.write("ALTER TABLE person ALTER COLUMN " + change)
+    assert_problem(response, 422, "forbidden_sql" if "_cluster" in change or "load_" in change else "sql_error")
+    assert definition_of(server, "person") == PERSON
+    server.must_write("INSERT INTO person (age) VALUES (2)")
+    assert server.rows("SELECT id, age FROM person") == [[1, 30], [2, 2]]
+
+
+def test_only_columns_of_ordinary_tables_change(make_server):
+    server = make_server()
+    server.must_write("CREATE VIEW v AS SELECT 1 AS a", "CREATE VIRTUAL TABLE f USING fts5 (a)", "CREATE TABLE t (a)",
+                      "CREATE TABLE w (a TEXT PRIMARY KEY) WITHOUT ROWID")
+    before = server.rows("SELECT * FROM sqlite_schema")
+    for table, column, code in [("v", "a", "sql_error"), ("f", "a", "sql_error"), ("f_content", "c0", "forbidden_sql"),
+                                ("sqlite_master", "sql", "sql_error"), ("_cluster_meta", "role", "forbidden_sql")]:
+        assert_problem(server.write(f"ALTER TABLE {table} ALTER COLUMN {column} TO {column} INT"), 422, code)
+    for key in ("TEXT PRIMARY KEY COLLATE NOCASE", "TEXT PRIMARY KEY DESC", "INT PRIMARY KEY"):
+        assert_problem(server.write("ALTER TABLE w ALTER COLUMN a TO a " + key), 422, "sql_error")
+    alter = "ALTER TABLE t ALTER COLUMN a TO a INT"
+    assert_problem(server.write("CREATE TEMP TABLE t (a)", alter, "DROP TABLE temp.t"), 422, "sql_error", statement=1)
+    assert_problem(server.query(alter), 422, "forbidden_sql")
+    admin, app = ("admin", "correct horse battery"), ("app", "staple of the horse")
+    assert server.put("/v1/users/admin", {"role": "admin", "password": admin[1]}).status_code == 201
+    server.session.auth = admin
+    assert server.put("/v1/users/app",
+                      {"role": "read", "tables": {"t": "write"}, "password": app[1]}).status_code == 201
+    server.session.auth = app
+    assert_problem(server.write(alter), 403, "not_permitted")
+    assert server.rows("SELECT * FROM sqlite_schema") == before
+
+
+def test_values_and_indexes_follow_a_new_type_and_collation(server, make_table):
+    make_table("CREATE TABLE {} (a INT, b)", "typed")
+    server.must_write("CREATE INDEX typed_a ON typed (a)",
+                      "INSERT INTO typed VALUES (5, 1), (10, 1), ('B', 1), ('a', 1)",
+                      "CREATE TRIGGER typed_t AFTER UPDATE OF a ON typed BEGIN SELECT RAISE(ABORT, 'fired'); END")
+    server.must_write("ALTER TABLE typed ALTER COLUMN a TO a TEXT COLLATE NOCASE", "UPDATE typed SET b = 2")
+    assert server.rows("SELECT a FROM typed INDEXED BY typed_a ORDER BY a") == [["10"], ["5"], ["a"], ["B"]]
+    assert_problem(server.write("UPDATE typed SET a = 1"), 422, "constraint_failed")
+    assert_sound(server)
+
+
+def test_rows_older_than_the_column_keep_their_default(server, make_table):
+    make_table("CREATE TABLE {} (id)", "aged")
+    server.must_write("INSERT INTO aged VALUES (1)", "ALTER TABLE aged ADD COLUMN a DEFAULT 'old'",
+                      "ALTER TABLE aged ADD COLUMN b", "CREATE INDEX aged_a ON aged (a, b)")
+    server.must_write("ALTER TABLE aged ALTER COLUMN b TO b DEFAULT 2",
+                      "ALTER TABLE aged ALTER COLUMN a TO a DEFAULT 'new'",
+                      "INSERT INTO aged (id) VALUES (2)")
+    assert server.rows("SELECT * FROM aged") == [[1, "old", None], [2, "new", 2]]
+    assert_sound(server)
+
+
+@pytest.mark.parametrize("new", ["INT", "TEXT COLLATE NOCASE", "BLOB"])
+def test_values_that_do_not_fit_fail_the_statement_alone(server, make_table, new):
+    make_table("CREATE TABLE {} (a TEXT CHECK (a <> 'no')) STRICT", "codes")
+    server.must_write("CREATE UNIQUE INDEX codes_a ON codes (a)",
+                      "INSERT INTO codes VALUES ('1'), ('01'), ('a'), ('A')")
+    before = definition_of(server, "codes")
+    stream = Stream(server)
+    assert stream.run("BEGIN") == []
+    assert stream.run("ALTER TABLE codes ALTER COLUMN a TO a " + new).startswith("SQLITE_CONSTRAINT")
+    assert stream.run("INSERT INTO codes VALUES ('no')").startswith("SQLITE_CONSTRAINT")
+    assert stream.run("INSERT INTO codes VALUES ('001')") == []
+    assert stream.run("COMMIT") == []
+    assert definition_of(server, "codes") == before
+    assert server.rows("SELECT a FROM codes ORDER BY rowid") == [["1"], ["01"], ["a"], ["A"], ["001"]]
+    assert_sound(server)
+
+
+def test_a_change_is_undone_with_its_transaction(server, person):
+    alter = "ALTER TABLE person ALTER COLUMN age TO age TEXT NOT NULL"
+    assert_problem(server.write(alter, "INSERT INTO person (age) VALUES (NULL)"), 422, "constraint_failed", statement=1)
+    server.must_write("SAVEPOINT s", alter, "ROLLBACK TO s", "INSERT INTO person (age) VALUES (NULL)")
+    assert server.rows("SELECT age FROM person") == [[30], [None]]
+    assert definition_of(server, "person") == PERSON

@@ -10,6 +10,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/client_schema.hpp"
+#include "engines/sqlite/schema/alter_column.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 #include "engines/sqlite/statement/fixed_settings.hpp"
 #include "engines/sqlite/statement/point_read.hpp"
@@ -197,6 +198,10 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
 }
 
 Result<std::optional<std::string>> CompiledStatement::translate(const std::string& sql) {
+  Result<std::optional<ColumnChange>> change = column_change_of(sql);
+  if (!change) return fail(change);
+  column_change_ = std::move(*change);
+  if (column_change_) return column_change_->stand_in;
   lists_tables_ = is_table_list(sql);
   std::optional<std::string> redirected = redirect_schema_reads(sql);
   is_redirected_ = redirected.has_value();
@@ -272,6 +277,10 @@ void CompiledStatement::rewind() {
 }
 
 Result<bool> CompiledStatement::step(Connection& connection) {
+  if (column_change_) {
+    if (auto altered = alter_column(connection, *column_change_); !altered) return fail(altered);
+    return false;
+  }
   if (may_check_integrity_ && sqlite3_stmt_busy(handle_.get()) == 0) {
     const Result<void> refreshed = guarded([&]() -> Result<void> {
       refresh_full_text(connection.handle());

@@ -14,6 +14,7 @@
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/schema/column_text.hpp"
 
 struct sqlite3_stmt;
 
@@ -104,6 +105,8 @@ class CompiledStatement {
   // See schema_reads.hpp.
   bool is_redirected_ = false;
   bool lists_tables_ = false;
+  // If it is set, the handle is only its stand-in.
+  std::optional<ColumnChange> column_change_;
   int longest_value_ = 0;
   // The connection's own limit on the length of values, which finish() restores.
   int former_limit_ = 0;
