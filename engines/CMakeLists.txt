@@ -85,6 +85,7 @@ add_library(quorate_engines STATIC
   sqlite/schema/column_storage.cpp
   sqlite/schema/column_text.cpp
   sqlite/schema/indexes.cpp
+  sqlite/schema/rebuilt_table.cpp
   sqlite/schema/references.cpp
   sqlite/schema/schema.cpp
   sqlite/schema/table_descriptions.cpp

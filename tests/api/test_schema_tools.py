@@ -212,3 +212,67 @@ def test_a_change_is_undone_with_its_transaction(server, person):
     server.must_write("SAVEPOINT s", alter, "ROLLBACK TO s", "INSERT INTO person (age) VALUES (NULL)")
     assert server.rows("SELECT age FROM person") == [[30], [None]]
     assert definition_of(server, "person") == PERSON
+
+
+# --- A rebuild whose statements arrive one by one ---
+
+CHILDREN = "SELECT * FROM tag UNION ALL SELECT * FROM pin UNION ALL SELECT * FROM link"
+NEW_POST = "CREATE TABLE `__new_post` (id INTEGER PRIMARY KEY, parent REFERENCES post ON DELETE CASCADE, title)"
+
+
+@pytest.fixture
+def blog(make_server):
+    server = make_server()
+    server.must_write("CREATE TABLE post (id INTEGER PRIMARY KEY, parent REFERENCES post ON DELETE CASCADE)",
+                      "CREATE TABLE tag (post REFERENCES post (id) ON DELETE CASCADE)",
+                      "CREATE TABLE pin (post TEXT REFERENCES POST ON DELETE SET NULL)",
+                      "CREATE TABLE link (post REFERENCES post)",
+                      "INSERT INTO post VALUES (1, NULL), (2, 1), (3, 1)", "INSERT INTO tag VALUES (1), (NULL)",
+                      "INSERT INTO pin VALUES (2)", "INSERT INTO link VALUES (3)")
+    return server
+
+
+@pytest.mark.parametrize(("copy", "shares_stream"), [("__new_post", False), ("new_post", False), ("new_post", True)])
+def test_a_rebuild_in_single_steps_keeps_the_children(blog, copy, shares_stream):
+    children = blog.rows(CHILDREN)
+    stream = Stream(blog)
+    for sql in ("PRAGMA foreign_keys=OFF;", NEW_POST, "INSERT INTO `__new_post` SELECT *, 'x' FROM `post`",
+                "DROP TABLE `post`;", "ALTER TABLE `__new_post` RENAME TO `post`;", "PRAGMA foreign_keys=ON;"):
+        assert (stream if shares_stream else Stream(blog)).run(sql.replace("__new_post", copy)) == [], sql
+        assert blog.rows(CHILDREN) == children
+    assert blog.rows("SELECT * FROM post") == [[1, None, "x"], [2, 1, "x"], [3, 1, "x"]]
+    assert blog.rows("PRAGMA foreign_key_check") == []
+    blog.must_write("DELETE FROM link", "DELETE FROM post WHERE id = 1")
+    assert blog.rows(CHILDREN) == [[None], [None]]
+    assert_sound(blog)
+
+
+@pytest.mark.parametrize("copy", [
+    [],
+    [NEW_POST],
+    [NEW_POST, "INSERT INTO __new_post (id) VALUES (1), (9), (3)"],
+    [NEW_POST, "INSERT INTO __new_post (id) VALUES (1), (2), (9)"],
+    ["CREATE TABLE __new_post AS SELECT id AS other FROM post"],
+    ["CREATE VIEW __new_post AS SELECT * FROM post"],
+], ids=["none", "empty", "without a pinned row", "without a linked row", "without the key", "view"])
+def test_a_table_stays_unless_its_copy_has_the_rows(blog, copy):
+    children = blog.rows(CHILDREN)
+    for sql in copy:
+        blog.must_write(sql)
+    assert_problem(blog.write("DROP TABLE post"), 422, "constraint_failed")
+    assert_problem(blog.write("PRAGMA foreign_keys = OFF", "DROP TABLE post"), 422, "constraint_failed")
+    assert blog.rows(CHILDREN) == children
+    assert blog.rows("SELECT count(*) FROM post") == [[3]]
+
+
+def test_a_table_stays_if_it_has_grown_since_it_was_copied(blog):
+    blog.must_write(NEW_POST, "INSERT INTO __new_post SELECT *, 'x' FROM post", "INSERT INTO post VALUES (4, NULL)")
+    assert_problem(blog.write("DROP TABLE post"), 422, "constraint_failed")
+    assert blog.rows("SELECT count(*) FROM post") == [[4]]
+
+
+def test_a_longer_transaction_must_finish_its_rebuild(blog):
+    blog.must_write(NEW_POST, "INSERT INTO __new_post SELECT *, 'x' FROM post")
+    assert_problem(blog.write("DROP TABLE post", "DROP TABLE __new_post"), 422, "constraint_failed")
+    assert_problem(blog.write("PRAGMA foreign_keys = OFF", "DROP TABLE post"), 422, "constraint_failed")
+    assert blog.rows("SELECT count(*) FROM post") == [[3]]

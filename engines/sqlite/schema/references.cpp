@@ -2,8 +2,12 @@
 
 #include <SQLiteCpp/Statement.h>
 
+#include <set>
+
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/schema/rebuilt_table.hpp"
+#include "engines/sqlite/schema/table_list.hpp"
 
 namespace quorate {
 namespace {
@@ -46,9 +50,17 @@ Result<void> check_droppable(SQLite::Database& database, const std::string& tabl
   return {};
 }
 
-Result<void> check_all_references(SQLite::Database& database) {
+Result<void> check_all_references(SQLite::Database& database, bool may_await_rename) {
   SQLite::Statement violations(database, "PRAGMA main.foreign_key_check");
-  if (!violations.executeStep()) return {};
+  std::set<std::string> rebuilt;
+  const auto is_being_rebuilt = [&](const std::string& parent) {
+    if (rebuilt.contains(parent)) return true;
+    return !find_table(database.getHandle(), parent) && has_successor(database, parent) &&
+           rebuilt.insert(parent).second;
+  };
+  do {
+    if (!violations.executeStep()) return {};
+  } while (may_await_rename && is_being_rebuilt(violations.getColumn(2).getString()));
   const std::string table = violations.getColumn(0).getString();
   return fail(Error{.code = ErrorCode::constraint_failed,
                     .message = "FOREIGN KEY constraint failed: at the end of the transaction, a "

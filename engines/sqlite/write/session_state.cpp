@@ -8,6 +8,7 @@
 #include "core/util/quoting.hpp"
 #include "engines/common/statement_reach.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/schema/rebuilt_table.hpp"
 #include "engines/sqlite/schema/references.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/write/draft_space.hpp"
@@ -111,6 +112,8 @@ Result<void> SessionState::vacuum() {
 Result<void> SessionState::before_drop(const std::string& table) {
   if (is_changed_ && setting(connection_.database(), "defer_foreign_keys") != 0)
     enforce_references(false);
+  if (is_alone_ && enforces_references_ && has_successor(connection_.database(), table))
+    enforce_references(false);
   return enforces_references_ ? check_droppable(connection_.database(), table) : Result<void>();
 }
 
@@ -143,7 +146,7 @@ Result<void> SessionState::check_temporary() {
 Result<void> SessionState::finish() {
   SQLite::Database& database = connection_.database();
   if (has_ignored_references_) {
-    if (auto checked = check_all_references(database); !checked) return checked;
+    if (auto checked = check_all_references(database, is_alone_); !checked) return checked;
   }
   if (!is_changed()) return {};
   if (auto checked = check_temporary(); !checked) return checked;
