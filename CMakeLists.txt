@@ -38,6 +38,8 @@ find_package(OpenSSL 3 REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
+# Only its libraries are used, because its compile flags on Debian 12 would select C++11.
+pkg_check_modules(RE2 REQUIRED re2)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(RHONABWY REQUIRED IMPORTED_TARGET librhonabwy)
 find_package(CURL REQUIRED)

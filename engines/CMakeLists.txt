@@ -52,6 +52,7 @@ add_library(quorate_engines STATIC
   sqlite/functions/fts5.cpp
   sqlite/functions/functions.cpp
   sqlite/functions/pattern_match.cpp
+  sqlite/functions/regexp.cpp
   sqlite/functions/repeatable.cpp
   sqlite/import/database_copy.cpp
   sqlite/import/foreign_database.cpp
@@ -107,7 +108,7 @@ add_library(quorate_engines STATIC
 )
 target_link_libraries(quorate_engines
   PUBLIC quorate_core
-  PRIVATE SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH PkgConfig::LIBPQ)
+  PRIVATE SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH PkgConfig::LIBPQ ${RE2_LINK_LIBRARIES})
 target_compile_definitions(quorate_engines PRIVATE SQLITE_ENABLE_PREUPDATE_HOOK)
 # That file includes xxHash in another way.
 compile_by_directory(quorate_engines ALONE sqlite/pages/page_layout.cpp

@@ -10,6 +10,7 @@
 
 #include "engines/sqlite/base/mapping_guard.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
+#include "engines/sqlite/functions/regexp.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
 
 namespace quorate {
@@ -29,6 +30,11 @@ void set_stack_of_new_threads() {
   pthread_attr_destroy(&attributes);
 }
 
+// Indexes, constraints and generated columns may use these, so every connection needs them.
+int install_libsql_functions(sqlite3* database, char**, const sqlite3_api_routines*) {
+  return install_regexp(database);
+}
+
 void prepare_once() {
   set_stack_of_new_threads();
   // Only possible before SQLite is first used. The first two settings are for speed: savepoints
@@ -40,6 +46,7 @@ void prepare_once() {
     throw std::logic_error("SQLite was used before prepare_sqlite(), so requests have no limits.");
   guard_mappings();
   install_repeatable_clock();
+  sqlite3_auto_extension(reinterpret_cast<void (*)()>(install_libsql_functions));
   setenv("TZ", "UTC0", 1);
   tzset();
 }
