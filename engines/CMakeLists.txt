@@ -98,6 +98,11 @@ add_library(quorate_engines STATIC
   sqlite/statement/schema_reads.cpp
   sqlite/statement/statement_cache.cpp
   sqlite/statement/statement_program.cpp
+  sqlite/vectors/nearest_vectors.cpp
+  sqlite/vectors/vector.cpp
+  sqlite/vectors/vector_distance.cpp
+  sqlite/vectors/vector_functions.cpp
+  sqlite/vectors/vector_index.cpp
   sqlite/write/definition_checks.cpp
   sqlite/write/draft_session.cpp
   sqlite/write/draft_space.cpp

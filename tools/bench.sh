@@ -16,10 +16,10 @@ command_bench() {
       build release quorate
       exec /usr/bin/python3 -m tests.bench.stream "${@:2}"
       ;;
-    large)
+    large | vectors)
       install_packages "${TEST_PACKAGES[@]}"
       build release quorate
-      exec /usr/bin/python3 -m tests.bench.large "${@:2}"
+      exec /usr/bin/python3 -m "tests.bench.$1" "${@:2}"
       ;;
     pgbench)
       install_postgres

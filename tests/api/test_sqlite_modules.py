@@ -11,7 +11,7 @@ ADMIN = ("admin", PASSWORD)
 READER = ("reader", PASSWORD)
 FORBIDDEN_MODULES = ["sqlite_dbpage", "sqlite_dbdata", "sqlite_stmt", "bytecode", "tables_used"]
 HARMLESS_MODULES = {"dbstat", "fts3", "fts3tokenize", "fts4", "fts4aux", "fts5", "fts5vocab", "rtree", "rtree_i32",
-                    "sqlite_client_schema"}
+                    "sqlite_client_schema", "vector_top_k"}
 
 
 @pytest.fixture(scope="module")

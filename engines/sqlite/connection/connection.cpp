@@ -11,6 +11,7 @@
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/functions/bounded_functions.hpp"
 #include "engines/sqlite/functions/fts5.hpp"
+#include "engines/sqlite/vectors/nearest_vectors.hpp"
 
 namespace quorate {
 namespace {
@@ -114,6 +115,7 @@ Connection::Connection(const std::filesystem::path& file, Access access, const s
   sqlite3_limit(handle(), SQLITE_LIMIT_ATTACHED, 0);
   keep_only_client_modules(handle());
   install_client_schema(handle());
+  install_nearest_vectors(handle(), guard_, rights_);
   const auto is_over = [](void* context) {
     return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
   };

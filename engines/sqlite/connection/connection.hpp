@@ -8,6 +8,8 @@
 
 #include <filesystem>
 
+#include "core/data/rights.hpp"
+#include "core/util/shared_value.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
 
@@ -47,13 +49,16 @@ class Connection {
   sqlite3* handle() { return database_.getHandle(); }
   Authorizer& authorizer() { return authorizer_; }
   RequestGuard& guard() { return guard_; }
+  // Those of the client whose statement runs next, for functions that read tables by themselves.
+  void use_rights(const SharedValue<Rights>& rights) { rights_ = rights; }
 
  private:
   void configure_writer(Access access);
   void configure_reader();
 
-  // Declared before the database, whose functions use it.
+  // Declared before the database, whose functions use them.
   RequestGuard guard_;
+  SharedValue<Rights> rights_;
   SQLite::Database database_;
   Authorizer authorizer_;
 };

@@ -12,6 +12,7 @@
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/functions/regexp.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
+#include "engines/sqlite/vectors/vector_functions.hpp"
 
 namespace quorate {
 namespace {
@@ -32,7 +33,8 @@ void set_stack_of_new_threads() {
 
 // Indexes, constraints and generated columns may use these, so every connection needs them.
 int install_libsql_functions(sqlite3* database, char**, const sqlite3_api_routines*) {
-  return install_regexp(database);
+  const int code = install_regexp(database);
+  return code == SQLITE_OK ? install_vector_functions(database) : code;
 }
 
 void prepare_once() {

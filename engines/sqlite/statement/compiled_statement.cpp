@@ -16,6 +16,7 @@
 #include "engines/sqlite/statement/point_read.hpp"
 #include "engines/sqlite/statement/schema_reads.hpp"
 #include "engines/sqlite/statement/statement_program.hpp"
+#include "engines/sqlite/vectors/vector_index.hpp"
 
 namespace quorate {
 namespace {
@@ -157,7 +158,7 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
   CompiledStatement statement;
   statement.guard_ = &connection.guard();
   statement.times_ = &statement_times().entry_of(sql, SqlDialect::sqlite);
-  const Result<std::optional<std::string>> translated = statement.translate(sql);
+  const Result<std::optional<std::string>> translated = statement.translate(connection, sql);
   if (!translated) return fail(translated);
   sqlite3_stmt* handle = nullptr;
   std::string_view rest = *translated ? **translated : sql;
@@ -197,11 +198,13 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
   return statement;
 }
 
-Result<std::optional<std::string>> CompiledStatement::translate(const std::string& sql) {
+Result<std::optional<std::string>> CompiledStatement::translate(Connection& connection,
+                                                                const std::string& sql) {
   Result<std::optional<ColumnChange>> change = column_change_of(sql);
   if (!change) return fail(change);
   column_change_ = std::move(*change);
   if (column_change_) return column_change_->stand_in;
+  if (auto index = complete_vector_index(connection.handle(), sql); !index || *index) return index;
   lists_tables_ = is_table_list(sql);
   std::optional<std::string> redirected = redirect_schema_reads(sql);
   is_redirected_ = redirected.has_value();
@@ -214,6 +217,7 @@ const char* CompiledStatement::text() const {
 }
 
 Result<void> CompiledStatement::check_rights(const SharedValue<Rights>& rights) {
+  rights_ = rights;
   if (!rights) return {};
   sqlite3* const database = sqlite3_db_handle(handle_.get());
   if (!whole_reach_ && sqlite3_stmt_isexplain(handle_.get()) != 0) {
@@ -281,7 +285,9 @@ Result<bool> CompiledStatement::step(Connection& connection) {
     if (auto altered = alter_column(connection, *column_change_); !altered) return fail(altered);
     return false;
   }
-  if (may_check_integrity_ && sqlite3_stmt_busy(handle_.get()) == 0) {
+  const bool is_first = sqlite3_stmt_busy(handle_.get()) == 0;
+  if (is_first) connection.use_rights(rights_);
+  if (may_check_integrity_ && is_first) {
     const Result<void> refreshed = guarded([&]() -> Result<void> {
       refresh_full_text(connection.handle());
       return {};

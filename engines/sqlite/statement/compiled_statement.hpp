@@ -88,7 +88,7 @@ class CompiledStatement {
 
   static Result<CompiledStatement> compile_once(Connection& connection, const std::string& sql);
   // Returns the text that SQLite must compile, if that is another one.
-  Result<std::optional<std::string>> translate(const std::string& sql);
+  Result<std::optional<std::string>> translate(Connection& connection, const std::string& sql);
 
   // The connection's guard.
   RequestGuard* guard_ = nullptr;
@@ -98,6 +98,8 @@ class CompiledStatement {
   StatementReach reach_;
   // Found out when the first client with limited rights runs the statement.
   std::optional<StatementReach> whole_reach_;
+  // Of the client that was checked last.
+  SharedValue<Rights> rights_;
   std::string drops_;
   bool changes_view_ = false;
   bool uses_patterns_ = false;

@@ -59,6 +59,11 @@ void add_virtual_tables(sqlite3* database, std::set<std::string> marks, Statemen
          opened_by(database, std::string("SELECT 1 FROM ") + function).virtual_tables)
       marks.erase(mark);
   }
+  // This one checks the rights itself, unless a table hides it.
+  if (!marks.empty() && !find_table(database, "vector_top_k")) {
+    for (const std::string& mark : opened_by(database, "SELECT 1 FROM vector_top_k").virtual_tables)
+      marks.erase(mark);
+  }
   reach.reads_schema |= !marks.empty();
 }
 
