@@ -1708,7 +1708,7 @@ paths:
       operationId: postLibsqlPipeline
       x-permission: user
       summary: Run the requests of a connection
-      description: Version 2 of the protocol (Hrana 2 over HTTP). A `baton` stands for the connection. It is good at every node.
+      description: Version 2 of the protocol (Hrana 2 over HTTP). A `baton` stands for the connection. It is good at every node. If a request follows `close`, or a condition refers to a step that does not come before it, nothing runs and the status is 400.
       requestBody:
         required: true
         content:
@@ -4674,6 +4674,12 @@ components:
         detail:
           type: string
           description: What went wrong, for humans.
+        message:
+          type: string
+          description: On the paths of libSQL, the same as `detail`.
+        error:
+          type: string
+          description: On the paths of libSQL, the same as `detail`.
         code:
           type: string
           description: The error code, for programs. The page behind `type` explains it.

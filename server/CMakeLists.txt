@@ -151,9 +151,12 @@ add_library(quorate_server STATIC
   libsql/handle_libsql.cpp
   libsql/handle_libsql_socket.cpp
   libsql/libsql_baton.cpp
+  libsql/libsql_conditions.cpp
   libsql/libsql_control.cpp
   libsql/libsql_cursor.cpp
+  libsql/libsql_infinity.cpp
   libsql/libsql_json.cpp
+  libsql/libsql_parameters.cpp
   libsql/libsql_request.cpp
   libsql/libsql_response.cpp
   libsql/libsql_socket.cpp

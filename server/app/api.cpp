@@ -12,6 +12,7 @@
 #include "server/app/request_span.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/request_id.hpp"
+#include "server/json/json_writer.hpp"
 
 namespace quorate {
 
@@ -133,6 +134,14 @@ std::unexpected<Error> unexpected_error(const HttpRequest& request,
       Error{.code = ErrorCode::internal,
             .message = "Unexpected server error: " + std::string(exception.what()),
             .outcome = Outcome::unknown});
+}
+
+// Clients of libSQL look for one of these two members.
+void explain_to_libsql(HttpResponse& problem) {
+  problem.body.pop_back();
+  for (const char* name : {",\"message\":", ",\"error\":"})
+    append_json_string(problem.body += name, problem.problem->detail);
+  problem.body += '}';
 }
 
 // A page cannot give a WebSocket an Authorization header, but names of protocols.
@@ -258,6 +267,8 @@ void Api::begin(HttpRequest& request) const {
 }
 
 void Api::complete(HttpResponse& response, const HttpRequest& request) const {
+  if (response.problem && request.route != nullptr && request.route->body == RouteBody::libsql)
+    explain_to_libsql(response);
   if (!response.index) response.index = services_.database.applied_index();
   // If the memory budget is exhausted, the response is sent anyway, because it may report a
   // committed write. Further results are rejected until memory is free again.

@@ -17,7 +17,9 @@ void append_member(std::string& out, std::string_view name, std::string_view tex
 }
 
 void append_constraint(std::string& out, const FailedConstraint& failed) {
-  append_member(out, "constraint", failed.kind);
+  // Only libSQL's protocol tells these apart.
+  const bool is_key = failed.kind == "primary_key" || failed.kind == "rowid";
+  append_member(out, "constraint", is_key ? "unique" : failed.kind);
   if (!failed.table.empty()) append_member(out, "table", failed.table);
   if (failed.columns.empty()) return;
   out += ",\"columns\":";

@@ -46,7 +46,6 @@ class PipelineRun {
 
  private:
   awaitable<Result<void>> run(std::string_view type, JsonValue& request) {
-    if (is_closed_) co_return fail(ErrorCode::malformed_request, "The stream is closed.");
     if (type == "store_sql") co_return store_.store(request, call_.services.limits);
     if (type == "close_sql") co_return store_.close(request);
     if (type == "close") {
@@ -77,6 +76,19 @@ Result<void> resume(LibsqlStream& stream, JsonValue& body) {
   if (baton == nullptr) return {};
   if (const auto* text = baton->as<std::string>()) return stream.resume(*text);
   return fail(ErrorCode::malformed_request, "The \"baton\" must be a string.");
+}
+
+// These fail the whole pipeline, so they are looked for before anything runs.
+Result<void> check_pipeline(JsonValue::Array& requests) {
+  for (JsonValue& request : requests) {
+    const std::string type = libsql_type_of(request);
+    if (type == "close" && &request != &requests.back())
+      return fail(ErrorCode::malformed_request, "\"close\" must be the last request.");
+    JsonValue* const batch = type == "batch" ? find_member(request, "batch") : nullptr;
+    if (batch == nullptr) continue;
+    if (auto checked = check_libsql_conditions(*batch); !checked) return checked;
+  }
+  return {};
 }
 
 // In version 1, the body is a single request without a "type".
@@ -112,6 +124,7 @@ HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& 
   auto* const requests = find_member<JsonValue::Array>(*body, "requests");
   if (requests == nullptr)
     co_return fail(ErrorCode::malformed_request, "There are no \"requests\".");
+  if (auto checked = check_pipeline(*requests); !checked) co_return fail(checked);
   PipelineRun run(call);
   for (JsonValue& each : *requests) co_await run.answer(each);
   HttpResponse response{.index = call.stream.index(), .body = "{\"baton\":"};
@@ -135,8 +148,8 @@ HandlerResult post_libsql_cursor(const Services& services, const HttpRequest& re
   Result<LibsqlRequest> batch =
       decode_libsql_request("batch", *body, call.stream.stored_sql(), services);
   if (!batch) co_return fail(batch);
-  LibsqlCursor cursor(co_await call.stream.run_steps(std::move(batch->steps)),
-                      IntegerStyle::number);
+  LibsqlCursor cursor(co_await call.stream.run_steps(std::move(batch->steps)), IntegerStyle::number,
+                      infinity_style_of(request));
   const Result<std::string> baton = call.stream.baton();
   if (!baton) co_return fail(baton);
 

@@ -29,7 +29,7 @@ void LibsqlCursor::append_entry(std::string& out) {
     append_libsql_columns(out, *answer);
   } else if (row_ < answer->rows.size()) {
     out += R"({"type":"row","row":)";
-    append_libsql_row(out, answer->rows[row_++]);
+    append_libsql_row(out, answer->rows[row_++], infinity_);
   } else {
     out += R"({"type":"step_end","affected_row_count":)";
     append_json_integer(out, answer->rows_affected);

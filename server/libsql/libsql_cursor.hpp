@@ -14,8 +14,8 @@ namespace quorate {
 class LibsqlCursor {
  public:
   // Clients expect `last_insert_rowid` as a number over HTTP, and as a string on a WebSocket.
-  LibsqlCursor(LibsqlStream::StepAnswers answers, IntegerStyle row_ids)
-      : answers_(std::move(answers)), row_ids_(row_ids) {}
+  LibsqlCursor(LibsqlStream::StepAnswers answers, IntegerStyle row_ids, InfinityStyle infinity)
+      : answers_(std::move(answers)), row_ids_(row_ids), infinity_(infinity) {}
 
   // Appends the next entries, each followed by `separator`: at most `max_entries`, and no further
   // one after 256 KiB.
@@ -30,6 +30,7 @@ class LibsqlCursor {
 
   LibsqlStream::StepAnswers answers_;
   IntegerStyle row_ids_;
+  InfinityStyle infinity_;
   std::size_t step_ = 0;
   // Whether the step's `step_begin` is written.
   bool is_begun_ = false;

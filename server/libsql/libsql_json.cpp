@@ -1,5 +1,7 @@
 #include "server/libsql/libsql_json.hpp"
 
+#include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <utility>
@@ -93,7 +95,8 @@ Result<void> decode_arguments(JsonValue& object, const CoreLimits& limits, Param
                                              std::to_string(limits.parameters_per_statement) + ".");
 }
 
-Result<LibsqlCondition> decode_condition(JsonValue& value, std::size_t& count) {
+// `own` is the step that it belongs to.
+Result<LibsqlCondition> decode_condition(JsonValue& value, std::size_t own, std::size_t& count) {
   const std::string* const type = find_member<std::string>(value, "type");
   if (type == nullptr || ++count > kMaxConditions)
     return malformed_field("A condition needs a \"type\", and there must not be too many.");
@@ -108,13 +111,15 @@ Result<LibsqlCondition> decode_condition(JsonValue& value, std::size_t& count) {
     const auto* const number = find_member<std::int64_t>(value, "step");
     if (number == nullptr || *number < 0) return malformed_field("A condition needs a \"step\".");
     condition.step = static_cast<std::size_t>(*number);
-    return condition;
+    if (condition.step < own) return condition;
+    return malformed_field("The condition of step " + std::to_string(own) + " refers to step " +
+                           std::to_string(condition.step) + ", which does not come before it.");
   }
   JsonValue* const part = find_member(value, *type == "not" ? "cond" : "conds");
   if (part == nullptr) return malformed_field("There is no condition \"" + *type + "\".");
   if (*type == "not") {
     condition.kind = Kind::negation;
-    Result<LibsqlCondition> inner = decode_condition(*part, count);
+    Result<LibsqlCondition> inner = decode_condition(*part, own, count);
     if (!inner) return inner;
     condition.parts.push_back(std::move(*inner));
     return condition;
@@ -124,7 +129,7 @@ Result<LibsqlCondition> decode_condition(JsonValue& value, std::size_t& count) {
   if (parts == nullptr || (*type != "and" && *type != "or"))
     return malformed_field("There is no condition \"" + *type + "\".");
   for (JsonValue& each : *parts) {
-    Result<LibsqlCondition> inner = decode_condition(each, count);
+    Result<LibsqlCondition> inner = decode_condition(each, own, count);
     if (!inner) return inner;
     condition.parts.push_back(std::move(*inner));
   }
@@ -142,18 +147,44 @@ struct SqliteCode {
   std::string_view extended;
 };
 
+std::string_view extended_code_of(const Error& error) {
+  using Entry = std::pair<std::string_view, std::string_view>;
+  constexpr std::array<Entry, 8> kByKind{{{"unique", "SQLITE_CONSTRAINT_UNIQUE"},
+                                          {"primary_key", "SQLITE_CONSTRAINT_PRIMARYKEY"},
+                                          {"rowid", "SQLITE_CONSTRAINT_ROWID"},
+                                          {"not_null", "SQLITE_CONSTRAINT_NOTNULL"},
+                                          {"check", "SQLITE_CONSTRAINT_CHECK"},
+                                          {"foreign_key", "SQLITE_CONSTRAINT_FOREIGNKEY"},
+                                          {"trigger", "SQLITE_CONSTRAINT_TRIGGER"},
+                                          {"type", "SQLITE_CONSTRAINT_DATATYPE"}}};
+  std::string_view kind;
+  if (error.constraint)
+    kind = error.constraint->kind;
+  else if (error.message.contains("FOREIGN KEY constraint"))
+    kind = "foreign_key";
+  const auto* const found = std::ranges::find(kByKind, kind, &Entry::first);
+  return found == kByKind.end() ? "" : found->second;
+}
+
+// libSQL's server parses a text before SQLite sees it, and has codes of its own for that.
+std::string_view code_of_bad_sql(std::string_view message) {
+  if (message.ends_with(": syntax error") || message == "incomplete input" ||
+      message.starts_with("unrecognized token: "))
+    return "SQL_PARSE_ERROR";
+  if (message.starts_with("The SQL text holds more than one")) return "SQL_MANY_STATEMENTS";
+  if (message.ends_with(" no SQL statement.")) return "SQL_NO_STATEMENT";
+  return message == "datatype mismatch" ? "SQLITE_MISMATCH" : "SQLITE_ERROR";
+}
+
 SqliteCode sqlite_code(const Error& error) {
   // Applications repeat what gets SQLITE_BUSY.
   if (error.outcome == Outcome::unknown) return {"SQLITE_INTERRUPT", {}};
   const auto says = [&error](std::string_view text) { return error.message.contains(text); };
   switch (error.code) {
     case ErrorCode::constraint_failed:
-      if (says("UNIQUE constraint")) return {"SQLITE_CONSTRAINT", "SQLITE_CONSTRAINT_UNIQUE"};
-      if (says("FOREIGN KEY constraint"))
-        return {"SQLITE_CONSTRAINT", "SQLITE_CONSTRAINT_FOREIGNKEY"};
-      if (says("NOT NULL constraint")) return {"SQLITE_CONSTRAINT", "SQLITE_CONSTRAINT_NOTNULL"};
-      if (says("CHECK constraint")) return {"SQLITE_CONSTRAINT", "SQLITE_CONSTRAINT_CHECK"};
-      return {"SQLITE_CONSTRAINT", {}};
+      if (error.message == "datatype mismatch") return {"SQLITE_MISMATCH", {}};
+      return {"SQLITE_CONSTRAINT", extended_code_of(error)};
+    case ErrorCode::sql_error: return {code_of_bad_sql(error.message), {}};
     case ErrorCode::version_conflict:
     case ErrorCode::overloaded:
     case ErrorCode::no_leader:
@@ -242,7 +273,7 @@ Result<std::vector<LibsqlStep>> decode_libsql_steps(JsonValue& batch, const Stor
   for (JsonValue& step : *steps) {
     LibsqlStep& next = decoded.emplace_back();
     if (JsonValue* const condition = find_member(step, "condition")) {
-      Result<LibsqlCondition> read = decode_condition(*condition, conditions);
+      Result<LibsqlCondition> read = decode_condition(*condition, decoded.size() - 1, conditions);
       if (!read) return fail(read);
       next.condition = std::move(*read);
     }
@@ -262,7 +293,18 @@ Result<std::vector<LibsqlStep>> decode_libsql_steps(JsonValue& batch, const Stor
   return decoded;
 }
 
-void append_libsql_value(std::string& out, const Value& value) {
+Result<void> check_libsql_conditions(JsonValue& batch) {
+  auto* const steps = find_member<JsonValue::Array>(batch, "steps");
+  std::size_t conditions = 0;
+  for (std::size_t i = 0; steps != nullptr && i < steps->size(); ++i) {
+    JsonValue* const condition = find_member((*steps)[i], "condition");
+    if (condition == nullptr) continue;
+    if (auto read = decode_condition(*condition, i, conditions); !read) return fail(read);
+  }
+  return {};
+}
+
+void append_libsql_value(std::string& out, const Value& value, InfinityStyle infinity) {
   if (std::holds_alternative<Null>(value)) {
     out += R"({"type":"null"})";
   } else if (const auto* integer = std::get_if<std::int64_t>(&value)) {
@@ -270,8 +312,8 @@ void append_libsql_value(std::string& out, const Value& value) {
     append_json_integer(out, *integer, IntegerStyle::string);
     out += '}';
   } else if (const auto* real = std::get_if<double>(&value)) {
-    // JSON has no infinity; like this, JavaScript reads one.
-    const std::string_view infinite = *real < 0 ? "-1e999" : "1e999";
+    std::string_view infinite = "null";
+    if (infinity == InfinityStyle::number) infinite = *real < 0 ? "-1e999" : "1e999";
     out += R"({"type":"float","value":)";
     std::isfinite(*real) ? append_json_value(out, value, IntegerStyle::number)
                          : static_cast<void>(out += infinite);
@@ -301,22 +343,22 @@ void append_libsql_columns(std::string& out, const LibsqlAnswer& answer) {
   out += ']';
 }
 
-void append_libsql_row(std::string& out, const Row& row) {
+void append_libsql_row(std::string& out, const Row& row, InfinityStyle infinity) {
   out += '[';
   for (const Value& value : row) {
     if (&value != row.data()) out += ',';
-    append_libsql_value(out, value);
+    append_libsql_value(out, value, infinity);
   }
   out += ']';
 }
 
-void append_libsql_answer(std::string& out, const LibsqlAnswer& answer) {
+void append_libsql_answer(std::string& out, const LibsqlAnswer& answer, InfinityStyle infinity) {
   out += '{';
   append_libsql_columns(out, answer);
   out += ",\"rows\":[";
   for (const Row& row : answer.rows) {
     if (&row != answer.rows.data()) out += ',';
-    append_libsql_row(out, row);
+    append_libsql_row(out, row, infinity);
   }
   out += ']';
   append_member(out, "affected_row_count", answer.rows_affected);

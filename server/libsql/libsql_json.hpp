@@ -12,6 +12,7 @@
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/transaction.hpp"
 #include "server/json/json_value.hpp"
+#include "server/libsql/libsql_infinity.hpp"
 
 namespace quorate {
 
@@ -52,6 +53,8 @@ Result<LibsqlStatement> decode_libsql_statement(JsonValue& value, const StoredSq
                                                 const CoreLimits& limits);
 Result<std::vector<LibsqlStep>> decode_libsql_steps(JsonValue& batch, const StoredSql& stored,
                                                     const CoreLimits& limits);
+// Checks only that the conditions of a batch are well-formed, and refer to earlier steps.
+Result<void> check_libsql_conditions(JsonValue& batch);
 // From "sql" or "sql_id".
 Result<std::string> decode_libsql_sql(JsonValue& holder, const StoredSql& stored,
                                       const CoreLimits& limits);
@@ -67,10 +70,10 @@ T* find_member(JsonValue& object, std::string_view name) {
 Result<JsonValue*> need_member(JsonValue& object, std::string_view name);
 
 // Append parts of a response.
-void append_libsql_value(std::string& out, const Value& value);
+void append_libsql_value(std::string& out, const Value& value, InfinityStyle infinity);
 void append_libsql_columns(std::string& out, const LibsqlAnswer& answer);
-void append_libsql_row(std::string& out, const Row& row);
-void append_libsql_answer(std::string& out, const LibsqlAnswer& answer);
+void append_libsql_row(std::string& out, const Row& row, InfinityStyle infinity);
+void append_libsql_answer(std::string& out, const LibsqlAnswer& answer, InfinityStyle infinity);
 // {"message": ..., "code": ...}
 void append_libsql_error(std::string& out, const Error& error);
 

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "server/libsql/libsql_parameters.hpp"
+
 namespace quorate {
 namespace {
 
@@ -58,6 +60,11 @@ Result<LibsqlRequest> decode_libsql_request(std::string_view type, JsonValue& re
   } else if (type != "get_autocommit") {
     return fail(ErrorCode::malformed_request,
                 "There is no request of the type \"" + std::string(type) + "\".");
+  }
+  for (LibsqlStep& step : decoded.steps) {
+    if (auto bound = bind_names_by_position(step.statement.statement, services.dialect, limits);
+        !bound)
+      return fail(bound);
   }
   return decoded;
 }

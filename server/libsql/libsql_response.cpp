@@ -4,13 +4,15 @@
 #include <utility>
 
 #include "server/libsql/libsql_control.hpp"
+#include "server/libsql/libsql_parameters.hpp"
 
 namespace quorate {
 namespace {
 
 using boost::asio::awaitable;
 
-void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers) {
+void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers,
+                  InfinityStyle infinity) {
   const auto append_all = [&](std::string_view name, auto append) {
     out.append("\"").append(name).append("\":[");
     for (std::size_t i = 0; i < answers.size(); ++i) {
@@ -20,8 +22,8 @@ void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers) {
     out += ']';
   };
   out += '{';
-  append_all("step_results", [&out](const auto& answer) {
-    answer && *answer ? append_libsql_answer(out, **answer) : void(out += "null");
+  append_all("step_results", [&out, infinity](const auto& answer) {
+    answer && *answer ? append_libsql_answer(out, **answer, infinity) : void(out += "null");
   });
   out += ',';
   append_all("step_errors", [&out](const auto& answer) {
@@ -31,29 +33,24 @@ void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers) {
 }
 
 // Runs a SELECT with nulls, and no row is asked for.
-awaitable<Result<void>> append_description(LibsqlStream& stream, std::string sql,
-                                           std::string& out) {
-  const SqlScan scan = scan_sql(sql);
+awaitable<Result<void>> append_description(LibsqlCall& call, std::string sql, std::string& out) {
+  const Services& services = call.services;
+  const SqlScan scan = scan_sql(sql, services.dialect);
   if (!scan.has_statement) co_return fail(ErrorCode::sql_error, "There is no SQL statement.");
+  const auto names = parameter_names(sql, services.dialect, services.limits);
+  if (!names) co_return fail(names);
   out += "{\"params\":[";
-  std::vector<std::string> named;
-  Statement statement{.sql = std::move(sql)};
-  for (const std::string& placeholder : scan.placeholders) {
-    const bool has_name = placeholder != "?";
-    if (has_name && std::ranges::find(named, placeholder) != named.end()) continue;
-    if (has_name) named.push_back(placeholder);
-    if (out.back() == '}') out += ',';
-    out += "{\"name\":";
-    has_name ? append_json_string(out, placeholder) : void(out += "null");
+  for (const std::string& name : *names) {
+    out += &name == names->data() ? "{\"name\":" : ",{\"name\":";
+    name.empty() ? void(out += "null") : append_json_string(out, name);
     out += '}';
-    const bool is_numbered = placeholder.size() > 1 && placeholder.front() == '?';
-    if (has_name && !is_numbered)
-      statement.parameters.named.emplace_back(placeholder.substr(1), Null{});
-    else
-      statement.parameters.positional.emplace_back(Null{});
   }
+  Statement statement{.sql = std::move(sql)};
+  statement.parameters.positional.resize(names->size());
+  if (auto bound = bind_names_by_position(statement, services.dialect, services.limits); !bound)
+    co_return bound;
   const bool is_explain = scan.verb == "EXPLAIN";
-  const Result<LibsqlAnswer> columns = co_await stream.describe(std::move(statement));
+  const Result<LibsqlAnswer> columns = co_await call.stream.describe(std::move(statement));
   if (!columns) co_return fail(columns);
   out += "],";
   append_libsql_columns(out, *columns);
@@ -85,19 +82,20 @@ awaitable<Result<void>> answer_libsql_request(LibsqlCall& call, LibsqlRequest re
     co_return Result<void>();
   }
   const bool may_write = !only_queries(request.steps, call.services.dialect);
+  const InfinityStyle infinity = infinity_style_of(call.request);
   out.text += ",\"result\":";
   if (request.kind == Kind::describe) {
     const Result<void> described =
-        co_await append_description(call.stream, std::move(request.sql), out.text);
+        co_await append_description(call, std::move(request.sql), out.text);
     if (!described) co_return described;
   } else if (request.kind == Kind::batch) {
-    append_steps(out.text, co_await call.stream.run_steps(std::move(request.steps)));
+    append_steps(out.text, co_await call.stream.run_steps(std::move(request.steps)), infinity);
   } else {
     LibsqlStatement& statement = request.steps.front().statement;
     Result<LibsqlAnswer> answer = co_await call.stream.run(std::move(statement.statement));
     if (!answer) co_return fail(answer);
     if (!statement.wants_rows) answer->rows.clear();
-    append_libsql_answer(out.text, *answer);
+    append_libsql_answer(out.text, *answer, infinity);
   }
   Result<void> held = out.hold();
   if (held || !may_write) co_return held;

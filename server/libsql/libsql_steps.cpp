@@ -1,33 +1,13 @@
 // Runs several statements of a libSQL client, with as few transactions of the database as possible.
 #include <algorithm>
 
+#include "server/libsql/libsql_conditions.hpp"
 #include "server/libsql/libsql_control.hpp"
 #include "server/libsql/libsql_stream.hpp"
 
 namespace quorate {
-namespace {
 
 using boost::asio::awaitable;
-
-bool holds(const LibsqlCondition& condition, const LibsqlStream::StepAnswers& answers,
-           bool is_autocommit) {
-  const auto part_holds = [&](const LibsqlCondition& part) {
-    return holds(part, answers, is_autocommit);
-  };
-  const bool was_run = condition.step < answers.size() && answers[condition.step].has_value();
-  using Kind = LibsqlCondition::Kind;
-  switch (condition.kind) {
-    case Kind::ok: return was_run && answers[condition.step]->has_value();
-    case Kind::error: return was_run && !answers[condition.step]->has_value();
-    case Kind::negation: return !part_holds(condition.parts.front());
-    case Kind::all: return std::ranges::all_of(condition.parts, part_holds);
-    case Kind::any: return std::ranges::any_of(condition.parts, part_holds);
-    case Kind::autocommit: return is_autocommit;
-  }
-  return false;
-}
-
-}  // namespace
 
 awaitable<Result<void>> LibsqlStream::run_script(std::string_view script) {
   std::vector<std::string> statements;

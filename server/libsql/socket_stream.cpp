@@ -35,7 +35,7 @@ awaitable<Result<void>> SocketStream::run(SocketRequest request, LibsqlOutput& o
   Result<void> done;
   if (request.kind == SocketRequest::Kind::open_cursor) {
     cursor_.emplace(co_await call.stream.run_steps(std::move(request.work.steps)),
-                    IntegerStyle::string);
+                    IntegerStyle::string, infinity_style_of(admitted_));
   } else {
     done = co_await answer_libsql_request(call, std::move(request.work), out);
   }

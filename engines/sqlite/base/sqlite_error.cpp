@@ -23,9 +23,9 @@ std::string describe(ErrorCode code, const std::string& message) {
 
 std::string_view kind_of_constraint(int sqlite_code) {
   switch (sqlite_code) {
-    case SQLITE_CONSTRAINT_UNIQUE:
-    case SQLITE_CONSTRAINT_PRIMARYKEY:
-    case SQLITE_CONSTRAINT_ROWID: return "unique";
+    case SQLITE_CONSTRAINT_UNIQUE: return "unique";
+    case SQLITE_CONSTRAINT_PRIMARYKEY: return "primary_key";
+    case SQLITE_CONSTRAINT_ROWID: return "rowid";
     case SQLITE_CONSTRAINT_NOTNULL: return "not_null";
     case SQLITE_CONSTRAINT_CHECK: return "check";
     case SQLITE_CONSTRAINT_FOREIGNKEY: return "foreign_key";
@@ -43,7 +43,7 @@ std::optional<FailedConstraint> failed_constraint(int sqlite_code, std::string_v
   const std::string_view mark = failed.kind == "type" ? " column " : " constraint failed: ";
   const std::size_t found = message.rfind(mark);
   const bool has_columns =
-      failed.kind == "unique" || failed.kind == "not_null" || failed.kind == "type";
+      failed.kind != "check" && failed.kind != "foreign_key" && failed.kind != "trigger";
   if (!has_columns || found == std::string_view::npos) return failed;
   message.remove_prefix(found + mark.size());
   const std::size_t dot = message.find('.');
