@@ -1565,6 +1565,30 @@ paths:
           $ref: '#/components/responses/NotFound'
         default:
           $ref: '#/components/responses/HttpError'
+  /info:
+    get:
+      tags: [libSQL]
+      operationId: getLibsqlInfo
+      x-permission: none
+      summary: Lead an embedded replica to its refusal
+      description: |
+        Quorate does not serve embedded replicas (`syncUrl`). After this answer, their clients ask for `/export/1` or
+        `/sync/1/...`, get 404, and show its explanation at once.
+      responses:
+        '200':
+          description: Always the same.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/LibsqlMessage'
+              example: {current_generation: 1}
+        default:
+          $ref: '#/components/responses/HttpError'
   /v1/execute:
     post:
       tags: [libSQL]

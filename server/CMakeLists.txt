@@ -157,6 +157,7 @@ add_library(quorate_server STATIC
   libsql/libsql_infinity.cpp
   libsql/libsql_json.cpp
   libsql/libsql_parameters.cpp
+  libsql/libsql_replicas.cpp
   libsql/libsql_request.cpp
   libsql/libsql_response.cpp
   libsql/libsql_socket.cpp

@@ -13,6 +13,7 @@
 #include "server/http/accepted_media.hpp"
 #include "server/http/request_id.hpp"
 #include "server/json/json_writer.hpp"
+#include "server/libsql/libsql_replicas.hpp"
 
 namespace quorate {
 
@@ -208,6 +209,7 @@ std::optional<HttpResponse> Api::answer_without_route(const HttpRequest& request
     return CorsPolicy::answer_preflight(request.allowed_methods);
   if (request.route != nullptr) return std::nullopt;
   if (!request.allowed_methods.empty()) return method_not_allowed(request);
+  if (auto refused = refuse_embedded_replica(request)) return refused;
   const std::string detail =
       request.path == kPeerPath
           ? "This port is for clients. Nodes reach one another at the port of --peer-listen."

@@ -58,6 +58,7 @@ std::span<const Route> api_routes() {
       {HttpMethod::del, "/v1/tables/{table}/rows/{id}", with_current_columns<delete_row>,
        RouteBody::none, Permission::user},
       {HttpMethod::get, "/", get_libsql_socket, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/info", get_libsql_info, RouteBody::none, Permission::none},
       {HttpMethod::post, "/v1/execute", post_libsql_execute, RouteBody::libsql, Permission::user},
       {HttpMethod::post, "/v1/batch", post_libsql_batch, RouteBody::libsql, Permission::user},
       {HttpMethod::get, "/v2", get_libsql, RouteBody::none, Permission::none},

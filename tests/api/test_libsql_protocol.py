@@ -3,6 +3,7 @@
 import json
 
 import pytest
+import requests
 from conftest import assert_problem
 from hrana import connect, execute, integer, stmt, values
 
@@ -150,3 +151,14 @@ def test_a_refusal_has_a_message(server, path):
         problem = answer.json()
         assert answer.status_code == status and problem["message"] == problem["error"] == problem["detail"]
     assert "message" not in server.post_raw("/v1/query", "{").json()
+
+
+def test_an_embedded_replica_is_refused(server):
+    generation = server.get("/info").json()["current_generation"]
+    for path in (f"/export/{generation}", f"/sync/{generation}/1/129"):
+        assert "syncUrl" in assert_problem(server.get(path), 404, "not_found")["detail"]
+    # The hook of the server's session knows only the paths of openapi.yaml.
+    hello = requests.post(server.url + "/wal_log.ReplicationLog/Hello", data=bytes(5), timeout=60,
+                          headers={"Content-Type": "application/grpc-web"})
+    assert (hello.headers["grpc-status"], hello.headers["grpc-message"]) == ("9", "NAMESPACE_DOESNT_EXIST")
+    assert "does not serve embedded replicas" in server.log()
