@@ -1856,7 +1856,7 @@ paths:
       operationId: postLibsqlCursor
       x-permission: user
       summary: Run several statements and return their rows line by line
-      description: The last line has the type `replication_index`. Without it, the answer was cut off.
+      description: The rows of a query outside a transaction are streamed, however many there are. The last line has the type `replication_index`. Without it, the answer was cut off.
       requestBody:
         required: true
         content:

@@ -150,6 +150,7 @@ add_library(quorate_server STATIC
   legacy/sql_log_upgrade.cpp
   libsql/handle_libsql.cpp
   libsql/handle_libsql_socket.cpp
+  libsql/libsql_batch.cpp
   libsql/libsql_baton.cpp
   libsql/libsql_conditions.cpp
   libsql/libsql_control.cpp
@@ -157,6 +158,7 @@ add_library(quorate_server STATIC
   libsql/libsql_infinity.cpp
   libsql/libsql_json.cpp
   libsql/libsql_parameters.cpp
+  libsql/libsql_query.cpp
   libsql/libsql_replicas.cpp
   libsql/libsql_request.cpp
   libsql/libsql_response.cpp

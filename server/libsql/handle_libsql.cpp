@@ -64,6 +64,34 @@ class PipelineRun {
   bool is_closed_ = false;
 };
 
+// Returns whether they are the last.
+awaitable<bool> append_cursor_lines(LibsqlCursor& cursor, std::string& out) {
+  co_await cursor.fetch(out, std::numeric_limits<std::size_t>::max(), '\n');
+  if (cursor.is_done()) out += "{\"type\":\"replication_index\",\"replication_index\":null}\n";
+  co_return cursor.is_done();
+}
+
+// It is never cut: a query that fails midway ends with a `step_error`.
+class CursorBody final : public BodyStream {
+ public:
+  CursorBody(std::string begin, LibsqlCursor cursor)
+      : begin_(std::move(begin)), cursor_(std::move(cursor)) {}
+
+  awaitable<Progress> next(std::string& out) override {
+    if (!begin_.empty()) {
+      out += std::exchange(begin_, {});
+      co_return Progress::more;
+    }
+    co_return co_await append_cursor_lines(cursor_, out) ? Progress::end : Progress::more;
+  }
+  const Error& failure() const override { return no_failure_; }
+
+ private:
+  std::string begin_;
+  LibsqlCursor cursor_;
+  const Error no_failure_;
+};
+
 // JavaScript sends 1e19 with all its digits.
 awaitable<Result<JsonValue>> read_exactly(const Services& services, const HttpRequest& request) {
   JsonLimits limits = services.json_limits;
@@ -107,7 +135,7 @@ HandlerResult answer_alone(const Services& services, const HttpRequest& request,
   out.text.front() = '{';
   out.text += '}';
   co_return HttpResponse{
-      .index = call.stream.index(), .body = std::move(out.text), .memory = std::move(out.memory)};
+      .index = call.index(), .body = std::move(out.text), .memory = std::move(out.memory)};
 }
 
 }  // namespace
@@ -127,7 +155,7 @@ HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& 
   if (auto checked = check_pipeline(*requests); !checked) co_return fail(checked);
   PipelineRun run(call);
   for (JsonValue& each : *requests) co_await run.answer(each);
-  HttpResponse response{.index = call.stream.index(), .body = "{\"baton\":"};
+  HttpResponse response{.index = call.index(), .body = "{\"baton\":"};
   if (run.is_closed()) {
     response.body += "null";
   } else {
@@ -148,23 +176,22 @@ HandlerResult post_libsql_cursor(const Services& services, const HttpRequest& re
   Result<LibsqlRequest> batch =
       decode_libsql_request("batch", *body, call.stream.stored_sql(), services);
   if (!batch) co_return fail(batch);
-  LibsqlCursor cursor(co_await call.stream.run_steps(std::move(batch->steps)), IntegerStyle::number,
-                      infinity_style_of(request));
+  LibsqlCursor cursor(
+      co_await run_libsql_batch(call, std::move(batch->steps), LongResults::streamed),
+      IntegerStyle::number, infinity_style_of(request));
   const Result<std::string> baton = call.stream.baton();
   if (!baton) co_return fail(baton);
 
-  LibsqlOutput out{.text = "{\"baton\":"};
-  append_json_string(out.text, *baton);
-  out.text += ",\"base_url\":null}\n";
-  while (!cursor.is_done()) {
-    cursor.fetch(out.text, std::numeric_limits<std::size_t>::max(), '\n');
-    if (auto held = out.hold(); !held) co_return fail(held);
-  }
-  out.text += "{\"type\":\"replication_index\",\"replication_index\":null}\n";
-  co_return HttpResponse{.content_type = "application/x-ndjson",
-                         .index = call.stream.index(),
-                         .body = std::move(out.text),
-                         .memory = std::move(out.memory)};
+  std::string begin = "{\"baton\":";
+  append_json_string(begin, *baton);
+  begin += ",\"base_url\":null}\n";
+  const bool is_whole = co_await append_cursor_lines(cursor, begin);
+  HttpResponse response{.content_type = "application/x-ndjson", .index = call.index()};
+  if (is_whole)
+    response.body = std::move(begin);
+  else
+    response.stream = std::make_unique<CursorBody>(std::move(begin), std::move(cursor));
+  co_return response;
 }
 
 HandlerResult post_libsql_execute(const Services& services, const HttpRequest& request) {

@@ -1,6 +1,10 @@
 // The use of a stream by one HTTP request, or by one request on a WebSocket.
 #pragma once
 
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+
 #include "server/api/handler_tools.hpp"
 #include "server/libsql/libsql_stream.hpp"
 
@@ -14,10 +18,16 @@ struct LibsqlCall {
         deadline(deadline_after(used.limits.default_timeout)),
         stream(used, admitted, deadline) {}
 
+  // For a query that has run apart from the stream.
+  void note_read(std::uint64_t seen) { read_index = std::max(read_index, std::optional(seen)); }
+  // The latest that an answer is based on.
+  std::optional<std::uint64_t> index() const { return std::max(read_index, stream.index()); }
+
   const Services& services;
   const HttpRequest& request;
   const Deadline deadline;
   LibsqlStream stream;
+  std::optional<std::uint64_t> read_index;
 };
 
 }  // namespace quorate

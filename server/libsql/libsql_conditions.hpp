@@ -1,6 +1,7 @@
 // The conditions that decide whether a step of a batch runs.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <vector>
 
@@ -12,5 +13,11 @@ namespace quorate {
 // `error` is the opposite of `ok`, so it also holds for such a step.
 bool holds(const LibsqlCondition& condition,
            const std::vector<std::optional<Result<LibsqlAnswer>>>& answers, bool is_autocommit);
+
+bool refers_to(const LibsqlCondition& condition, std::size_t step);
+
+// Rewrites it for a batch that begins with the step after those of `answers`.
+void count_from_next_step(LibsqlCondition& condition,
+                          const std::vector<std::optional<Result<LibsqlAnswer>>>& answers);
 
 }  // namespace quorate

@@ -7,14 +7,28 @@ constexpr std::size_t kFetchBytes = 256UL * 1024;
 
 }  // namespace
 
-void LibsqlCursor::fetch(std::string& out, std::size_t max_entries, char separator) {
+boost::asio::awaitable<void> LibsqlCursor::fetch(std::string& out, std::size_t max_entries,
+                                                 char separator) {
   const std::size_t enough = out.size() + kFetchBytes;
   pass_skipped_steps();
-  for (; max_entries != 0 && !is_done() && out.size() < enough; --max_entries) {
+  while (needs_rows()) co_await read_rows();
+  for (; max_entries != 0 && !is_done() && !needs_rows() && out.size() < enough; --max_entries) {
     append_entry(out);
     out += separator;
     pass_skipped_steps();
   }
+}
+
+bool LibsqlCursor::needs_rows() const {
+  return is_begun_ && remaining_.contains(step_) && row_ == (*answers_[step_])->rows.size();
+}
+
+boost::asio::awaitable<void> LibsqlCursor::read_rows() {
+  RemainingRows& rest = remaining_.at(step_);
+  const Result<void> read = co_await read_next_rows(rest, **answers_[step_]);
+  row_ = 0;
+  if (!read) answers_[step_] = fail(read);
+  if (!rest.stream) remaining_.erase(step_);
 }
 
 void LibsqlCursor::append_entry(std::string& out) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/libsql/libsql_batch.hpp"
 #include "server/libsql/libsql_control.hpp"
 #include "server/libsql/libsql_parameters.hpp"
 
@@ -89,12 +90,13 @@ awaitable<Result<void>> answer_libsql_request(LibsqlCall& call, LibsqlRequest re
         co_await append_description(call, std::move(request.sql), out.text);
     if (!described) co_return described;
   } else if (request.kind == Kind::batch) {
-    append_steps(out.text, co_await call.stream.run_steps(std::move(request.steps)), infinity);
+    const BatchResults results =
+        co_await run_libsql_batch(call, std::move(request.steps), LongResults::refused);
+    append_steps(out.text, results.answers, infinity);
   } else {
-    LibsqlStatement& statement = request.steps.front().statement;
-    Result<LibsqlAnswer> answer = co_await call.stream.run(std::move(statement.statement));
+    const Result<LibsqlAnswer> answer =
+        co_await run_libsql_statement(call, std::move(request.steps.front().statement));
     if (!answer) co_return fail(answer);
-    if (!statement.wants_rows) answer->rows.clear();
     append_libsql_answer(out.text, *answer, infinity);
   }
   Result<void> held = out.hold();

@@ -34,8 +34,9 @@ awaitable<Result<void>> SocketStream::run(SocketRequest request, LibsqlOutput& o
   }
   Result<void> done;
   if (request.kind == SocketRequest::Kind::open_cursor) {
-    cursor_.emplace(co_await call.stream.run_steps(std::move(request.work.steps)),
-                    IntegerStyle::string, infinity_style_of(admitted_));
+    cursor_.emplace(
+        co_await run_libsql_batch(call, std::move(request.work.steps), LongResults::streamed),
+        IntegerStyle::string, infinity_style_of(admitted_));
   } else {
     done = co_await answer_libsql_request(call, std::move(request.work), out);
   }
@@ -63,7 +64,7 @@ awaitable<Result<void>> SocketStream::fetch(std::size_t max_entries, LibsqlOutpu
   if (!cursor_) co_return fail(ErrorCode::malformed_request, "The cursor has failed to open.");
   if (auto known = co_await login_.check_again(admitted_); !known) co_return known;
   out.text += ",\"entries\":[";
-  cursor_->fetch(out.text, max_entries, ',');
+  co_await cursor_->fetch(out.text, max_entries, ',');
   if (out.text.back() == ',') out.text.pop_back();
   out.text.append("],\"done\":").append(cursor_->is_done() ? "true" : "false");
   // An error in place of these entries would leave a gap that the client cannot see.
