@@ -258,8 +258,10 @@ Result<QueryResult> SqliteReader::run_guarded(Session& session, const Query& que
   if (!compiled) return fail(compiled);
   CompiledStatement& statement = **compiled;
   // Only its columns are wanted, and it does not run.
-  if (query.max_rows == 0 && query.max_bytes == 0)
+  if (query.max_rows == 0 && query.max_bytes == 0) {
+    if (auto permitted = statement.check_rights(query.rights); !permitted) return fail(permitted);
     return QueryResult{.columns = statement.names().columns, .types = statement.names().types};
+  }
   if (!statement.only_reads()) {
     return fail(ErrorCode::forbidden_sql, "A query only reads; send writes as a transaction.");
   }

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <limits>
 
 #include "core/telemetry/histogram.hpp"
 #include "core/telemetry/statement_times.hpp"
@@ -198,9 +199,21 @@ void append_certificates(std::string& out, const std::set<std::string>& files) {
                    certificate_end_s(file));
 }
 
-void append_statements(std::string& out) {
-  const auto longest = statement_times().longest(kStatements);
+// The text of a statement shows the schema, and may show values in double quotes. So whoever may
+// not read all tables gets only the sums.
+void append_statements(std::string& out, const SharedValue<Rights>& rights) {
+  const bool shows_text = !rights || rights->everywhere(Access::read);
+  auto longest =
+      statement_times().longest(shows_text ? kStatements : std::numeric_limits<std::size_t>::max());
   if (longest.empty()) return;
+  StatementTimes::Entry all{.form = "(all)"};
+  if (!shows_text) {
+    for (const StatementTimes::Entry* each : longest) {
+      all.runs += each->runs;
+      all.total_us += each->total_us;
+    }
+    longest = {&all};
+  }
   const auto append = [&](std::string_view name, std::string_view help, auto value) {
     append_metric_head(out, name, "counter", help);
     for (const StatementTimes::Entry* each : longest) {
@@ -217,7 +230,7 @@ void append_statements(std::string& out) {
 
 }  // namespace
 
-HandlerResult get_metrics(const Services& services, const HttpRequest&) {
+HandlerResult get_metrics(const Services& services, const HttpRequest& request) {
   HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
   std::string& out = response.body;
   append_process(out, std::chrono::steady_clock::now() - services.began);
@@ -228,7 +241,7 @@ HandlerResult get_metrics(const Services& services, const HttpRequest&) {
   append_disks(out, services.cluster.config().nodes);
   append_cluster(out, services.database.known_status(), counts.nodes);
   append_writes(out);
-  append_statements(out);
+  append_statements(out, request.context.rights);
   append_certificates(out, services.certificates);
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);
   co_return response;
