@@ -86,6 +86,6 @@ rules:
       functionOptions:
         schema: {anyOf: [{required: [example]}, {required: [examples]}]}
 overrides:
-  # Its success is the status 101.
-  - files: ['../../openapi.yaml#/paths/~1v1~1stream']
+  # Their success is the status 101.
+  - files: ['../../openapi.yaml#/paths/~1v1~1stream', '../../openapi.yaml#/paths/~1']
     rules: {operation-success-response: off}
