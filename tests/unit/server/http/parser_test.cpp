@@ -17,6 +17,9 @@ struct AnyRequest final : Application {
   boost::asio::awaitable<HttpResponse> handle(HttpRequest&) const override {
     co_return HttpResponse{};
   }
+  boost::asio::awaitable<std::optional<HttpResponse>> admit_message(HttpRequest&) const override {
+    co_return std::nullopt;
+  }
   HttpResponse reject(HttpRequest&, const Error&) const override { return {}; }
   HttpResponse reject(HttpRequest&, HttpProblem, std::string_view) const override { return {}; }
   void note(const CompletedRequest&) const override {}
