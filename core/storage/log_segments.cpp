@@ -181,7 +181,8 @@ bool LogSegments::is_large_for_disk() const {
 Result<void> LogSegments::allocate(std::size_t bytes, std::size_t unapplied_bytes) {
   if (!has_room_for(bytes, unapplied_bytes))
     return fail(ErrorCode::disk_full, "the disk is nearly full");
-  if (is_large_for_disk()) leaves_ = true;
+  // Only while catching up. Otherwise a segment's room is what lets a full node go on for a while.
+  if (unapplied_bytes > options_.segment_bytes / kShare && is_large_for_disk()) leaves_ = true;
   return options_.broken == Rule::allocate_before_accepting ? Result<void>() : take_space(bytes);
 }
 

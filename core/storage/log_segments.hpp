@@ -43,8 +43,8 @@ using LogOffset = std::uint64_t;
 class LogSegments {
  public:
   struct Options {
-    // Once a segment has this size, the next frame begins a new one. A nearly full disk gets
-    // smaller segments.
+    // Once a segment has this size, the next frame begins a new one. A node that catches up on a
+    // nearly full disk gets smaller segments.
     std::size_t segment_bytes = 16UL * 1024 * 1024;
     std::size_t growth_bytes = 256UL * 1024;
     Disk& disk = system_disk();
