@@ -281,13 +281,15 @@ paths:
       description: |
         For a program that has to see results before it can go on. Send the first statements without `state`. The answer
         has their results and a `state`, to be sent with the next statements, to any node. The last request has
-        `"commit": true`, with or without statements of its own. To roll back, send nothing.
+        `"commit": true`, with or without statements of its own, or `"rollback": true`.
 
-        Nothing is locked in the meantime, and nobody else sees the changes. Each request runs all statements again, from
-        the first. If one of them would now answer otherwise because others have written, you get 409 `version_conflict`:
-        begin again. After any other error, you can go on from the `state` before. The commit takes effect once, however
-        often you send it; the results of its own statements have at most 1 MiB. A transaction may take ten minutes, and its `state` grows with each statement, so send those
-        together whose results you need not see first.
+        From its first statements on, the transaction has its turn: other writes wait, reads do not, and nobody else sees
+        its changes. If it is silent or slow while others wait, or the leader changes, it loses its turn, and the next
+        request runs all statements again. If one of them would then answer otherwise, you get 409 `version_conflict`:
+        begin again. After a statement has failed, go on from the problem's `state`. The commit takes effect once, however
+        often you send it; the results of its own statements have at most 1 MiB. A transaction may take ten minutes.
+
+        With `--engine postgres`, it is a transaction of PostgreSQL, and all its requests must reach the same process.
       parameters:
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
@@ -3837,7 +3839,7 @@ components:
           type: array
           minItems: 1
           maxItems: 10000
-          description: The next statements. Only a request that commits may have none.
+          description: The next statements. Only a request that ends the transaction may have none.
           items:
             $ref: '#/components/schemas/Statement'
         foreign_keys:
@@ -3847,6 +3849,13 @@ components:
         commit:
           type: boolean
           description: Whether the transaction ends with these statements.
+        rollback:
+          type: boolean
+          description: Ends the transaction without its changes, so that other writes go on at once. Only with `state` alone.
+        concurrent:
+          type: boolean
+          description: |
+            Takes no turn: nobody waits, and each request runs all statements again. Only with the first statements.
         timeout_ms:
           $ref: '#/components/schemas/Timeout'
     InteractiveAnswer:
@@ -3856,7 +3865,7 @@ components:
       properties:
         state:
           type: string
-          description: To be sent with the next request. Missing after a commit.
+          description: To be sent with the next request. Missing after a commit or a rollback.
         results:
           type: array
           description: One for each statement of the request, in their order.
@@ -4789,6 +4798,9 @@ components:
         node:
           type: string
           description: The node that caused the error, where one did.
+        state:
+          type: string
+          description: For a transaction in several requests, the state to go on from. It includes the failure.
         current_version:
           description: |
             Of `precondition_failed`: the row's version as it was right after the refusal; null when it has none or is gone.

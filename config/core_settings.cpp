@@ -101,6 +101,20 @@ void add_core_limits(std::vector<Setting>& settings) {
       "busy-write-time-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.busy_write_time; },
       "How long one transaction may take while others wait to write."));
+  add(milliseconds(
+      "turn-silence-ms", limits,
+      [](ServeConfig& c) -> auto& { return c.cluster.limits.turn_silence; },
+      "How long a transaction over several requests may send nothing while others wait to write. "
+      "Then they go first."));
+  add(milliseconds(
+      "turn-time-ms", limits, [](ServeConfig& c) -> auto& { return c.cluster.limits.turn_time; },
+      "How long a transaction over several requests may keep others waiting in all. Then they go "
+      "first."));
+  add(milliseconds(
+      "idle-transaction-ms", limits,
+      [](ServeConfig& c) -> auto& { return c.cluster.limits.idle_transaction_time; },
+      "With --engine postgres: how long a transaction over several requests may send nothing "
+      "before it is rolled back. PostgreSQL itself ends it after a minute."));
   add(count(
       "max-streams", limits, 100'000,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.streams; },

@@ -12,8 +12,10 @@ add_library(quorate_core STATIC
   coordinator/coordinator_forwarding.cpp
   coordinator/coordinator_reads.cpp
   coordinator/coordinator_routing.cpp
+  coordinator/open_sessions.cpp
   coordinator/shared_database.cpp
   coordinator/shared_database_reads.cpp
+  coordinator/shared_database_steps.cpp
   coordinator/shared_database_work.cpp
   coordinator/write_sequences.cpp
   data/changes.cpp
@@ -23,6 +25,7 @@ add_library(quorate_core STATIC
   data/request_context.cpp
   data/table_description.cpp
   data/transaction.cpp
+  data/turn_step.cpp
   data/value_bytes.cpp
   node/base_sender.cpp
   node/batch_decider.cpp
@@ -57,6 +60,7 @@ add_library(quorate_core STATIC
   node/snapshot_transfer.cpp
   node/space_keeper.cpp
   node/stall_watch.cpp
+  node/turns.cpp
   node/waiting_writes.cpp
   node/witness_node.cpp
   node/write_admission.cpp

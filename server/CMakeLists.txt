@@ -53,6 +53,7 @@ add_library(quorate_server STATIC
   api/handler_tools.cpp
   api/http_metrics.cpp
   api/idempotency_header.cpp
+  api/kept_statements.cpp
   api/ingest/handle_ingest.cpp
   api/ingest/ingest.cpp
   api/ingest/ingest_options.cpp
@@ -69,6 +70,9 @@ add_library(quorate_server STATIC
   api/transactions/handle_script.cpp
   api/transactions/handle_transactions.cpp
   api/transactions/open_transaction.cpp
+  api/transactions/state_token.cpp
+  api/transactions/statement_log.cpp
+  api/transactions/transaction_reads.cpp
   api/transactions/transaction_json.cpp
   api/transactions/transaction_stream.cpp
   api/web_socket_upgrade.cpp

@@ -81,6 +81,12 @@ struct CoreLimits {
   std::chrono::milliseconds statement_time{10'000};
   // How long one transaction may run while others are waiting to write.
   std::chrono::milliseconds busy_write_time{1'000};
+  // While others wait to write: how long a transaction over several requests may send nothing, and
+  // how long it may hold the writer in all.
+  std::chrono::milliseconds turn_silence{1'000};
+  std::chrono::milliseconds turn_time{3'000};
+  // In a database that replicates itself: after so much silence, it is rolled back.
+  std::chrono::milliseconds idle_transaction_time{10'000};
   // Results being read in chunks, per node.
   std::size_t streams = 100;
   // Lifetime of one stream. The database has to keep what a stream sees until it ends.

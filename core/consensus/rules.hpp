@@ -128,6 +128,8 @@ enum class Rule {
   keep_sequences_in_order,
   // A transaction over several requests is committed only if it still sees what it has seen.
   compare_answers,
+  // A transaction that has lost its turn goes on only after its statements have run again.
+  replay_after_lost_turn,
   // Every node keeps the outcomes of transactions with keys, because any of them may become leader.
   keep_outcomes_everywhere,
   // One wrong clock cannot make kept outcomes expire.
@@ -206,6 +208,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::keep_sequences_in_order, "keep_sequences_in_order"},
     {Rule::look_among_gathered, "look_among_gathered"},
     {Rule::compare_answers, "compare_answers"},
+    {Rule::replay_after_lost_turn, "replay_after_lost_turn"},
     {Rule::keep_outcomes_everywhere, "keep_outcomes_everywhere"},
     {Rule::bound_clock_steps, "bound_clock_steps"},
     {Rule::restore_only_whole_files, "restore_only_whole_files"},

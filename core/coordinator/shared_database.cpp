@@ -70,11 +70,10 @@ void SharedDatabase::write(Transaction transaction, WriteOptions options,
     return statement.repetition.has_value();
   };
   if (transaction.checks_references_at_end ||
-      std::ranges::any_of(transaction.statements, is_repeated)) {
-    return done(
-        fail(ErrorCode::not_supported,
-             "For that, connect to the database itself: it can keep a transaction open, and "
-             "defer constraints."));
+      (transaction.turn == 0 && std::ranges::any_of(transaction.statements, is_repeated))) {
+    return done(fail(ErrorCode::not_supported,
+                     "For that, connect to the database itself: it can undo a transaction, and "
+                     "defer constraints."));
   }
   transaction.rights = options.context.rights;
   if (transaction.key)

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <vector>
 
+#include "core/coordinator/open_sessions.hpp"
 #include "core/coordinator/shared_database.hpp"
 #include "core/node/query_stream.hpp"
 #include "core/runtime/growing_pool.hpp"
@@ -75,10 +76,18 @@ struct SharedDatabase::Impl {
   void run_later(Pending pending);
   void retry_next();
   Result<void> try_once(StorageEngine& session, Pending& pending);
+  Result<WriteReceipt> commit(StorageEngine& session, const Transaction& transaction,
+                              TransactionResult result);
+  std::optional<Result<WriteReceipt>> outcome_under_key(StorageEngine& session,
+                                                        const Transaction& transaction) const;
   bool answer_from_key(StorageEngine& session, Pending& pending);
   void answer(Pending& pending, Result<WriteReceipt> receipt);
   PrepareLimits limits_for(const Pending& pending) const;
   void sweep();
+
+  // --- transactions over several requests ---
+  void run_step(Pending pending);
+  std::optional<Result<WriteReceipt>> try_step(OpenSessions::Open& open, const Pending& pending);
 
   // --- reads ---
   void submit(std::shared_ptr<PendingRead> read);
@@ -118,6 +127,8 @@ struct SharedDatabase::Impl {
   // Guarded by sessions_mutex.
   Idle<StorageEngine> idle_sessions;
   Idle<Reader> idle_readers;
+
+  OpenSessions open_sessions{options.limits, options.sessions};
 
   std::mutex queue_mutex;
   std::condition_variable all_answered;

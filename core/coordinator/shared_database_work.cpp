@@ -125,6 +125,7 @@ void SharedDatabase::Impl::answer(Pending& pending, Result<WriteReceipt> receipt
 // Each client's transaction is one of the database. Several in one would cost less, but settings,
 // temporary tables and deferred constraints last until its end, and would reach other clients.
 void SharedDatabase::Impl::run(Pending pending) {
+  if (pending.transaction.turn != 0) return run_step(std::move(pending));
   std::chrono::milliseconds pause = kPause;
   // Most keys are new, and the commit fails if one is not.
   bool looks_up_key = has_many_rows(pending.transaction);
@@ -190,12 +191,12 @@ PrepareLimits SharedDatabase::Impl::limits_for(const Pending& pending) const {
           .stop = stop};
 }
 
-// Answers the transaction if its key has an outcome already.
-bool SharedDatabase::Impl::answer_from_key(StorageEngine& session, Pending& pending) {
-  if (!pending.transaction.key) return false;
-  const IdempotencyKey& key = *pending.transaction.key;
+std::optional<Result<WriteReceipt>> SharedDatabase::Impl::outcome_under_key(
+    StorageEngine& session, const Transaction& transaction) const {
+  if (!transaction.key) return std::nullopt;
+  const IdempotencyKey& key = *transaction.key;
   const auto bytes = session.find_outcome(key.key);
-  if (!bytes || !*bytes) return false;
+  if (!bytes || !*bytes) return std::nullopt;
   Result<KeptOutcome> kept = decode_kept_outcome(**bytes);
   if (kept && kept->request != key.request) {
     kept = fail(ErrorCode::idempotency_key_reused,
@@ -205,8 +206,14 @@ bool SharedDatabase::Impl::answer_from_key(StorageEngine& session, Pending& pend
     kept->receipt.index = std::max<std::uint64_t>(index, session.get_version().index);
     kept->receipt.nodes = WriteNodes{.committed = {options.name}};
   }
-  answer(pending, kept ? Result<WriteReceipt>(std::move(kept->receipt)) : fail(kept));
-  return true;
+  return kept ? Result<WriteReceipt>(std::move(kept->receipt)) : fail(kept);
+}
+
+// Answers the transaction if its key has an outcome already.
+bool SharedDatabase::Impl::answer_from_key(StorageEngine& session, Pending& pending) {
+  std::optional<Result<WriteReceipt>> known = outcome_under_key(session, pending.transaction);
+  if (known) answer(pending, std::move(*known));
+  return known.has_value();
 }
 
 // Answers it, unless nothing was committed and it may run again.
@@ -224,22 +231,30 @@ Result<void> SharedDatabase::Impl::try_once(StorageEngine& session, Pending& pen
     if (!answer_from_key(session, pending)) answer(pending, fail(result));
     return {};
   }
+  Result<WriteReceipt> receipt = commit(session, transaction, std::move(*result));
+  if (!receipt) return fail(receipt);
+  answer(pending, std::move(receipt));
+  return {};
+}
+
+Result<WriteReceipt> SharedDatabase::Impl::commit(StorageEngine& session,
+                                                  const Transaction& transaction,
+                                                  TransactionResult result) {
   std::vector<KeyedOutcome> kept;
   if (transaction.key) {
     const KeptOutcome what{.request = transaction.key->request,
-                           .receipt = {.transaction_id = transaction.id, .result = *result}};
+                           .receipt = {.transaction_id = transaction.id, .result = result}};
     kept.push_back(
         {.key = transaction.key->key, .keep_us = transaction.key->keep_us, .bytes = encode(what)});
   }
-  if (auto committed = session.commit(kept); !committed) return committed;
+  if (auto committed = session.commit(kept); !committed) return fail(committed);
   const Position position = session.get_version();
   note(position);
-  answer(pending, WriteReceipt{.transaction_id = transaction.id,
-                               .index = position.index,
-                               .term = position.term,
-                               .result = std::move(*result),
-                               .nodes = WriteNodes{.committed = {options.name}}});
-  return {};
+  return WriteReceipt{.transaction_id = transaction.id,
+                      .index = position.index,
+                      .term = position.term,
+                      .result = std::move(result),
+                      .nodes = WriteNodes{.committed = {options.name}}};
 }
 
 // All sessions may be waiting for a server.
@@ -259,6 +274,7 @@ void SharedDatabase::Impl::sweep() {
   pass_on_late_reads(now);
   end_expired_reads(now);
   streams->end_expired(to_us(now));
+  open_sessions.close_idle(now);
   close_idle(idle_sessions);
   close_idle(idle_readers);
   readers.post_at(readers.now_us() + to_us(kSweepTime), [this] { sweep(); });

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "core/data/repetition.hpp"
 #include "core/data/rights.hpp"
 #include "core/data/value.hpp"
 #include "core/util/memory_budget.hpp"
@@ -51,7 +52,10 @@ struct Query {
   // For a database that replicates itself: any of its copies may answer that has reached this
   // index. nullopt: it must be the one with all commits.
   std::optional<std::uint64_t> min_index = {};
-  // Statements that see the same moment. Of these, only `sql`, `parameters` and `max_rows` count.
+  // For a read of a transaction that may write later. Only its clock and seed count.
+  std::optional<Repetition> repetition = {};
+  // Statements that see the same moment. Of these, only `sql`, `parameters`, `max_rows` and
+  // `repetition` count.
   std::vector<Query> others = {};
 };
 

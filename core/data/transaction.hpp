@@ -8,6 +8,7 @@
 
 #include "core/data/consistency_mode.hpp"
 #include "core/data/parameter_rows.hpp"
+#include "core/data/repetition.hpp"
 #include "core/data/rights.hpp"
 #include "core/data/value.hpp"
 #include "core/util/digest.hpp"
@@ -16,20 +17,6 @@
 #include "core/util/shared_value.hpp"
 
 namespace quorate {
-
-// Makes a statement answer as it did before. A transaction over several requests is run again with
-// each of them, from its beginning.
-struct Repetition {
-  // What 'now' means, in milliseconds since 1970, and what the random numbers begin with.
-  std::int64_t clock_ms = 0;
-  std::uint64_t seed = 0;
-  // See answer_digest(). nullopt: it has not been answered yet, so the transaction is only tried:
-  // its changes are undone.
-  std::optional<Digest> answer = {};
-  // The answer was an error. The statement has changed nothing, and the transaction went on.
-  bool has_failed = false;
-  bool operator==(const Repetition&) const = default;
-};
 
 struct Statement {
   // Exactly one SQL statement, in UTF-8.
@@ -77,6 +64,9 @@ struct Transaction {
   SharedValue<Rights> rights = {};
   // If the accounts have changed since, the leader replaces the rights.
   SharedValue<Login> login = {};
+  // Not 0: it is a step of the transaction over several requests that has this random number. See
+  // core/data/turn_step.hpp.
+  std::uint64_t turn = 0;
 };
 
 // Whether it has a statement that was not answered yet.

@@ -296,6 +296,7 @@ void BatchDecider::on_leadership_lost() {
 // and the batches in flight from this one on, which must be certain never to be committed.
 void BatchDecider::give_back_from(std::size_t first) {
   pending_.order.clear();
+  pending_.turns.end();
   drop_draft();
   std::vector<Submission> back = responder_.take_unanswered();
   const auto kept = static_cast<std::ptrdiff_t>(back.size());

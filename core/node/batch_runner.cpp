@@ -43,6 +43,10 @@ bool BatchRunner::is_short(const Transaction& transaction) const {
 
 void BatchRunner::run(std::vector<Submission> submissions) {
   if (submissions.empty()) return;
+  Submission& first = submissions.front();
+  // Who may write nowhere gets no turn.
+  if (first.reads_only && !gives_up_turn(first.transaction)) first.transaction.turn = 0;
+  if (first.transaction.turn != 0) return run_step(std::move(submissions));
   pending_.open ? extend(std::move(submissions)) : begin(std::move(submissions));
 }
 
@@ -66,16 +70,81 @@ void BatchRunner::begin(std::vector<Submission> submissions) {
   const ConsistencyMode mode = mode_of(submissions.front(), node_.mode);
   Batch batch = take_transactions(submissions);
   auto outcome = node_.options.engine->prepare(batch, limits_.of(submissions, batch, mode));
+  open_batch(std::move(submissions), std::move(batch), std::move(outcome), now);
+}
+
+void BatchRunner::open_batch(std::vector<Submission> submissions, Batch batch,
+                             Result<BatchOutcome> outcome, std::int64_t since_us) {
   if (!outcome) {
     return_transactions(std::move(batch), submissions);
     return fail_all(std::move(submissions), std::move(outcome.error()));
   }
   pending_.open = WriteBatch{
       .term = node_.leadership.term,
-      .mode = mode,
+      .mode = stronger(node_.mode, batch.front().mode.value_or(node_.mode)),
       .id = {node_.options.writer.random(), node_.options.writer.random()},
       .is_full = outcome->transactions.size() < batch.size() || submissions.front().runs_alone};
-  add_results(std::move(submissions), std::move(batch), *outcome, now);
+  add_results(std::move(submissions), std::move(batch), *outcome, since_us);
+}
+
+// A step runs alone, with nothing in flight.
+void BatchRunner::run_step(std::vector<Submission> submissions) {
+  if (answer_without_running(submissions.front())) return;
+  const std::int64_t since_us = node_.now_us();
+  const ConsistencyMode mode = mode_of(submissions.front(), node_.mode);
+  Batch batch = take_transactions(submissions);
+  const Transaction& step = batch.front();
+  auto outcome = node_.options.engine->prepare_step(step, limits_.of(submissions, batch, mode));
+  outcome ? pending_.turns.note(step, outcome->transactions.front(), node_.now_us())
+          : pending_.turns.end();
+  if (!outcome || !is_only_tried(step))
+    return open_batch(std::move(submissions), std::move(batch), std::move(outcome), since_us);
+  note_run_time(step, node_.now_us() - since_us);
+  Result<TransactionResult>& result = outcome->transactions.front();
+  Result<WriteReceipt> answer =
+      result ? Result<WriteReceipt>(WriteReceipt{.transaction_id = step.id,
+                                                 .index = node_.applied.index,
+                                                 .term = node_.applied.term,
+                                                 .mode = mode,
+                                                 .result = std::move(*result)})
+             : fail(result);
+  return_transactions(std::move(batch), submissions);
+  Submission& submission = submissions.front();
+  // Later steps see what the opening has seen, so its confirmation holds for them.
+  if (!is_continuation(submission.transaction))
+    return responder_.confirm(std::move(submission), std::move(answer));
+  answer ? submission.done(std::move(answer)) : responder_.refuse(submission, answer.error());
+}
+
+// Answers a step that gives up its turn, or continues one that is not open.
+bool BatchRunner::answer_without_running(Submission& submission) {
+  Transaction& step = submission.transaction;
+  const bool is_holder = pending_.turns.is_holder(step);
+  if (gives_up_turn(step)) {
+    if (is_holder) {
+      node_.options.engine->discard_batch();
+      pending_.turns.end();
+    }
+    submission.done(WriteReceipt{.transaction_id = step.id, .index = node_.applied.index});
+    return true;
+  }
+  if (!is_continuation(step)) return false;
+  if (node_.options.engine->has_open_turn() && pending_.turns.may_continue(step)) return false;
+  if (!node_.keeps(Rule::replay_after_lost_turn) && step.statements.size() > 1) {
+    step.statements.erase(step.statements.begin());
+    return false;
+  }
+  Error error = serialization_conflict();
+  error.statement = 0;
+  // This tells the sender that the turn was lost.
+  if (!is_holder) error.node = node_.id();
+  responder_.confirm(std::move(submission), fail(std::move(error)));
+  return true;
+}
+
+void BatchRunner::note_run_time(const Transaction& transaction, std::int64_t took_us) {
+  for (const Statement& statement : transaction.statements)
+    run_times_.record(statement.sql, took_us);
 }
 
 // Returns the transactions of the open batch, which the engine has discarded, followed by these.
@@ -109,10 +178,7 @@ void BatchRunner::add_results(std::vector<Submission> submissions, Batch batch,
   make_room(open.results, results.size());
   make_room(open.submissions, results.size());
   const std::int64_t now = node_.now_us();
-  if (batch.size() == 1) {
-    for (const Statement& statement : batch.front().statements)
-      run_times_.record(statement.sql, now - since_us);
-  }
+  if (batch.size() == 1) note_run_time(batch.front(), now - since_us);
   for (std::size_t i = submissions.size(); i-- > results.size();) {
     submissions[i].transaction = std::move(batch[i]);
     pending_.order.postpone(submissions[i].place);
@@ -120,7 +186,6 @@ void BatchRunner::add_results(std::vector<Submission> submissions, Batch batch,
   }
   for (std::size_t i = 0; i < results.size(); ++i) {
     Submission& submission = submissions[i];
-    pending_.queue.note(batch[i], results[i], now);
     if (!results[i]) {
       submission.transaction = std::move(batch[i]);
       add_failure(std::move(submission), std::move(results[i].error()), now);

@@ -45,6 +45,11 @@ class BatchRunner {
 
   void extend(std::vector<Submission> submissions);
   void begin(std::vector<Submission> submissions);
+  void open_batch(std::vector<Submission> submissions, Batch batch, Result<BatchOutcome> outcome,
+                  std::int64_t since_us);
+  void run_step(std::vector<Submission> submissions);
+  bool answer_without_running(Submission& submission);
+  void note_run_time(const Transaction& transaction, std::int64_t took_us);
   std::vector<Submission> take_open_before(std::vector<Submission> submissions);
   void fail_all(std::vector<Submission> submissions, Error error);
   void add_results(std::vector<Submission> submissions, Batch batch, BatchOutcome& outcome,

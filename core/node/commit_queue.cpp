@@ -81,11 +81,6 @@ std::vector<Submission> CommitQueue::take_batch(ConsistencyMode cluster_mode,
   };
   std::vector<Submission> batch;
   const std::lock_guard lock(mutex_);
-  if (loan_.is_lent(now_us)) {
-    const auto place = place_during_loan();
-    if (place && (!begun || may_join(submissions_[*place]))) batch.push_back(take(*place));
-    return batch;
-  }
   if (!begun) {
     // Slow transactions run alone, and leave the others half of the time.
     if (slow_since_us_ != 0) next_slow_us_ = 2 * now_us - std::exchange(slow_since_us_, 0);
@@ -115,25 +110,29 @@ bool CommitQueue::has_slow_due(std::int64_t now_us) const {
   return prompt() < submissions_.size() && now_us >= next_slow_us_;
 }
 
-void CommitQueue::note(const Transaction& transaction, const Result<TransactionResult>& result,
-                       std::int64_t now_us) {
+bool CommitQueue::has_any(const Filter& matches) const {
   const std::lock_guard lock(mutex_);
-  loan_.note(transaction, result, now_us);
+  return std::ranges::any_of(submissions_, matches);
 }
 
-std::optional<std::int64_t> CommitQueue::lent_until(std::int64_t now_us) const {
+std::optional<Submission> CommitQueue::take_first(const Filter& matches) {
   const std::lock_guard lock(mutex_);
-  if (!loan_.is_lent(now_us) || place_during_loan()) return std::nullopt;
-  return loan_.until_us();
-}
-
-std::optional<std::size_t> CommitQueue::place_during_loan() const {
-  const auto found = std::ranges::find_if(submissions_, [this](const Submission& submission) {
-    return submission.kind != EntryKind::batch ||
-           QueueLoan::borrower_of(submission.transaction) == loan_.borrower();
-  });
+  const auto found = std::ranges::find_if(submissions_, matches);
   if (found == submissions_.end()) return std::nullopt;
-  return static_cast<std::size_t>(found - submissions_.begin());
+  return take(static_cast<std::size_t>(found - submissions_.begin()));
+}
+
+void CommitQueue::move_back(const Filter& matches) {
+  const std::lock_guard lock(mutex_);
+  std::vector<Submission> moved;
+  for (std::size_t place = 0, end = prompt(); place + moved.size() < end;) {
+    if (matches(submissions_[place])) {
+      moved.push_back(take(place));
+    } else {
+      ++place;
+    }
+  }
+  for (Submission& submission : moved) insert(std::move(submission));
 }
 
 void CommitQueue::expect(std::size_t returning, std::int64_t until_us, std::size_t gathered) {

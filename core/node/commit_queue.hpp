@@ -15,7 +15,6 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/consensus/types.hpp"
-#include "core/node/queue_loan.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {
@@ -108,11 +107,11 @@ class CommitQueue {
   // Returns whether a slow transaction has its turn as soon as no other batch is under way.
   bool has_slow_due(std::int64_t now_us) const;
 
-  // See QueueLoan. While the queue is lent, take_batch() returns only what its borrower has sent.
-  void note(const Transaction& transaction, const Result<TransactionResult>& result,
-            std::int64_t now_us);
-  // Returns until when to wait for the borrower; nullopt if there is no need to.
-  std::optional<std::int64_t> lent_until(std::int64_t now_us) const;
+  using Filter = std::function<bool(const Submission&)>;
+  bool has_any(const Filter& matches) const;
+  std::optional<Submission> take_first(const Filter& matches);
+  // Lets all others that are not slow go first.
+  void move_back(const Filter& matches);
 
   std::vector<Submission> take_expired(std::int64_t now_us);
   std::vector<Submission> take_all();
@@ -126,8 +125,6 @@ class CommitQueue {
   std::size_t prompt() const;
   Submission take(std::size_t place = 0);
   bool waits(std::int64_t now_us) const;
-  // Where the borrower's next submission is, or another one that nothing may hold up.
-  std::optional<std::size_t> place_during_loan() const;
 
   const CoreLimits limits_;
   mutable std::mutex mutex_;
@@ -142,7 +139,6 @@ class CommitQueue {
   // Number of submissions to wait for, including those already queued.
   std::size_t expected_ = 0;
   std::int64_t expected_until_us_ = 0;
-  QueueLoan loan_;
 };
 
 }  // namespace quorate

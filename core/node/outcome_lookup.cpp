@@ -84,7 +84,9 @@ std::optional<Error> OutcomeLookup::refusal_under(const std::string& key) const 
 
 Result<WriteReceipt> OutcomeLookup::refuse(const Transaction& transaction, Error error,
                                            bool is_in_flight) {
-  if (const auto& key = transaction.key; key && error.outcome == Outcome::not_applied) {
+  // What is only tried has its key just to look it up.
+  if (const auto& key = transaction.key;
+      key && error.outcome == Outcome::not_applied && !is_only_tried(transaction)) {
     if (auto kept = outcome_under(*key); kept && *kept) return std::move(**kept);
     refused_keys_.remember(key->key, node_.applied.index, fail(error));
     // Otherwise, the client is told `unknown`.
@@ -102,7 +104,7 @@ Result<WriteReceipt> OutcomeLookup::refuse(const Transaction& transaction, Error
 }
 
 void OutcomeLookup::note_failure(const Transaction& transaction) {
-  if (!transaction.key) return;
+  if (!transaction.key || is_only_tried(transaction)) return;
   if (failed_us_.size() >= RecentOutcomes::kMaxOutcomes)
     failed_earlier_us_ = std::exchange(failed_us_, {});
   failed_us_[std::hash<std::string>{}(transaction.key->key)] = node_.now_us();

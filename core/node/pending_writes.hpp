@@ -15,6 +15,7 @@
 
 #include "core/node/commit_queue.hpp"
 #include "core/node/sequence_order.hpp"
+#include "core/node/turns.hpp"
 
 namespace quorate {
 
@@ -91,7 +92,7 @@ struct WriteBatch {
 };
 
 struct PendingWrites {
-  explicit PendingWrites(const CoreLimits& limits) : queue(limits) {}
+  explicit PendingWrites(const CoreLimits& limits) : queue(limits), turns(limits) {}
 
   // Whether the predicate holds for the open batch or one in flight.
   template <typename Predicate>
@@ -105,6 +106,8 @@ struct PendingWrites {
 
   CommitQueue queue;
   SequenceOrder order;
+  // While a turn is held, no batch is open or in flight.
+  Turns turns;
   // The batch that is open in the draft, on top of those in flight.
   std::optional<WriteBatch> open;
   // In log order. All but the last have been accepted by the log.

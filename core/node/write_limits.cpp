@@ -30,13 +30,14 @@ Error too_long(std::int64_t took_us) {
 PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch& batch,
                               ConsistencyMode mode) {
   const bool is_patient = batch.size() == 1 && is_maintenance(batch.front());
-  const auto stop = [this, &submissions, is_patient](std::size_t place,
-                                                     std::chrono::microseconds ran) {
+  const bool is_step = batch.size() == 1 && batch.front().turn != 0;
+  const auto stop = [this, &submissions, is_patient, is_step](std::size_t place,
+                                                              std::chrono::microseconds ran) {
     node_.stall_watch.beat();
     const bool others_wait = submissions.size() > 1 || pending_.open ||
                              !pending_.in_flight.empty() || !pending_.queue.empty() ||
                              node_.has_arrivals();
-    return reason_to_stop(submissions[place], others_wait && !is_patient, ran);
+    return reason_to_stop(submissions[place], others_wait && !is_patient, is_step, ran);
   };
   const SpaceKeeper::Room room = space_.room_for_batch(mode);
   return {.statement_time = is_patient
@@ -76,7 +77,7 @@ std::optional<Error> WriteLimits::why_not_define() const {
 // more time with each turn, and those that have used the least go first. So transactions that never
 // end delay neither short ones nor those that take a little longer.
 std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool others_wait,
-                                                 std::chrono::microseconds ran) {
+                                                 bool is_step, std::chrono::microseconds ran) {
   const std::int64_t now = node_.now_us();
   if (node_.stopped)
     return Error{.code = ErrorCode::shutting_down,
@@ -99,6 +100,12 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool ot
                  .message =
                      "The transaction kept others from writing for too long. Send queries "
                      "to POST /v1/query, where they do not delay writes."};
+  }
+  if (is_step) {
+    // Putting it back would undo all steps before it.
+    const CoreLimits& limits = node_.options.limits;
+    if (!others_wait || ran <= limits.busy_write_time + limits.turn_time) return std::nullopt;
+    return too_long(to_us(ran));
   }
   if (!submission.is_put_back && !pending_.order.is_early(submission.place)) {
     const std::int64_t most = to_us(node_.options.limits.busy_write_time);

@@ -22,7 +22,7 @@ class WriteLimits {
   PrepareLimits of(std::vector<Submission>& submissions, const Batch& batch, ConsistencyMode mode);
 
  private:
-  std::optional<Error> reason_to_stop(Submission& submission, bool others_wait,
+  std::optional<Error> reason_to_stop(Submission& submission, bool others_wait, bool is_step,
                                       std::chrono::microseconds ran);
   std::optional<Error> why_not_define() const;
 

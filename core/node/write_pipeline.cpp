@@ -25,8 +25,10 @@ void WritePipeline::submit(Submission&& submission) {
   }
   const std::int64_t now = node_.now_us();
   // Within a sequence, a wrong guess would make every transaction run alone.
-  const bool may_go_behind = submission.kind == EntryKind::batch && submission.place.follows == 0;
-  submission.runs_alone |= is_maintenance(submission.transaction);
+  const bool is_step = submission.transaction.turn != 0;
+  const bool may_go_behind =
+      submission.kind == EntryKind::batch && submission.place.follows == 0 && !is_step;
+  submission.runs_alone |= is_step || is_maintenance(submission.transaction);
   if (may_go_behind && submission.next_run_limit_us == 0) {
     submission.next_run_limit_us = runner_.next_run_limit_us(submission, now);
   }
@@ -128,10 +130,7 @@ bool WritePipeline::may_run(std::int64_t now_us) const {
 // Returns false if nothing in the queue can run now.
 bool WritePipeline::run_next(std::int64_t now_us) {
   auto& open = pending_.open;
-  if (const auto until = open ? std::nullopt : pending_.queue.lent_until(now_us)) {
-    if (!pending_.queue.empty()) go_on_at(*until);
-    return false;
-  }
+  if (pending_.turns.is_held()) return serve_turn(now_us);
   std::optional<CommitQueue::GatheringBatch> begun;
   if (open) {
     begun = {.mode = open->mode, .transactions = open->size(), .bytes = open->bytes};
@@ -150,6 +149,37 @@ bool WritePipeline::run_next(std::int64_t now_us) {
     runner_.run(admission_.admit(std::move(submissions)));
   } else {
     propose_other(std::move(submissions.front()));
+  }
+  return true;
+}
+
+// Runs the holder's next step, or ends its turn if others have waited long enough. Returns false if
+// they must wait longer.
+bool WritePipeline::serve_turn(std::int64_t now_us) {
+  Turns& turns = pending_.turns;
+  CommitQueue& queue = pending_.queue;
+  const bool must_yield = turns.is_overdue(now_us) && queue.has_any([&](const Submission& each) {
+    return !turns.is_holder(each.transaction);
+  });
+  std::optional<Submission> next = queue.take_first([&](const Submission& each) {
+    const Transaction& step = each.transaction;
+    return gives_up_turn(step) || (turns.is_holder(step) && !(must_yield && is_only_tried(step)));
+  });
+  if (next) {
+    std::vector<Submission> alone;
+    alone.push_back(std::move(*next));
+    runner_.run(admission_.admit(std::move(alone)));
+    return true;
+  }
+  if (queue.empty()) return false;
+  if (now_us < turns.held_until_us()) {
+    go_on_at(turns.held_until_us());
+    return false;
+  }
+  node_.options.engine->discard_batch();
+  if (turns.set_aside(now_us)) {
+    queue.move_back(
+        [&](const Submission& each) { return turns.is_of_silent_user(each.transaction); });
   }
   return true;
 }
@@ -216,6 +246,10 @@ void WritePipeline::refuse_queued(const Error& error) {
 void WritePipeline::expire(std::int64_t now_us) {
   responder_.expire(now_us);
   runner_.expire(now_us);
+  if (pending_.turns.is_expired(now_us)) {
+    node_.options.engine->discard_batch();
+    pending_.turns.end();
+  }
   expire_queued(now_us);
   decider_.expire(now_us);
 }

@@ -3,7 +3,7 @@
 //
 // In quorum mode, the next batch runs in the draft while earlier ones are being decided. Batches in
 // dual_write, batches of several parts, slow transactions and entries of other kinds have nothing
-// on top of them.
+// on top of them. While a transaction over several requests has its turn, only its steps run.
 //
 // Threads: members marked [any] may be called from any thread and return immediately, the others
 // only on the writer thread.
@@ -71,6 +71,7 @@ class WritePipeline {
   bool advance(std::int64_t now_us);
   bool may_run(std::int64_t now_us) const;
   bool run_next(std::int64_t now_us);
+  bool serve_turn(std::int64_t now_us);
   bool close_batch();
   void propose_other(Submission submission);
 

@@ -157,6 +157,7 @@ bool WriteResponder::is_pending(const std::string& key) const {
     const auto& own = pending.submission.transaction.key;
     return own && own->key == key;
   };
+  if (pending_.turns.has_key(key)) return true;
   return pending_.queue.has_key(key) || pending_.any_batch([&](const WriteBatch& batch) {
     return batch.keys.contains(key) || std::ranges::any_of(batch.refused, has_key);
   }) || std::ranges::any_of(unconfirmed_, [&](const auto& each) {

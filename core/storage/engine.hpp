@@ -120,6 +120,19 @@ class StorageEngine {
   // Precondition: nothing is held. Prefer prepare_batch(), which rolls back by RAII.
   virtual Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) = 0;
 
+  // Like prepare(), for an opening or a continuation (core/data/turn_step.hpp). An opening first
+  // rolls back an open transaction, and so does prepare(). A continuation needs has_open_turn().
+  // Only the results of new statements count.
+  //
+  // After a step that is only tried, the transaction stays open. If a new statement fails, all new
+  // ones are undone, or else the whole transaction. After a step that commits, the transaction is
+  // held like a batch of one; if that fails, nothing is left of it.
+  virtual Result<BatchOutcome> prepare_step(const Transaction&, const PrepareLimits&) {
+    return fail(ErrorCode::not_supported, "This engine keeps no transaction open.");
+  }
+  // Whether a continuation can go on where the last step has ended.
+  virtual bool has_open_turn() const { return false; }
+
   // Commits what is held and, in the same transaction, stores the outcomes.
   virtual Result<void> commit(const std::vector<KeyedOutcome>& outcomes) = 0;
 

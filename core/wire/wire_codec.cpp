@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 16};
+const WireVersions kWireVersions{.oldest = 13, .newest = 17};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -52,9 +52,14 @@ void fields(auto& visit, Like<Login> auto& m) {
 void fields(auto& visit, Like<Transaction> auto& m) {
   visit(m.id, m.statements, m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights,
         m.login);
+  if (visit.version() >= 17) visit(m.turn);
+}
+void fields(auto& visit, Like<Repetition> auto& m) {
+  visit(m.clock_ms, m.seed);
 }
 void fields(auto& visit, Like<Query> auto& m) {
   visit(m.kind, m.sql, m.parameters, m.max_rows, m.max_bytes, m.rights, m.login, m.others);
+  if (visit.version() >= 17) visit(m.repetition);
 }
 
 // --- consensus ---

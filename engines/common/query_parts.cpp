@@ -27,6 +27,7 @@ Result<QueryResult> query_parts(const Query& query,
     next.sql = other.sql;
     next.parameters = other.parameters;
     next.max_rows = other.max_rows;
+    next.repetition = other.repetition;
     next.max_bytes = left;
     Result<QueryResult> result = run(next);
     if (!result) {

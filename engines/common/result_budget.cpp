@@ -91,7 +91,7 @@ Result<void> ResultBudget::add(const std::vector<std::string>& names) {
 Result<void> check_kept(const Transaction& transaction, const TransactionResult& result,
                         const PrepareLimits& limits) {
   const std::size_t most = limits.kept_bytes();
-  if (!transaction.key || encoded_bytes(result) <= most) return {};
+  if (!transaction.key || is_only_tried(transaction) || encoded_bytes(result) <= most) return {};
   return fail(ErrorCode::result_too_large, "The result has more than the " + std::to_string(most) +
                                                " bytes that may be kept under an Idempotency-Key.");
 }

@@ -6,6 +6,7 @@
 #include <map>
 #include <mutex>
 
+#include "core/data/turn_step.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
 #include "engines/memory/executor.hpp"
@@ -104,19 +105,38 @@ Result<bool> MemoryEngine::is_empty() {
 // Runs one transaction. On failure, the content is left half-changed.
 Result<TransactionResult> MemoryEngine::run(MemoryContent& content, const Transaction& transaction,
                                             const PrepareLimits& limits) {
+  std::int64_t last_insert_id = 0;
+  return run_part(content, transaction, 0, transaction.statements.size(), limits, last_insert_id);
+}
+
+Result<TransactionResult> MemoryEngine::run_part(MemoryContent& content,
+                                                 const Transaction& transaction, std::size_t begin,
+                                                 std::size_t end, const PrepareLimits& limits,
+                                                 std::int64_t& last_insert_id) {
   ResultBudget budget(limits.max_rows, limits.bytes_for(transaction));
   Execution execution;
+  execution.last_insert_id = last_insert_id;
   const std::int64_t clock_us = content.meta ? content.meta->clock_us : 0;
   execution.deadline = deadline_after(limits.statement_time);
   TransactionResult result;
-  for (std::size_t i = 0; i < transaction.statements.size(); ++i) {
+  result.statements.resize(begin);
+  // The content and the last row id before statements that are undone together.
+  std::optional<std::pair<MemoryContent, std::int64_t>> before;
+  for (std::size_t i = begin; i < end; ++i) {
     const Statement& statement = transaction.statements[i];
     const auto failed = [i](Error error) {
       error.statement = i;
       return fail(std::move(error));
     };
     const auto parsed = statements_.get(statement.sql);
-    if (!parsed) return failed(parsed.error());
+    if (!parsed) {
+      const Result<StatementResult> same = check_repetition(statement, fail(parsed));
+      if (!same) return failed(same.error());
+      if (before)
+        std::tie(content, execution.last_insert_id) = *std::exchange(before, std::nullopt);
+      result.statements.emplace_back();
+      continue;
+    }
     if (limits.definitions && (*parsed)->is_definition()) return failed(*limits.definitions);
     if (auto permitted = check_rights(transaction.rights, reach_of(**parsed)); !permitted)
       return failed(permitted.error());
@@ -132,8 +152,8 @@ Result<TransactionResult> MemoryEngine::run(MemoryContent& content, const Transa
     std::mt19937_64 repeated(repetition ? repetition->seed : 0);
     execution.scope.random = repetition ? &repeated : &random_;
     execution.scope.clock_us = repetition ? repetition->clock_ms * 1'000 : clock_us;
-    const bool is_undone = repetition && repetition->has_failed;
-    const MemoryContent before = is_undone ? content : MemoryContent{};
+    if (repetition && repetition->has_failed && !before)
+      before.emplace(content, execution.last_insert_id);
     Result<StatementResult> done = StatementResult{};
     if (!statement.rows.empty()) {
       done = run_rows(**parsed, statement.rows, run_with);
@@ -142,7 +162,8 @@ Result<TransactionResult> MemoryEngine::run(MemoryContent& content, const Transa
       if (!parameters) return failed(parameters.error());
       done = run_with(*parameters);
     }
-    if (is_undone) content = before;
+    if (before && !(repetition && repetition->is_undone_with_next()))
+      std::tie(content, execution.last_insert_id) = *std::exchange(before, std::nullopt);
     done = check_repetition(statement, std::move(done));
     if (!done) return failed(done.error());
     if (auto added = budget.add(done->columns); !added) return failed(added.error());
@@ -150,10 +171,13 @@ Result<TransactionResult> MemoryEngine::run(MemoryContent& content, const Transa
   }
   if (auto kept = check_kept(transaction, result, limits); !kept) return fail(kept);
   result.memory = budget.take_memory();
+  last_insert_id = execution.last_insert_id;
   return result;
 }
 
 Result<BatchOutcome> MemoryEngine::prepare(const Batch& batch, const PrepareLimits& limits) {
+  if (has_open_turn()) discard_batch();
+  turn_insert_id_.reset();
   if (open_) return fail(ErrorCode::internal, "prepare() needs that no batch is open.");
   if (auto fault = check_fault("prepare"); !fault) return fail(fault);
   before_open_ = sealed_.empty() ? *disk_->current() : sealed_.back();
@@ -161,6 +185,29 @@ Result<BatchOutcome> MemoryEngine::prepare(const Batch& batch, const PrepareLimi
   open_.emplace(before_open_);
   touched_.clear();
   return run_in_open_batch(batch, limits);
+}
+
+Result<BatchOutcome> MemoryEngine::prepare_step(const Transaction& step,
+                                                const PrepareLimits& limits) {
+  const bool goes_on = is_continuation(step);
+  if (goes_on && !has_open_turn()) return fail(ErrorCode::internal, "No transaction is open.");
+  if (auto begun = goes_on ? BatchOutcome() : MemoryEngine::prepare({}, limits); !begun)
+    return begun;
+  std::int64_t insert_id = std::exchange(turn_insert_id_, std::nullopt).value_or(0);
+  const std::size_t fresh = first_new(step);
+  const auto stop = limits.stop ? limits.stop(0, std::chrono::microseconds(0)) : std::nullopt;
+  Result<TransactionResult> done = TransactionResult();
+  if (stop) done = fail(*stop);
+  if (done && !goes_on) done = run_part(open_->content, step, 0, fresh, limits, insert_id);
+  const bool stays_open = done && is_only_tried(step);
+  MemoryContent attempt = open_->content;
+  if (done) done = run_part(attempt, step, fresh, step.statements.size(), limits, insert_id);
+  if (done) open_->content = std::move(attempt);
+  if (stays_open) turn_insert_id_ = insert_id;
+  if (!done && !stays_open) discard_batch();
+  BatchOutcome outcome;
+  outcome.transactions.push_back(std::move(done));
+  return outcome;
 }
 
 Result<std::optional<BatchOutcome>> MemoryEngine::extend(const Batch& more,

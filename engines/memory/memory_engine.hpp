@@ -27,6 +27,8 @@ class MemoryEngine : public ReplicatedEngine {
   Result<bool> is_empty() override;
   Result<void> check_foreign() override { return {}; }
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
+  Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
+  bool has_open_turn() const override { return open_ && turn_insert_id_; }
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override;
   Result<ChangesPart> changes(std::size_t max_bytes) override;
@@ -65,6 +67,10 @@ class MemoryEngine : public ReplicatedEngine {
   BatchOutcome run_in_open_batch(const Batch& batch, const PrepareLimits& limits);
   Result<TransactionResult> run(MemoryContent& content, const Transaction& transaction,
                                 const PrepareLimits& limits);
+  // Runs the statements from `begin` to `end`. Those before get empty results.
+  Result<TransactionResult> run_part(MemoryContent& content, const Transaction& transaction,
+                                     std::size_t begin, std::size_t end,
+                                     const PrepareLimits& limits, std::int64_t& last_insert_id);
 
   std::shared_ptr<MemoryDisk> disk_;
   ParsedStatementCache statements_;
@@ -72,6 +78,8 @@ class MemoryEngine : public ReplicatedEngine {
   // The content before the open batch, and with it. Nullopt if no batch is open.
   MemoryContent before_open_;
   std::optional<ChangedContent> open_;
+  // Set if the open batch is a transaction that waits for its next step: its last row id.
+  std::optional<std::int64_t> turn_insert_id_;
   // Rows that may have changed in open_.
   TouchedRows touched_;
   // The content after each sealed batch, oldest first.

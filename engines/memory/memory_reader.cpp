@@ -64,9 +64,11 @@ Result<Selection> select_as_reader(const MemoryContent& content, const ParsedSta
   if (seen.meta && to_lower(select->table) == "_cluster_meta") {
     seen.tables.set("_cluster_meta", meta_table(*seen.meta));
   }
-  std::mt19937_64 random(static_cast<std::uint64_t>(now_us()));
+  const std::optional<Repetition>& repetition = query.repetition;
+  const std::int64_t clock_us = repetition ? repetition->clock_ms * 1'000 : now_us();
+  std::mt19937_64 random(repetition ? repetition->seed : static_cast<std::uint64_t>(clock_us));
   Execution execution;
-  execution.scope = {.parameters = &*parameters, .clock_us = now_us(), .random = &random};
+  execution.scope = {.parameters = &*parameters, .clock_us = clock_us, .random = &random};
   execution.deadline = query.deadline;
   return select_rows(seen, *select, execution);
 }

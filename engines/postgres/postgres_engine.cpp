@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "core/data/turn_step.hpp"
 #include "core/runtime/task_end.hpp"
 #include "engines/postgres/postgres_error.hpp"
 #include "engines/postgres/postgres_reader.hpp"
@@ -101,6 +102,7 @@ Result<void> PostgresEngine::execute(const std::string& sql) {
 }
 
 Result<BatchOutcome> PostgresEngine::prepare(const Batch& batch, const PrepareLimits& limits) {
+  if (has_open_turn_) rollback();
   if (is_holding_) return fail(ErrorCode::internal, "prepare() needs that nothing is held.");
   if (auto connected = connect(); !connected) return fail(connected);
   is_holding_ = true;
@@ -117,6 +119,36 @@ Result<BatchOutcome> PostgresEngine::prepare(const Batch& batch, const PrepareLi
     }
     outcome.transactions.push_back(std::move(done));
   }
+  return outcome;
+}
+
+// Sequences and the clock cannot be made to repeat, so an opening has only new statements.
+Result<BatchOutcome> PostgresEngine::prepare_step(const Transaction& step,
+                                                  const PrepareLimits& limits) {
+  const std::size_t earlier = first_new(step);
+  if (!is_continuation(step)) {
+    if (earlier != 0) return fail(ErrorCode::not_supported, "A transaction cannot be run again.");
+    rollback();
+    if (auto connected = connect(); !connected) return fail(connected);
+    is_holding_ = true;
+  } else if (!has_open_turn_) {
+    return fail(ErrorCode::internal, "No transaction is open.");
+  }
+  must_run_again_ = false;
+  Transaction fresh = step;
+  if (earlier != 0) fresh.statements.erase(fresh.statements.begin());
+  const bool is_tried = is_only_tried(step);
+  Result<TransactionResult> done = run(fresh, 0, limits, !is_tried);
+  has_open_turn_ = is_tried;
+  if (connection_->is_lost() || must_run_again_) {
+    rollback();
+    if (!done) return fail(done);
+  }
+  if (!done && !is_tried) rollback();
+  if (!done && done.error().statement) *done.error().statement += earlier;
+  if (done) done->statements.insert(done->statements.begin(), earlier, StatementResult{});
+  BatchOutcome outcome;
+  outcome.transactions.push_back(std::move(done));
   return outcome;
 }
 
@@ -187,7 +219,7 @@ Result<TransactionResult> PostgresEngine::run(const Transaction& transaction, st
 
 void PostgresEngine::rollback() noexcept {
   const bool was_used = std::exchange(is_holding_, false);
-  is_begun_ = is_committed_ = false;
+  is_begun_ = is_committed_ = has_open_turn_ = false;
   if (was_used && connection_ && connection_->settle()) connection_->clean();
 }
 

@@ -25,6 +25,8 @@ class PostgresEngine final : public StorageEngine {
   std::string version() const override { return server_version_; }
   Result<void> execute(const std::string& sql) override;
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
+  Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
+  bool has_open_turn() const override { return has_open_turn_; }
   Result<void> commit(const std::vector<KeyedOutcome>& outcomes) override;
   void rollback() noexcept override;
   Result<std::optional<std::string>> find_outcome(const std::string& key) override;
@@ -64,6 +66,8 @@ class PostgresEngine final : public StorageEngine {
   std::unique_ptr<PostgresConnection> connection_;
   std::string server_version_;
   bool is_holding_ = false;
+  // What is held is a transaction that waits for its next step.
+  bool has_open_turn_ = false;
   // What is held has been committed already.
   bool is_committed_ = false;
   // PostgreSQL has an open transaction for what is held.

@@ -127,6 +127,15 @@ Result<BatchOutcome> SqliteEngine::prepare(const Batch& batch, const PrepareLimi
   return guarded([&] { return writer().prepare(batch, limits); });
 }
 
+Result<BatchOutcome> SqliteEngine::prepare_step(const Transaction& step,
+                                                const PrepareLimits& limits) {
+  return guarded([&] { return writer().prepare_step(step, limits); });
+}
+
+bool SqliteEngine::has_open_turn() const {
+  return writer_ && writer_->has_open_turn();
+}
+
 Result<std::optional<BatchOutcome>> SqliteEngine::extend(const Batch& more,
                                                          const PrepareLimits& limits) {
   if (!writer_) return std::nullopt;

@@ -30,6 +30,8 @@ class SqliteEngine : public ReplicatedEngine {
   ContentFormat format() const override;
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
+  Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
+  bool has_open_turn() const override;
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override;
   Result<ChangesPart> changes(std::size_t max_bytes) override;

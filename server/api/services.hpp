@@ -14,6 +14,7 @@
 #include "server/access/shared_slots.hpp"
 #include "server/access/user_quota.hpp"
 #include "server/api/http_metrics.hpp"
+#include "server/api/kept_statements.hpp"
 #include "server/api/live_settings.hpp"
 #include "server/backup/backup_keeper.hpp"
 #include "server/cluster/running_cluster.hpp"
@@ -50,6 +51,7 @@ struct Services {
   mutable std::jthread restore_check;
   mutable SharedSlots ingests;
   mutable SharedSlots streams;
+  mutable KeptStatements kept_statements{limits.result_memory_bytes / 4};
   // Set once, on shutdown. /readyz then reports it, and connections close after their current
   // request.
   std::atomic<bool> stopping = false;

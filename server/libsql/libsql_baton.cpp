@@ -1,16 +1,18 @@
 // How a stream's state travels with the client.
+#include "server/api/transactions/state_token.hpp"
 #include "server/libsql/libsql_stream.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::uint8_t kVersion = 3;
+constexpr std::uint8_t kVersion = 4;
 constexpr std::size_t kSavepointBytes = 8;
 constexpr std::size_t kStoredBytes = 12;
 
 }  // namespace
 
 Result<std::string> LibsqlStream::baton() const {
+  has_baton_ = true;
   Encoder out;
   out.put(kVersion);
   transaction_.put(out);
@@ -30,11 +32,11 @@ Result<std::string> LibsqlStream::baton() const {
     out.put(id);
     out.put(std::string_view(sql));
   }
-  return to_token(out.take());
+  return to_token(services_, request_, out.take());
 }
 
 Result<void> LibsqlStream::resume(std::string_view baton) {
-  const Result<std::string> state = from_token(baton);
+  const Result<std::string> state = from_token(services_, request_, baton);
   if (!state) return fail(state);
   Decoder in(*state);
   const auto version = in.get<std::uint8_t>();
@@ -43,7 +45,7 @@ Result<void> LibsqlStream::resume(std::string_view baton) {
   is_read_only_ = in.get_bool();
   is_savepoint_ = in.get_bool();
   const auto broken = in.get<std::uint8_t>();
-  if (broken > static_cast<std::uint8_t>(Broken::by_error)) in.refuse();
+  if (broken > static_cast<std::uint8_t>(Broken::by_doubt)) in.refuse();
   broken_ = static_cast<Broken>(broken);
   last_insert_id_ = in.get<std::int64_t>();
   changes_ = in.get<std::int64_t>();

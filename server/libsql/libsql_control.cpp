@@ -38,6 +38,14 @@ bool is_read_only_begin(const SqlScan& scan) {
   return is_begin(scan) && scan.words.back() == "READONLY";
 }
 
+TransactionKind kind_begun_by(const SqlScan& scan) {
+  if (is_read_only_begin(scan)) return TransactionKind::read_only;
+  const std::string& word = scan.words.size() > 1 ? scan.words[1] : scan.words.front();
+  if (word == "CONCURRENT") return TransactionKind::concurrent;
+  const bool writes = word == "IMMEDIATE" || word == "EXCLUSIVE";
+  return writes ? TransactionKind::immediate : TransactionKind::deferred;
+}
+
 bool is_query(const SqlScan& scan) {
   constexpr std::array<std::string_view, 4> kVerbs{"SELECT", "VALUES", "EXPLAIN", "PRAGMA"};
   return std::ranges::find(kVerbs, scan.verb) != kVerbs.end();

@@ -3,12 +3,15 @@
 
 #include "core/data/value.hpp"
 #include "core/sql/sql_words.hpp"
+#include "server/api/transactions/open_transaction.hpp"
 
 namespace quorate {
 
 bool is_begin(const SqlScan& scan);
 // Also BEGIN, if what follows may only read.
 bool is_read_only_begin(const SqlScan& scan);
+// Of a BEGIN.
+TransactionKind kind_begun_by(const SqlScan& scan);
 // BEGIN, COMMIT, SAVEPOINT and the like, or nothing at all.
 bool is_control(const SqlScan& scan);
 // Whether it cannot change anything.

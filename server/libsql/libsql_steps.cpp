@@ -1,6 +1,7 @@
 // Runs several statements of a libSQL client, with as few transactions of the database as possible.
 #include <algorithm>
 
+#include "server/api/transactions/transaction_reads.hpp"
 #include "server/libsql/libsql_conditions.hpp"
 #include "server/libsql/libsql_control.hpp"
 #include "server/libsql/libsql_stream.hpp"
@@ -67,8 +68,8 @@ awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlS
   co_return answers;
 }
 
-// Within a transaction, each request runs all statements before it again, so many at once are much
-// faster. Returns false if that is not possible, or one fails.
+// Each step of a transaction goes to the leader and back, so many statements at once are much
+// faster. Runs those before the first that fails, and returns false if there are too few of them.
 awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
                                            StepAnswers& answers) {
   if (!is_in_transaction_ || broken_ != Broken::no) co_return false;
@@ -78,21 +79,29 @@ awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
     const bool follows = !condition || i == answers.size() ||
                          (condition->kind == LibsqlCondition::Kind::ok && condition->step == i - 1);
     const SqlScan scan = read_sql(steps[i].statement.statement.sql);
+    const bool is_read = transaction_.is_reading() && statements.empty() && is_query(scan);
     const bool is_plain =
-        !is_control(scan) && scan.words.front() != "PRAGMA" && (!is_read_only_ || is_query(scan));
+        !is_control(scan) && scan.words.front() != "PRAGMA" && !is_read_only_ && !is_read;
     if (!follows || !is_plain) break;
     statements.push_back(steps[i].statement.statement);
   }
-  const std::size_t count = statements.size();
-  if (count < 2) co_return false;
-  Result<WriteReceipt> receipt = co_await transaction_.run(std::move(statements));
-  if (!receipt) co_return false;
-  std::vector<StatementResult>& results = receipt->result.statements;
-  for (std::size_t i = results.size() - count; i < results.size(); ++i)
-    answers.emplace_back(to_libsql_answer(std::move(results[i])));
-  note_write(**answers.back());
-  (*answers.back())->memory = std::move(receipt->result.memory);
-  co_return true;
+  while (statements.size() >= 2) {
+    Result<WriteReceipt> receipt = co_await transaction_.attempt(statements);
+    if (receipt) {
+      add_answers(*receipt, true, answers);
+      co_return true;
+    }
+    statements.resize(std::min(receipt.error().statement.value_or(0), statements.size() - 1));
+  }
+  co_return false;
+}
+
+void LibsqlStream::add_answers(WriteReceipt& receipt, bool writes, StepAnswers& answers) {
+  note_index(receipt.index);
+  for (StatementResult& result : receipt.result.statements)
+    answers.emplace_back(to_libsql_answer(std::move(result)));
+  if (writes) note_write(**answers.back());
+  (*answers.back())->memory = std::move(receipt.result.memory);
 }
 
 awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnswers& answers) {
@@ -101,6 +110,7 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
   if (is_in_transaction_ || !is_begin(begin_scan)) co_return false;
   const bool may_write = !is_read_only_begin(begin_scan);
   std::vector<Statement> statements;
+  bool only_reads = true;
   std::size_t last = first + 1;
   for (; last < steps.size(); ++last) {
     const std::optional<LibsqlCondition>& condition = steps[last].condition;
@@ -110,41 +120,41 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
     if (!follows) co_return false;
     const SqlScan scan = read_sql(steps[last].statement.statement.sql);
     if (is_control(scan) || (!may_write && !is_query(scan))) break;
-    Statement& statement = steps[last].statement.statement;
+    only_reads &= scan.verb == "SELECT" || scan.verb == "VALUES";
     // Within a transaction, this changes nothing.
-    if (is_about_references(scan) || connection_setting(scan) != nullptr)
-      statement = {.sql = "PRAGMA foreign_keys"};
-    statements.push_back(statement);
+    const bool is_ignored = is_about_references(scan) || connection_setting(scan) != nullptr;
+    statements.push_back(is_ignored ? Statement{.sql = "PRAGMA foreign_keys"}
+                                    : steps[last].statement.statement);
   }
   const bool is_whole =
       last < steps.size() && is_commit(read_sql(steps[last].statement.statement.sql));
   if (!is_whole || statements.empty()) co_return false;
-  Result<WriteReceipt> receipt = co_await write(std::move(statements));
-  answers.emplace_back(LibsqlAnswer{});
+  Result<WriteReceipt> receipt = WriteReceipt{};
+  if (only_reads) {
+    receipt = co_await read_together(services_, request_, std::move(statements), deadline_);
+  } else {
+    receipt = co_await write(std::move(statements));
+  }
   if (receipt) {
-    for (StatementResult& result : receipt->result.statements)
-      answers.emplace_back(to_libsql_answer(std::move(result)));
-    note_write(**answers.back());
-    (*answers.back())->memory = std::move(receipt->result.memory);
+    answers.emplace_back(LibsqlAnswer{});
+    add_answers(*receipt, !only_reads, answers);
     answers.emplace_back(LibsqlAnswer{});
     co_return true;
   }
-  // It stays open, as it would with one statement after the other.
-  begin();
-  const std::size_t failed = receipt.error().statement.value_or(0);
-  std::vector<Statement> before;
-  for (std::size_t i = 0; i < failed; ++i)
-    before.push_back(std::move(steps[first + 1 + i].statement.statement));
-  if (failed != 0) {
-    Result<WriteReceipt> tried = co_await transaction_.run(std::move(before));
-    // Without them, a COMMIT would lose a part.
-    if (!tried) broken_ = Broken::by_others;
-    for (std::size_t i = 0; tried && i < failed; ++i)
-      answers.emplace_back(to_libsql_answer(std::move(tried->result.statements[i])));
-  }
-  transaction_.add_failed(std::move(steps[first + 1 + failed].statement.statement),
-                          receipt.error());
+  // The statements before one that fails have results too, which they give one after the other.
+  const Error& error = receipt.error();
+  const bool is_late =
+      error.code == ErrorCode::statement_timeout || error.code == ErrorCode::deadline_exceeded;
+  if (error.statement && error.outcome == Outcome::not_applied && !is_late) co_return false;
+  // It stays open, and the client may still end it.
+  begin(kind_begun_by(begin_scan));
+  answers.emplace_back(LibsqlAnswer{});
   answers.emplace_back(fail(receipt));
+  if (error.outcome == Outcome::unknown) {
+    // None of them may look skipped.
+    broken_ = Broken::by_doubt;
+    while (answers.size() <= last) answers.emplace_back(fail(receipt));
+  }
   answers.resize(last + 1);
   co_return true;
 }

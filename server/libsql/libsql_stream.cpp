@@ -21,8 +21,10 @@ LibsqlAnswer take_answer(WriteReceipt& receipt) {
 
 }  // namespace
 
-void LibsqlStream::begin() {
+void LibsqlStream::begin(TransactionKind kind) {
   end();
+  transaction_.begin(kind);
+  is_read_only_ = kind == TransactionKind::read_only;
   is_in_transaction_ = true;
 }
 
@@ -39,8 +41,7 @@ std::optional<Result<LibsqlAnswer>> LibsqlStream::control(const SqlScan& scan) {
   if (first == "BEGIN") {
     if (is_in_transaction_)
       return fail(ErrorCode::sql_error, "cannot start a transaction within a transaction");
-    begin();
-    is_read_only_ = is_read_only_begin(scan);
+    begin(kind_begun_by(scan));
     return LibsqlAnswer{};
   }
   if (is_rollback(scan) || is_commit(scan)) {
@@ -76,7 +77,7 @@ LibsqlStream::Savepoints::iterator LibsqlStream::find_savepoint(const SqlScan& s
 Result<LibsqlAnswer> LibsqlStream::change_savepoints(const SqlScan& scan) {
   if (scan.words.front() == "SAVEPOINT") {
     if (!is_in_transaction_) {
-      begin();
+      begin(TransactionKind::deferred);
       is_savepoint_ = true;
     }
     savepoints_.emplace_back(unquoted(scan.words.back()),
@@ -87,12 +88,24 @@ Result<LibsqlAnswer> LibsqlStream::change_savepoints(const SqlScan& scan) {
   if (found == savepoints_.end())
     return fail(ErrorCode::sql_error, "no such savepoint: " + unquoted(scan.words.back()));
   const bool is_released = scan.words.front() == "RELEASE";
-  if (!is_released) transaction_.shorten(found->second);
+  if (auto undone = is_released ? Result<void>() : transaction_.shorten(found->second); !undone) {
+    broken_ = Broken::by_others;
+    return fail(undone);
+  }
   savepoints_.erase(is_released ? found : std::next(found), savepoints_.end());
   return LibsqlAnswer{};
 }
 
 Error LibsqlStream::refusal() const {
+  if (broken_ == Broken::by_commit) {
+    return {.code = ErrorCode::sql_error,
+            .message = "An earlier request has committed this transaction. Do not run it again."};
+  }
+  if (broken_ == Broken::by_doubt) {
+    return {.code = ErrorCode::leadership_lost,
+            .message = "The transaction may have been committed. Look before you run it again.",
+            .outcome = Outcome::unknown};
+  }
   if (broken_ == Broken::by_others) {
     return {.code = ErrorCode::version_conflict,
             .message =
@@ -119,8 +132,10 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
     co_return co_await run_alone(std::move(statement), scan);
   }
   if (is_rollback(scan)) co_return co_await roll_back();
+  const bool commits = is_commit(scan) || ends_savepoint;
+  if (commits && (broken_ == Broken::no || broken_ == Broken::by_commit))
+    co_return co_await commit();
   if (broken_ != Broken::no) co_return std::unexpected(refusal());
-  if (is_commit(scan) || ends_savepoint) co_return co_await commit();
   if (is_read_only_ && !is_query(scan))
     co_return fail(ErrorCode::forbidden_sql, "attempt to write a readonly database");
   co_return co_await try_next(std::move(statement));
@@ -178,7 +193,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::describe(Statement statement) {
     co_return LibsqlAnswer{.columns = {"value"}};
   Result<LibsqlAnswer> answer = co_await read(statement, 0);
   const bool may_be_new = !answer && answer.error().code == ErrorCode::sql_error;
-  if (!may_be_new || !is_in_transaction_ || transaction_.size() == 0) co_return answer;
+  const bool may_try = is_in_transaction_ && services_.dialect == SqlDialect::sqlite;
+  if (!may_be_new || !may_try || transaction_.size() == 0) co_return answer;
   // It may be about a table that only the transaction has.
   Result<WriteReceipt> receipt = co_await transaction_.preview(std::move(statement));
   if (receipt) co_return take_answer(*receipt);
@@ -220,7 +236,6 @@ awaitable<Result<WriteReceipt>> LibsqlStream::write(std::vector<Statement> state
 
 // The transaction goes on after a failure, which it has seen.
 awaitable<Result<LibsqlAnswer>> LibsqlStream::try_next(Statement statement) {
-  const std::size_t known = transaction_.size();
   Result<WriteReceipt> receipt = co_await transaction_.run({statement});
   if (receipt) {
     note_index(receipt->index);
@@ -229,25 +244,24 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::try_next(Statement statement) {
     co_return answer;
   }
   const Error& error = receipt.error();
-  if (error.statement.value_or(0) >= known) {
-    transaction_.add_failed(std::move(statement), error);
-    co_return fail(receipt);
-  }
   note_break(error);
-  co_return broken_ == Broken::no ? fail(receipt) : std::unexpected(refusal());
+  // An earlier statement fails like that only if its failure ends the whole transaction.
+  if (!error.statement && error.code == ErrorCode::constraint_failed) broken_ = Broken::by_error;
+  co_return broken_ == Broken::by_error ? std::unexpected(refusal()) : fail(receipt);
 }
 
-// Notes whether the transaction can go on after this error of an earlier statement.
+// Notes whether the transaction can go on after this error.
 void LibsqlStream::note_break(const Error& error) {
+  if (error.statement) return;
   if (error.code == ErrorCode::version_conflict) broken_ = Broken::by_others;
-  if (error.statement && error.code == ErrorCode::constraint_failed) broken_ = Broken::by_error;
+  if (error.code == ErrorCode::idempotency_key_reused) broken_ = Broken::by_commit;
 }
 
 awaitable<Result<LibsqlAnswer>> LibsqlStream::commit() {
-  if (transaction_.size() != 0) {
+  if (transaction_.size() != 0 && !transaction_.is_reading() && broken_ != Broken::by_commit) {
     const Result<WriteReceipt> receipt = co_await transaction_.commit();
     if (!receipt) {
-      if (receipt.error().code == ErrorCode::version_conflict) broken_ = Broken::by_others;
+      transaction_.is_rolled_back() ? end() : note_break(receipt.error());
       co_return fail(receipt);
     }
     note_index(receipt->index);
@@ -257,9 +271,12 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::commit() {
 }
 
 awaitable<Result<LibsqlAnswer>> LibsqlStream::roll_back() {
-  const Result<void> done = co_await transaction_.roll_back();
-  const bool is_known = done || done.error().code == ErrorCode::sql_error;
-  if (is_known) end();
+  Result<void> done = fail(refusal());
+  if (broken_ != Broken::by_doubt) done = co_await transaction_.roll_back();
+  const bool is_committed = !done && done.error().code == ErrorCode::idempotency_key_reused;
+  if (done || is_committed || broken_ == Broken::by_doubt) end();
+  if (is_committed)
+    co_return fail(ErrorCode::sql_error, "cannot rollback - the transaction is committed");
   if (!done) co_return fail(done);
   co_return LibsqlAnswer{};
 }

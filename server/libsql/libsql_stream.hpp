@@ -1,6 +1,5 @@
-// What a libSQL client sees as its connection. Like a transaction over several requests, it lives
-// in no server: the client gets the state with each answer (as a "baton") and sends it with its
-// next request.
+// What a libSQL client sees as its connection. It lives in no server: the client gets the state
+// with each answer (as a "baton") and sends it with its next request.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -27,6 +26,14 @@ class LibsqlStream {
         request_(request),
         deadline_(deadline),
         transaction_(services, request, deadline) {}
+
+  // Without a baton() for its client the stream is closed, and an open transaction gives up its
+  // turn.
+  ~LibsqlStream() {
+    if (!has_baton_) end();
+  }
+  LibsqlStream(const LibsqlStream&) = delete;
+  LibsqlStream& operator=(const LibsqlStream&) = delete;
 
   // Takes up the state in a baton. Error: malformed_request, if it is none or too old.
   Result<void> resume(std::string_view baton);
@@ -64,6 +71,7 @@ class LibsqlStream {
   boost::asio::awaitable<bool> run_whole(std::vector<LibsqlStep>& steps, StepAnswers& answers);
   boost::asio::awaitable<bool> run_together(const std::vector<LibsqlStep>& steps,
                                             StepAnswers& answers);
+  void add_answers(WriteReceipt& receipt, bool writes, StepAnswers& answers);
   std::optional<Result<LibsqlAnswer>> control(const SqlScan& scan);
   std::optional<LibsqlAnswer> answer_about_writes(const Statement& statement,
                                                   const SqlScan& scan) const;
@@ -77,7 +85,7 @@ class LibsqlStream {
   Result<LibsqlAnswer> change_savepoints(const SqlScan& scan);
   using Savepoints = std::vector<std::pair<std::string, std::uint32_t>>;
   Savepoints::iterator find_savepoint(const SqlScan& scan);
-  void begin();
+  void begin(TransactionKind kind);
   void end();
 
   const Services& services_;
@@ -86,6 +94,7 @@ class LibsqlStream {
 
   // The latest that an answer was based on.
   std::optional<std::uint64_t> index_;
+  mutable bool has_baton_ = false;
 
   // --- the state ---
   // Its setting for foreign keys holds for single statements, too.
@@ -94,8 +103,9 @@ class LibsqlStream {
   bool is_read_only_ = false;
   // It was begun by its first savepoint, and ends with it.
   bool is_savepoint_ = false;
-  // Why the transaction can only be rolled back.
-  enum class Broken : std::uint8_t { no, by_others, by_error };
+  // Why the transaction cannot go on. by_commit: an earlier request has committed it. by_doubt: it
+  // was sent whole, and nobody knows whether it is committed.
+  enum class Broken : std::uint8_t { no, by_others, by_error, by_commit, by_doubt };
   Broken broken_ = Broken::no;
   // Names, with the number of statements before each.
   Savepoints savepoints_;

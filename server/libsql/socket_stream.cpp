@@ -77,9 +77,13 @@ void SocketStream::close_cursor() {
   admitted_.slot.reset();
 }
 
-// Every stream ends here, also if its client has left. An open transaction ends with its baton.
+// Every stream ends here, also if its client has left. An open transaction gives up its turn.
 void SocketStream::close() {
   close_cursor();
+  if (is_in_transaction_) {
+    LibsqlCall last(services_, admitted_);
+    [[maybe_unused]] const Result<void> resumed = last.stream.resume(baton_);
+  }
   baton_ = std::string();
   baton_memory_.release();
   is_in_transaction_ = false;

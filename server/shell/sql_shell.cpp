@@ -209,13 +209,23 @@ bool SqlShell::add_to_script(const std::string& text, const SqlScan& scan) {
 
 bool SqlShell::run_in_transaction(const std::string& sql, const SqlScan& scan) {
   if (is_rollback(scan)) {
+    // Only there it holds locks.
+    if (dialect_ == SqlDialect::postgres && !transaction_->state.is_null()) {
+      const JsonTree end = {{"state", transaction_->state}, {"rollback", true}};
+      if (auto ended = server_.send("POST", "/v1/transactions/interactive", end); !ended)
+        return fail_with(ended.error().message);
+    }
     transaction_.reset();
     out_ << "rolled back\n";
     return true;
   }
   const bool commits = is_commit(scan);
   JsonTree body = JsonTree::object();
-  if (!transaction_->state.is_null()) body["state"] = transaction_->state;
+  // People type too slowly to keep others waiting.
+  if (transaction_->state.is_null())
+    body["concurrent"] = true;
+  else
+    body["state"] = transaction_->state;
   if (commits)
     body["commit"] = true;
   else

@@ -16,6 +16,7 @@ add_executable(quorate-sim
   sim_disk.cpp
   sim_log.cpp
   sim_engine.cpp
+  turns.cpp
   upgrade.cpp
   world.cpp
 )

@@ -94,6 +94,7 @@ void World::write_interactively(int client) {
 
 void World::write_once(int client) {
   if (scheduler_.random.chance(100)) return write_interactively(client);
+  if (scheduler_.random.chance(60)) return write_in_turn(client);
   if (scheduler_.random.chance(30)) return write_sequence(client);
   Write& write = new_write(scheduler_.random.chance(250));
   send_write(write, [this, client] { run_client(client); });

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/data/turn_step.hpp"
 #include "engines/memory/memory_engine.hpp"
 #include "tests/sim/sim_disk.hpp"
 
@@ -20,6 +21,8 @@ struct DraftCounts {
   std::uint64_t sealed_on_top = 0;
   // Drafts that were dropped with sealed batches in them.
   std::uint64_t dropped = 0;
+  // Steps that went on with an open transaction.
+  std::uint64_t continued = 0;
 };
 
 class SimEngine final : public MemoryEngine {
@@ -58,6 +61,13 @@ class SimEngine final : public MemoryEngine {
     changes_.clear();
     if (sealed_batches() != 0) ++counts_.run_on_top;
     return MemoryEngine::prepare(batch, with_slow_ones(limits));
+  }
+
+  Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override {
+    before_prepare_({step});
+    changes_.clear();
+    if (is_continuation(step)) ++counts_.continued;
+    return MemoryEngine::prepare_step(step, limits);
   }
 
   Result<ChangesPart> changes(std::size_t max_bytes) override {

@@ -116,6 +116,8 @@ void World::settle_settings() {
     host->limits.append_bytes = random.chance(500) ? 1 : CoreLimits{}.append_bytes;
     host->limits.log_retain_bytes = random.chance(500) ? 4'000 : CoreLimits{}.log_retain_bytes;
     host->limits.snapshot_chunk_bytes = static_cast<std::size_t>(random.between(500, 5'000));
+    host->limits.turn_silence = std::chrono::milliseconds(40);
+    host->limits.turn_time = std::chrono::milliseconds(100);
     host->limits.batch_transactions = static_cast<std::size_t>(random.between(1, 20));
   }
 }

@@ -167,6 +167,11 @@ class World {
   void run_client(int client);
   void write_once(int client);
   void write_interactively(int client);
+  // A transaction that takes a turn. See turns.cpp.
+  struct Turn;
+  void write_in_turn(int client);
+  void send_step(const std::shared_ptr<Turn>& turn, bool replays);
+  void commit_turn(const std::shared_ptr<Turn>& turn, bool replays);
   Write& new_write(bool changes_register);
   void send_write(Write& write, std::function<void()> then);
   // Without `patience_us`, the deadline is random.
@@ -326,6 +331,7 @@ class World {
   std::map<std::string, std::set<NodeId>> prepared_;
   // Ids of the transactions that made a set of changes, by the digest of the changes.
   std::map<Digest, std::vector<std::string>> changed_by_;
+  std::int64_t next_turn_ = 0;
   std::int64_t next_key_ = 1;
   // Highest counter value that any client has been shown.
   std::int64_t acknowledged_ = 0;

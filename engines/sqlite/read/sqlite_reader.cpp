@@ -14,6 +14,7 @@
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/functions/repeatable.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/schema/table_descriptions.hpp"
 
@@ -68,6 +69,7 @@ struct SqliteReader::Session {
   Session(const DatabaseFile& file, Connection::Access access)
       : connection(file.path, access), version(connection.handle(), "PRAGMA schema_version") {
     file.check_inode();
+    install_repeatable_functions(connection.handle());
   }
 
   // Returns the position that the open read transaction sees.
@@ -209,7 +211,8 @@ std::optional<Result<QueryResult>> SqliteReader::run_with_index(const Query& que
 }
 
 std::optional<Result<QueryResult>> SqliteReader::try_fast_query(const Query& query) {
-  if (!session_ || pinned_ || file_->generation != generation_) return std::nullopt;
+  if (!session_ || pinned_ || file_->generation != generation_ || query.repetition)
+    return std::nullopt;
   CompiledStatement* const statement = session_->statements.find(query.sql);
   if (statement == nullptr || !statement->is_point_read()) return std::nullopt;
   if (!statement->check_rights(query.rights)) return std::nullopt;
@@ -236,6 +239,7 @@ Result<QueryResult> SqliteReader::run(Session& session, const Query& query) {
   }
   RequestGuard& guard = session.connection.guard();
   const GuardedRequest request(guard, file_->limits_of(query));
+  const RepeatableRun repeatable(query.repetition);
   Result<QueryResult> result = guarded([&] { return run_guarded(session, query); });
   // SQLite reports a stop by the guard in many ways.
   if (!result && guard.refusal()) return std::unexpected(*guard.refusal());
@@ -266,7 +270,8 @@ Result<QueryResult> SqliteReader::run_guarded(Session& session, const Query& que
     return fail(ErrorCode::forbidden_sql, "A query only reads; send writes as a transaction.");
   }
   if (auto permitted = statement.check_rights(query.rights); !permitted) return fail(permitted);
-  if (statement.uses_patterns() && &session == session_.get() && !pinned_) {
+  // With another plan, the writer could find the rows of a repeated query in another order.
+  if (statement.uses_patterns() && &session == session_.get() && !pinned_ && !query.repetition) {
     if (auto result = run_with_index(query)) return std::move(*result);
   }
   auto result = read_rows(session, statement, query);

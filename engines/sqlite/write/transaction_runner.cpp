@@ -7,8 +7,10 @@
 #include <chrono>
 #include <ctime>
 #include <functional>
+#include <span>
 #include <string>
 
+#include "core/data/turn_step.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
@@ -82,6 +84,7 @@ void TransactionRunner::begin() {
   sqlite3_set_last_insert_rowid(connection_.handle(), 0);
   context_.changes_before = sqlite3_total_changes64(connection_.handle());
   rows_.begin_transaction();
+  inserted_before_undone_.reset();
 }
 
 void TransactionRunner::begin_batch() {
@@ -103,12 +106,11 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
                                                  const PrepareLimits& limits, std::size_t place,
                                                  bool in_savepoint) {
   const std::uint64_t definitions_before = definitions_;
-  const auto began = in_savepoint ? std::chrono::steady_clock::now() : Deadline();
-  if (in_savepoint) run_once(savepoint_);
-  const std::int64_t cookie_before = in_savepoint ? schema_cookie() : 0;
+  const Mark mark = in_savepoint ? set_savepoint() : Mark{};
   begin();
   session_.begin(transaction);
-  Result<TransactionResult> result = run_guarded(transaction, limits, place);
+  Result<TransactionResult> result =
+      run_guarded(transaction, {.end = transaction.statements.size()}, limits, place);
   statements_.settle();
   const bool is_changed = session_.is_changed();
   has_committed_ |= is_changed;
@@ -120,17 +122,73 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
     return result;
   }
   are_statements_stale_ |= definitions_ != definitions_before;
-  if (!in_savepoint) return result;
-  // Virtual tables in use do not notice that the schema returns to a savepoint, and later look for
-  // tables that are gone. After it has reported damage, SQLite refuses all further writes. And what
-  // a large transaction has written to free pages would stay there, and reach the log.
-  const bool is_savepoint_enough =
-      !is_changed && (result || result.error().code != ErrorCode::corrupt) &&
-      !(rows_.has_written() && std::chrono::steady_clock::now() - began > kLargeTransactionTime) &&
-      schema_cookie() == cookie_before;
+  if (in_savepoint) undo(mark, result);
+  return result;
+}
+
+Result<TransactionResult> TransactionRunner::run_step(const Transaction& step,
+                                                      const PrepareLimits& limits) {
+  const bool is_tried = is_only_tried(step);
+  const Part fresh{.begin = first_new(step), .end = step.statements.size()};
+  const auto run_part = [&](Part part) {
+    Result<TransactionResult> done = run_guarded(step, part, limits, 0);
+    statements_.settle();
+    has_committed_ |= session_.is_changed();
+    return done;
+  };
+  const auto end_with = [this](Result<TransactionResult> failure) {
+    if (!is_ended()) run_once(roll_back_);
+    return failure;
+  };
+  const bool goes_on = is_continuation(step);
+  if (!goes_on) {
+    begin();
+    session_.begin(step);
+  }
+  if (!is_tried) {
+    Result<TransactionResult> result = run_part({.begin = goes_on ? 1U : 0U, .end = fresh.end});
+    if (!result) return end_with(std::move(result));
+    rows_.keep_transaction();
+    return result;
+  }
+  if (!goes_on && fresh.begin != 0) {
+    if (auto replayed = run_part({.end = fresh.begin}); !replayed)
+      return end_with(std::move(replayed));
+  }
+  // Releasing a savepoint would release the client's own, and going back to it restores no setting.
+  const bool is_undoable = std::ranges::none_of(
+      std::span(step.statements).subspan(fresh.begin),
+      [](const Statement& each) { return kind_of(each.sql) == StatementKind::other; });
+  const Mark mark = is_undoable ? set_savepoint() : Mark{};
+  const std::int64_t inserted_before = sqlite3_last_insert_rowid(connection_.handle());
+  Result<TransactionResult> result = run_part(fresh);
+  if (result) {
+    if (is_undoable) run_once(release_);
+    return result;
+  }
+  if (!is_undoable || is_ended()) return end_with(std::move(result));
+  undo(mark, result);
+  sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
+  return result;
+}
+
+TransactionRunner::Mark TransactionRunner::set_savepoint() {
+  const Deadline time = std::chrono::steady_clock::now();
+  run_once(savepoint_);
+  return {.time = time, .cookie = schema_cookie()};
+}
+
+// Virtual tables in use do not notice that the schema returns to a savepoint, and later look for
+// tables that are gone. After it has reported damage, SQLite refuses all further writes. And what
+// a large transaction has written to free pages would stay there, and reach the log.
+void TransactionRunner::undo(const Mark& mark, const Result<TransactionResult>& result) {
+  const bool is_large =
+      rows_.has_written() && std::chrono::steady_clock::now() - mark.time > kLargeTransactionTime;
+  const bool is_savepoint_enough = !session_.is_changed() &&
+                                   (result || result.error().code != ErrorCode::corrupt) &&
+                                   !is_large && schema_cookie() == mark.cookie;
   run_once(is_savepoint_enough ? roll_back_to_ : roll_back_);
   if (is_savepoint_enough) run_once(release_);
-  return result;
 }
 
 // Returns 0 if there are no virtual tables, which alone change the schema without a definition.
@@ -142,7 +200,7 @@ std::int64_t TransactionRunner::schema_cookie() {
   return cookie + 1;
 }
 
-Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& transaction,
+Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& transaction, Part part,
                                                          const PrepareLimits& limits,
                                                          std::size_t place) {
   // Reading the CPU time is expensive, and not needed in the first millisecond. The CPU time until
@@ -170,7 +228,7 @@ Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& tran
   // An error in Quorate's own SQL fails only this transaction, unless the database itself has
   // failed.
   Result<TransactionResult> result = guarded([&] {
-    Result<TransactionResult> done = run_statements(transaction, limits);
+    Result<TransactionResult> done = run_statements(transaction, part, limits);
     if (done) settle();
     // SQLite does not check the guard while it writes one large value.
     guard.is_over_throttled();
@@ -184,13 +242,15 @@ Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& tran
 }
 
 Result<TransactionResult> TransactionRunner::run_statements(const Transaction& transaction,
+                                                            Part part,
                                                             const PrepareLimits& limits) {
   ResultBudget budget(limits.max_rows, limits.bytes_for(transaction));
   TransactionResult result;
-  result.statements.reserve(transaction.statements.size());
+  result.statements.reserve(part.end);
+  result.statements.resize(part.begin);
   std::optional<std::size_t> first_deferred;
   std::optional<std::size_t> last_definition;
-  for (std::size_t i = 0; i < transaction.statements.size(); ++i) {
+  for (std::size_t i = part.begin; i < part.end; ++i) {
     const std::uint64_t definitions_before = definitions_;
     const Statement& statement = transaction.statements[i];
     errno = 0;
@@ -217,10 +277,10 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
       first_deferred = i;
     }
   }
-  if (first_deferred && !is_only_tried(transaction)) {
-    Error error = session_.check_deferred().error();
-    error.statement = first_deferred;
-    return fail(std::move(error));
+  if (auto whole = is_only_tried(transaction) ? Result<void>() : session_.check_deferred();
+      !whole) {
+    whole.error().statement = first_deferred;
+    return fail(whole);
   }
   // Check once, not after each definition, because it reads the whole schema.
   if (auto checked = last_definition ? check_cluster_names(connection_.database()) : Result<void>();
@@ -242,11 +302,17 @@ Result<StatementResult> TransactionRunner::run_undoable(const Statement& stateme
                                                         const PrepareLimits& limits,
                                                         ResultBudget& budget) {
   const RepeatableRun repeatable(statement.repetition);
-  const bool is_undone = statement.repetition && statement.repetition->has_failed &&
-                         kind_of(statement.sql) != StatementKind::other;
+  const bool is_undone =
+      statement.repetition && statement.repetition->has_failed &&
+      (inserted_before_undone_ || kind_of(statement.sql) != StatementKind::other);
   if (!is_undone) return run_statement(statement, rights, limits, budget);
-  run_once(settle_);
+  if (!inserted_before_undone_) {
+    run_once(settle_);
+    inserted_before_undone_ = sqlite3_last_insert_rowid(connection_.handle());
+  }
   Result<StatementResult> result = run_statement(statement, rights, limits, budget);
+  if (result && statement.repetition->is_undone_with_next()) return result;
+  sqlite3_set_last_insert_rowid(connection_.handle(), *std::exchange(inserted_before_undone_, {}));
   if (!is_ended()) {
     sqlite3_exec(connection_.handle(), "ROLLBACK TO _cluster_settle", nullptr, nullptr, nullptr);
     run_once(settled_);

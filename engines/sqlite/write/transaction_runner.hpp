@@ -27,6 +27,10 @@ class TransactionRunner {
   Result<TransactionResult> run(const Transaction& transaction, const PrepareLimits& limits,
                                 std::size_t place, bool in_savepoint);
 
+  // Runs a step as the only transaction of its batch. See StorageEngine::prepare_step(). If more
+  // than its new statements is undone, is_ended(). Throws SQLite::Exception.
+  Result<TransactionResult> run_step(const Transaction& step, const PrepareLimits& limits);
+
   // Must be called when the schema may have been changed by anything other than run(). Throws
   // SQLite::Exception.
   void note_other_sql();
@@ -44,9 +48,23 @@ class TransactionRunner {
   bool is_ended() const;
 
  private:
-  Result<TransactionResult> run_guarded(const Transaction& transaction, const PrepareLimits& limits,
-                                        std::size_t place);
-  Result<TransactionResult> run_statements(const Transaction& transaction,
+  // The statements of a transaction that are to run. Those before get empty results.
+  struct Part {
+    std::size_t begin = 0;
+    std::size_t end = 0;
+  };
+  // What is needed to go back to a savepoint.
+  struct Mark {
+    Deadline time = {};
+    std::int64_t cookie = 0;
+  };
+
+  Mark set_savepoint();
+  // Goes back to the savepoint and releases it or, if that is not enough, rolls everything back.
+  void undo(const Mark& mark, const Result<TransactionResult>& result);
+  Result<TransactionResult> run_guarded(const Transaction& transaction, Part part,
+                                        const PrepareLimits& limits, std::size_t place);
+  Result<TransactionResult> run_statements(const Transaction& transaction, Part part,
                                            const PrepareLimits& limits);
   Result<StatementResult> run_undoable(const Statement& statement,
                                        const SharedValue<Rights>& rights,
@@ -89,6 +107,8 @@ class TransactionRunner {
   // A statement that was compiled earlier may miss a trigger, and thus a table that it writes to.
   bool are_statements_stale_ = false;
   bool has_committed_ = false;
+  // While statements run that are undone together: the last row id that was inserted before them.
+  std::optional<std::int64_t> inserted_before_undone_;
 };
 
 }  // namespace quorate

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "core/data/turn_step.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 
@@ -42,11 +43,12 @@ auto Writer::attempt(Work work) -> decltype(work()) {
 }
 
 Result<void> Writer::check_closed() const {
-  if (!is_open_ && !draft_.is_sealing()) return {};
+  if ((!is_open_ || has_open_turn_) && !draft_.is_sealing()) return {};
   return fail(ErrorCode::internal, "A batch is open; no other one can begin.");
 }
 
 void Writer::discard_batch() noexcept {
+  has_open_turn_ = false;
   if (!std::exchange(is_open_, false)) return;
   if (session_ && !session_->roll_back()) session_.reset();
   draft_.discard_open();
@@ -87,6 +89,28 @@ Result<BatchOutcome> Writer::prepare(const Batch& batch, const PrepareLimits& li
       fits = outcome ? session_->check_written(limits) : Result<void>();
     }
     if (!fits) return fail(fits);
+    return outcome;
+  });
+}
+
+Result<BatchOutcome> Writer::prepare_step(const Transaction& step, const PrepareLimits& limits) {
+  if (auto closed = check_closed(); !closed) return fail(closed);
+  const bool goes_on = is_continuation(step);
+  if (goes_on && !has_open_turn_) return fail(ErrorCode::internal, "No transaction is open.");
+  return attempt([&]() -> Result<BatchOutcome> {
+    if (!goes_on) begin(limits);
+    Result<TransactionResult> done = session_->runner().run_step(step, limits);
+    if (!done) done.error() = own_damage(std::move(done.error()));
+    if (session_->failure()) return std::unexpected(*session_->failure());
+    if (!done && is_database_failure(done.error().code)) return fail(done);
+    if (session_->runner().is_ended()) {
+      discard_batch();
+    } else {
+      if (auto fits = session_->check_written(limits); !fits) return fail(fits);
+      has_open_turn_ = is_only_tried(step);
+    }
+    BatchOutcome outcome;
+    outcome.transactions.push_back(std::move(done));
     return outcome;
   });
 }

@@ -21,6 +21,8 @@ class Writer {
   Draft& draft() { return draft_; }
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits);
+  Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits);
+  bool has_open_turn() const { return has_open_turn_; }
   Result<std::optional<BatchOutcome>> extend(const Batch& more, const PrepareLimits& limits);
   // Opens a batch with SQL that is not a client's.
   Result<void> execute(const std::string& sql);
@@ -54,6 +56,8 @@ class Writer {
   // Number of the next batches that are to use savepoints.
   int batches_in_savepoints_ = 0;
   bool is_open_ = false;
+  // The open batch is a transaction that waits for its next step.
+  bool has_open_turn_ = false;
 };
 
 }  // namespace quorate

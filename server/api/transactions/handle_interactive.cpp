@@ -1,20 +1,26 @@
 // POST /v1/transactions/interactive
 #include "server/api/handler_tools.hpp"
 #include "server/api/transactions/open_transaction.hpp"
+#include "server/api/transactions/state_token.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/api/transactions/transaction_json.hpp"
+#include "server/http/problem.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::uint8_t kStateVersion = 1;
+constexpr std::uint8_t kStateVersion = 2;
 
-Result<void> resume(OpenTransaction& transaction, const std::string& token) {
-  if (token.empty()) {
-    transaction.begin();
+Result<void> resume(const Services& services, const HttpRequest& request,
+                    OpenTransaction& transaction, const InteractiveRequest& sent) {
+  if (sent.state.empty()) {
+    const bool may_write = !request.context.rights || request.context.rights->allow_writing();
+    transaction.begin(sent.is_concurrent || !may_write ? TransactionKind::concurrent
+                                                       : TransactionKind::immediate);
+    transaction.checks_references_at_end = sent.checks_references_at_end;
     return {};
   }
-  const Result<std::string> state = from_token(token);
+  const Result<std::string> state = from_token(services, request, sent.state);
   if (!state) return fail(state);
   Decoder in(*state);
   const auto version = in.get<std::uint8_t>();
@@ -22,6 +28,24 @@ Result<void> resume(OpenTransaction& transaction, const std::string& token) {
   if (in.failed() || !in.at_end() || version != kStateVersion)
     return fail(ErrorCode::malformed_request, "/state must be the state of an earlier response.");
   return {};
+}
+
+Result<std::string> state_of(const Services& services, const HttpRequest& request,
+                             const OpenTransaction& transaction) {
+  Encoder out;
+  out.put(kStateVersion);
+  transaction.put(out);
+  return to_token(services, request, out.take());
+}
+
+// The failure becomes a part of the transaction, so the problem has a state to go on from.
+Result<HttpResponse> statement_problem(const Services& services, const HttpRequest& request,
+                                       const OpenTransaction& transaction, const Error& error) {
+  const Result<std::string> state = state_of(services, request, transaction);
+  if (!state) return fail(error);
+  std::string member = ",\"state\":";
+  append_json_string(member, *state);
+  return problem_response(error, request.context.id, member);
 }
 
 }  // namespace
@@ -38,34 +62,32 @@ HandlerResult post_interactive(const Services& services, const HttpRequest& requ
   if (!decoded) co_return fail(decoded);
 
   OpenTransaction transaction(services, request, deadline_after(decoded->timeout));
-  if (auto resumed = resume(transaction, decoded->state); !resumed) co_return fail(resumed);
-  if (decoded->checks_references_at_end) transaction.checks_references_at_end = true;
-  const std::size_t known = transaction.size();
-  const std::size_t sent = decoded->statements.size();
-  Result<WriteReceipt> receipt = decoded->commits
-                                     ? co_await transaction.commit(std::move(decoded->statements))
-                                     : co_await transaction.run(std::move(decoded->statements));
-  if (!receipt) {
-    Error& error = receipt.error();
-    // The client sees only those that it has just sent.
-    if (error.statement && *error.statement >= known)
-      error.statement = *error.statement - known;
-    else
-      error.statement.reset();
-    co_return fail(receipt);
+  if (auto resumed = resume(services, request, transaction, *decoded); !resumed)
+    co_return fail(resumed);
+  if (decoded->rolls_back) {
+    if (auto undone = co_await transaction.roll_back(); !undone) co_return fail(undone);
+    co_return HttpResponse{.body = R"({"results":[]})"};
   }
-  std::vector<StatementResult>& results = receipt->result.statements;
-  results.erase(results.begin(), results.end() - static_cast<std::ptrdiff_t>(sent));
+  const std::size_t known = transaction.size();
+  Result<WriteReceipt> receipt = WriteReceipt{};
+  if (decoded->commits) {
+    receipt = co_await transaction.commit(std::move(decoded->statements));
+  } else {
+    receipt = co_await transaction.run(std::move(decoded->statements));
+  }
+  if (!receipt) {
+    // Most clients do not go on when their first request fails.
+    if (decoded->state.empty()) transaction.give_up_turn();
+    if (transaction.size() == known) co_return fail(receipt);
+    co_return statement_problem(services, request, transaction, receipt.error());
+  }
   HttpResponse response{.index = receipt->index};
   if (decoded->commits) {
     append_receipt(response.body, *receipt, *integers);
   } else {
-    Encoder out;
-    out.put(kStateVersion);
-    transaction.put(out);
-    const Result<std::string> token = to_token(out.take());
+    const Result<std::string> token = state_of(services, request, transaction);
     if (!token) co_return fail(token);
-    append_open_transaction(response.body, *token, results, *integers);
+    append_open_transaction(response.body, *token, receipt->result.statements, *integers);
   }
   response.memory = std::move(receipt->result.memory);
   co_return response;

@@ -3,97 +3,189 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/data/turn_step.hpp"
 #include "core/sql/sql_words.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
-#include "core/wire/chunk_compression.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
-#include "server/json/base64.hpp"
+#include "server/api/transactions/transaction_reads.hpp"
+#include "server/http/await_result.hpp"
 
 namespace quorate {
 namespace {
 
 using boost::asio::awaitable;
 
-const std::string kKeyPrefix = "interactive-";
-constexpr std::size_t kMaxBytes = 16UL * 1024 * 1024;
-// What the client sends back decides what 'now' means, so it must not be long ago.
-constexpr std::chrono::minutes kLongest{10};
 constexpr std::int64_t kClockSkewMs = 60'000;
+constexpr std::uint8_t kMostLostTurns = 10;
+// The only column in the outcome of a rollback.
+const std::string kRolledBack = "quorate_rolled_back";
 
 Repetition new_repetition() {
   return {.clock_ms = unix_ms(), .seed = random_number()};
 }
 
+bool is_selection(const Statement& statement) {
+  const std::string verb = scan_sql(statement.sql).verb;
+  return verb == "SELECT" || verb == "VALUES";
+}
+
+bool is_about_rows(const Statement& statement) {
+  const std::string verb = scan_sql(statement.sql).verb;
+  return is_selection(statement) || verb == "INSERT" || verb == "REPLACE" || verb == "UPDATE" ||
+         verb == "DELETE";
+}
+
+bool may_be_read(const Statement& statement) {
+  const SqlScan scan = scan_sql(statement.sql);
+  return is_selection(statement) || scan.verb == "EXPLAIN" ||
+         (scan.verb == "PRAGMA" && !statement.sql.contains('='));
+}
+
+Error already_committed() {
+  return {.code = ErrorCode::idempotency_key_reused,
+          .message = "An earlier request has committed this transaction. Do not run it again."};
+}
+
+// Leaves only the results of the last statements, and counts a failed one from the first of them.
+Result<WriteReceipt> of_last(Result<WriteReceipt> receipt, std::size_t earlier, std::size_t last) {
+  if (receipt) {
+    std::vector<StatementResult>& results = receipt->result.statements;
+    const std::size_t count = std::min(last, results.size());
+    results.erase(results.begin(), results.end() - static_cast<std::ptrdiff_t>(count));
+    return receipt;
+  }
+  std::optional<std::size_t>& failed = receipt.error().statement;
+  failed = failed && *failed >= earlier ? std::optional(*failed - earlier) : std::nullopt;
+  return receipt;
+}
+
 }  // namespace
 
-void OpenTransaction::begin() {
-  statements_.clear();
-  may_be_committed_ = false;
-  id_ = to_string(Digest{.high = random_number(), .low = random_number()});
+void OpenTransaction::begin(TransactionKind kind) {
+  give_up_turn();
+  log_.begin(to_string(Digest{.high = random_number(), .low = random_number()}));
+  const SharedValue<Rights>& rights = request_.context.rights;
+  const bool gets_turn = !rights || rights->allow_writing();
+  kind_ = kind == TransactionKind::immediate && !gets_turn ? TransactionKind::deferred : kind;
+  // Such a database has real transactions of all kinds, but cannot run one again.
+  if (services_.dialect == SqlDialect::postgres) kind_ = TransactionKind::immediate;
+  if (kind_ == TransactionKind::concurrent) log_.carry_all();
+  may_be_committed_ = is_rolled_back_ = false;
+  began_ms_ = 0;
+  lost_turns_ = 0;
+  read_index_ = 0;
+}
+
+std::string OpenTransaction::key() const {
+  return "interactive-" + log_.id();
+}
+
+std::uint64_t OpenTransaction::turn() const {
+  return parse_digest(log_.id()).low | 1U;
 }
 
 awaitable<Result<WriteReceipt>> OpenTransaction::run(std::vector<Statement> more) {
-  for (Statement& statement : more) statement.repetition = new_repetition();
-  Result<WriteReceipt> receipt = co_await write(more, false);
-  for (std::size_t i = 0; receipt && i < more.size(); ++i) {
-    const std::size_t before = receipt->result.statements.size() - more.size();
-    more[i].repetition->answer = answer_digest(receipt->result.statements[before + i]);
-    statements_.push_back(std::move(more[i]));
-  }
-  co_return receipt;
+  return go_on(std::move(more), Purpose::run);
 }
 
-awaitable<Result<WriteReceipt>> OpenTransaction::preview(Statement statement) {
-  statement.repetition = new_repetition();
-  std::vector<Statement> more;
-  more.push_back(std::move(statement));
-  return write(std::move(more), false);
+awaitable<Result<WriteReceipt>> OpenTransaction::attempt(std::vector<Statement> more) {
+  return go_on(std::move(more), Purpose::attempt);
 }
 
 awaitable<Result<WriteReceipt>> OpenTransaction::commit(std::vector<Statement> more) {
   may_be_committed_ = true;
-  return write(std::move(more), true);
+  return go_on(std::move(more), Purpose::commit);
 }
 
-// A commit has its id as the key, which another transaction can take.
-awaitable<Result<void>> OpenTransaction::roll_back() {
-  if (!may_be_committed_ || !may_change_data()) co_return Result<void>();
-  Transaction nothing;
-  nothing.statements.push_back({.sql = "SELECT 1"});
-  // It belongs to this transaction, so it need not wait for it. See QueueLoan.
-  nothing.statements.front().repetition = statements_.front().repetition;
-  nothing.statements.front().repetition->has_failed = false;
-  nothing.statements.front().repetition->answer =
-      answer_digest(StatementResult{.columns = {"1"}, .rows = {{std::int64_t{1}}}});
-  give_key(nothing, kKeyPrefix + id_, services_.limits);
-  const Result<WriteReceipt> taken = co_await write(std::move(nothing));
-  if (taken) co_return Result<void>();
-  if (taken.error().code == ErrorCode::idempotency_key_reused)
-    co_return fail(ErrorCode::sql_error, "cannot rollback - the transaction is committed");
-  co_return fail(taken);
+awaitable<Result<WriteReceipt>> OpenTransaction::preview(Statement statement) {
+  const std::size_t known = size();
+  std::vector<Statement> more;
+  more.push_back(std::move(statement));
+  Result<WriteReceipt> receipt = co_await attempt(std::move(more));
+  if (auto forgotten = shorten(known); !forgotten) co_return fail(forgotten);
+  co_return receipt;
 }
 
-bool OpenTransaction::may_change_data() const {
-  return std::ranges::any_of(statements_, [](const Statement& statement) {
-    const std::string verb = scan_sql(statement.sql).verb;
-    return verb != "SELECT" && verb != "VALUES" && verb != "PRAGMA" && verb != "EXPLAIN";
-  });
-}
-
-awaitable<Result<WriteReceipt>> OpenTransaction::write(std::vector<Statement> more, bool is_last) {
+awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> more,
+                                                       Purpose purpose) {
   const std::size_t limit = services_.limits.statements_per_transaction;
-  if (statements_.size() + more.size() > limit) {
+  if (size() + more.size() > limit) {
     co_return fail(ErrorCode::limit_exceeded,
                    "A transaction has at most " + std::to_string(limit) + " statements.");
   }
-  Transaction transaction{.checks_references_at_end = checks_references_at_end};
-  transaction.statements = statements_;
-  transaction.statements.insert(transaction.statements.end(), std::make_move_iterator(more.begin()),
-                                std::make_move_iterator(more.end()));
-  if (is_last) give_key(transaction, kKeyPrefix + id_, services_.limits);
-  co_return co_await write(std::move(transaction));
+  const bool commits = purpose == Purpose::commit;
+  if (began_ms_ == 0) began_ms_ = unix_ms();
+  for (std::size_t i = 0; !commits && i < more.size(); ++i) more[i].repetition = new_repetition();
+  const bool reads = !commits && is_reading() && more.size() == 1 &&
+                     (kind_ == TransactionKind::read_only || may_be_read(more.front()));
+  Result<WriteReceipt> receipt = WriteReceipt{};
+  if (reads) receipt = co_await read(more.front());
+  const bool is_write = !receipt && receipt.error().code == ErrorCode::forbidden_sql;
+  if (!reads || (is_write && kind_ != TransactionKind::read_only)) {
+    if (kind_ == TransactionKind::deferred) kind_ = TransactionKind::immediate;
+    receipt = co_await step(more, commits);
+  }
+  keep(std::move(more), receipt, purpose);
+  if (receipt) co_return receipt;
+  if (!commits) receipt.error().outcome = Outcome::not_applied;
+  co_return fail(co_await explain(std::move(receipt.error())));
+}
+
+// The earlier reads are checked again only if the content has changed since.
+awaitable<Result<WriteReceipt>> OpenTransaction::read(Statement statement) {
+  Result<WriteReceipt> receipt =
+      co_await read_together(services_, request_, {statement}, deadline_);
+  if (receipt && size() != 0 && receipt->index != read_index_) {
+    Result<std::vector<Statement>> all = earlier_statements();
+    if (!all) co_return fail(all);
+    std::erase_if(*all, [](const Statement& each) { return each.repetition->has_failed; });
+    const std::size_t earlier = all->size();
+    all->push_back(std::move(statement));
+    receipt = co_await read_together(services_, request_, *all, deadline_);
+    bool has_changed = !receipt && is_answer(receipt.error().code) &&
+                       receipt.error().statement.value_or(earlier) < earlier;
+    for (std::size_t i = 0; receipt && i < earlier; ++i)
+      has_changed |= answer_digest(receipt->result.statements[i]) != (*all)[i].repetition->answer;
+    if (has_changed) co_return fail(serialization_conflict());
+    receipt = of_last(std::move(receipt), earlier, 1);
+  }
+  if (receipt) read_index_ = receipt->index;
+  co_return receipt;
+}
+
+awaitable<Result<WriteReceipt>> OpenTransaction::step(const std::vector<Statement>& more,
+                                                      bool commits) {
+  // A commit that has no turn needs none.
+  has_turn_ |= !commits && kind_ == TransactionKind::immediate;
+  Transaction next{.statements = {continuation(log_.progress())},
+                   .checks_references_at_end = checks_references_at_end,
+                   .turn = has_turn_ ? turn() : 0};
+  next.statements.insert(next.statements.end(), more.begin(), more.end());
+  // The key is for the same request, whether the earlier statements are sent or not.
+  if (commits) give_key(next, key(), services_.limits);
+  if (may_continue_) {
+    Result<WriteReceipt> receipt = of_last(co_await write(next), 1, more.size());
+    const bool is_open =
+        receipt || receipt.error().statement || receipt.error().code != ErrorCode::version_conflict;
+    if (is_open) co_return receipt;
+    may_continue_ = false;
+    if (!receipt.error().node.empty() && lost_turns_ < kMostLostTurns) ++lost_turns_;
+  }
+  if (lost_turns_ >= kMostLostTurns && !commits) {
+    co_return fail(ErrorCode::statement_timeout,
+                   "The transaction has lost its turn " + std::to_string(kMostLostTurns) +
+                       " times, because others waited to write. Make it shorter, or raise "
+                       "--turn-silence-ms and --turn-time-ms.");
+  }
+  Result<std::vector<Statement>> earlier = earlier_statements();
+  if (!earlier) co_return fail(earlier);
+  next.statements = std::move(*earlier);
+  next.statements.insert(next.statements.end(), more.begin(), more.end());
+  // It must not run on top of its own commit. No request has this digest.
+  if (!commits && may_be_committed_) next.key = {.key = key()};
+  co_return of_last(co_await write(std::move(next)), size(), more.size());
 }
 
 awaitable<Result<WriteReceipt>> OpenTransaction::write(Transaction transaction) {
@@ -101,55 +193,166 @@ awaitable<Result<WriteReceipt>> OpenTransaction::write(Transaction transaction) 
                            {.deadline = deadline_, .context = request_.context});
 }
 
-void OpenTransaction::add_failed(Statement statement, const Error& error) {
-  if (error.code != ErrorCode::sql_error && error.code != ErrorCode::constraint_failed) return;
-  if (!statement.repetition) statement.repetition = new_repetition();
-  statement.repetition->answer = answer_digest(std::unexpected(error));
-  statement.repetition->has_failed = true;
-  statements_.push_back(std::move(statement));
-}
-
-void OpenTransaction::put(Encoder& out) const {
-  out.put(std::string_view(id_));
-  out.put(static_cast<std::uint8_t>(checks_references_at_end));
-  quorate::put(out, statements_);
-}
-
-Result<void> OpenTransaction::get(Decoder& in) {
-  id_ = in.get_string();
-  may_be_committed_ = true;
-  checks_references_at_end = in.get_bool();
-  statements_ = get_statements(in);
-  const std::int64_t now = unix_ms();
-  for (const Statement& statement : statements_) {
-    const std::optional<Repetition>& repetition = statement.repetition;
-    if (!repetition || !repetition->answer || repetition->clock_ms > now + kClockSkewMs)
-      in.refuse();
-    if (repetition && repetition->clock_ms < now - std::chrono::milliseconds(kLongest).count())
-      return fail(ErrorCode::malformed_request, "The transaction began more than 10 minutes ago.");
+// A failure that the client sees must happen again, if the transaction is run again.
+void OpenTransaction::keep(std::vector<Statement> more, const Result<WriteReceipt>& receipt,
+                           Purpose purpose) {
+  const bool commits = purpose == Purpose::commit;
+  if (commits) may_continue_ = false;
+  if (commits && receipt) {
+    has_turn_ = false;
+    return services_.kept_statements.forget(log_.id());
   }
+  // Another connection may answer a PRAGMA differently.
+  if (is_reading() && !std::ranges::all_of(more, is_selection)) return;
+  for (Statement& statement : more) {
+    if (!statement.repetition) statement.repetition = new_repetition();
+  }
+  Transaction sent{.statements = std::move(more)};
+  const std::vector<Repetition> answers =
+      receipt ? answers_of(sent, receipt->result) : answers_of(sent, receipt.error());
+  if (answers.empty()) return;
+  may_continue_ = has_turn_ && !commits;
+  if (!receipt) {
+    // A commit fails for a deferred foreign key, although each statement has succeeded.
+    const auto& constraint = receipt.error().constraint;
+    const bool may_be_deferred = commits && constraint && constraint->kind == "foreign_key";
+    const auto undone = std::span(sent.statements).first(answers.size() - 1);
+    if (purpose == Purpose::attempt || may_be_deferred ||
+        !std::ranges::all_of(undone, is_about_rows))
+      return;
+  }
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    sent.statements[i].repetition = answers[i];
+    log_.add(std::move(sent.statements[i]));
+  }
+}
+
+Result<std::vector<Statement>> OpenTransaction::earlier_statements() const {
+  if (services_.dialect == SqlDialect::postgres && size() != 0) {
+    return fail(
+        ErrorCode::version_conflict,
+        "The transaction has ended: it conflicted with another one, was silent for too long, or "
+        "was begun in another process. Begin it again.");
+  }
+  if (auto all = log_.all()) return std::move(*all);
+  return fail(ErrorCode::version_conflict,
+              "The transaction has to be run again, and this process does not have its statements. "
+              "Begin it again.");
+}
+
+Result<void> OpenTransaction::shorten(std::size_t size) {
+  if (size == log_.size()) return {};
+  if (services_.dialect == SqlDialect::postgres) {
+    return fail(ErrorCode::not_supported,
+                "With PostgreSQL, a transaction can only be rolled back as a whole.");
+  }
+  if (!log_.shorten(size)) return fail(earlier_statements());
+  may_continue_ = false;
   return {};
 }
 
-Result<std::string> to_token(const std::string& state) {
-  if (state.size() > kMaxBytes) {
-    return fail(ErrorCode::limit_exceeded,
-                "A transaction over several requests has at most 16 MiB. Send it as one batch.");
-  }
-  const std::optional<std::string> smaller = compress_chunk(state);
-  std::string text;
-  append_base64(text, (smaller ? 'z' : 'p') + smaller.value_or(state));
-  return text;
+awaitable<Result<OpenTransaction::Fate>> OpenTransaction::look_up_fate() {
+  auto start = [this](Database::Callback<KeyState> done) {
+    services_.database.find_key(key(), {.deadline = deadline_, .context = request_.context},
+                                std::move(done));
+  };
+  const Result<KeyState> state = co_await await_result<KeyState>(deadline_, std::move(start));
+  if (!state) co_return fail(state);
+  if (state->state == KeyState::State::in_doubt) co_return Fate::in_doubt;
+  if (!state->receipt) co_return Fate::open;
+  const std::vector<StatementResult>& results = state->receipt->result.statements;
+  const bool is_rollback =
+      results.size() == 1 && results.front().columns == std::vector{kRolledBack};
+  co_return is_rollback ? Fate::rolled_back : Fate::committed;
 }
 
-Result<std::string> from_token(std::string_view token) {
-  const std::optional<std::string> bytes = decode_base64(token);
-  if (bytes && bytes->starts_with('p')) return bytes->substr(1);
-  if (bytes && bytes->starts_with('z')) {
-    if (auto larger = decompress_chunk(bytes->substr(1), kMaxBytes)) return larger;
+// What looks like a conflict may be the transaction's own commit, whose answer was lost.
+awaitable<Error> OpenTransaction::explain(Error error) {
+  const bool is_conflict = error.code == ErrorCode::version_conflict && !error.statement;
+  if (!may_be_committed_ || (!is_conflict && error.code != ErrorCode::idempotency_key_reused))
+    co_return error;
+  Result<Fate> fate = co_await look_up_fate();
+  if (!fate) {
+    fate.error().outcome = Outcome::unknown;
+    co_return fate.error();
   }
+  if (*fate == Fate::committed) co_return already_committed();
+  is_rolled_back_ = *fate == Fate::rolled_back;
+  if (is_rolled_back_) {
+    co_return Error{.code = ErrorCode::sql_error,
+                    .message = "An earlier request has rolled this transaction back."};
+  }
+  if (*fate == Fate::in_doubt) error.outcome = Outcome::unknown;
+  co_return error;
+}
+
+// A commit has its id as the key, which another transaction can take.
+awaitable<Result<void>> OpenTransaction::roll_back() {
+  if (!may_be_committed_ || kind_ == TransactionKind::read_only) {
+    give_up_turn();
+    co_return Result<void>();
+  }
+  // One that has only read must not wait for a writer.
+  if (is_reading()) {
+    const Result<Fate> fate = co_await look_up_fate();
+    if (!fate) co_return fail(fate);
+    if (*fate == Fate::committed) co_return fail(already_committed());
+    if (*fate != Fate::in_doubt) co_return Result<void>();
+  }
+  Transaction nothing{.statements = {{.sql = "SELECT 1 AS " + kRolledBack}}, .turn = turn()};
+  give_key(nothing, key(), services_.limits);
+  if (!has_turn_ && kind_ == TransactionKind::concurrent) nothing.turn = 0;
+  const Result<WriteReceipt> taken = co_await write(std::move(nothing));
+  if (!taken && taken.error().code == ErrorCode::idempotency_key_reused)
+    co_return fail(already_committed());
+  if (!taken) co_return fail(taken);
+  has_turn_ = may_continue_ = false;
+  services_.kept_statements.forget(log_.id());
+  co_return Result<void>();
+}
+
+void OpenTransaction::give_up_turn() {
+  may_continue_ = false;
+  if (!std::exchange(has_turn_, false)) return;
+  RequestContext context = request_.context;
+  context.is_abandoned.reset();
+  services_.database.write(
+      {.turn = turn()},
+      {.deadline = deadline_after(services_.limits.default_timeout), .context = std::move(context)},
+      [](const Result<WriteReceipt>&) {});
+}
+
+void OpenTransaction::put(Encoder& out) const {
+  log_.put(out);
+  out.put(static_cast<std::uint8_t>(checks_references_at_end));
+  out.put(static_cast<std::uint8_t>(kind_));
+  out.put(began_ms_);
+  out.put(static_cast<std::uint8_t>(has_turn_));
+  out.put(static_cast<std::uint8_t>(may_continue_));
+  out.put(lost_turns_);
+  out.put(read_index_);
+}
+
+Result<void> OpenTransaction::get(Decoder& in) {
+  const bool is_recent = log_.get(in);
+  may_be_committed_ = true;
+  checks_references_at_end = in.get_bool();
+  const auto kind = in.get<std::uint8_t>();
+  if (kind > static_cast<std::uint8_t>(TransactionKind::concurrent)) in.refuse();
+  kind_ = static_cast<TransactionKind>(kind);
+  began_ms_ = in.get<std::int64_t>();
+  has_turn_ = in.get_bool();
+  may_continue_ = in.get_bool();
+  lost_turns_ = in.get<std::uint8_t>();
+  read_index_ = in.get<std::uint64_t>();
+  const std::int64_t now = unix_ms();
+  if (began_ms_ > now + kClockSkewMs) in.refuse();
+  const std::int64_t earliest_ms = now - std::chrono::milliseconds(kLongestTransaction).count();
+  if (is_recent && (began_ms_ == 0 || began_ms_ >= earliest_ms)) return {};
   return fail(ErrorCode::malformed_request,
-              "The transaction's state must be sent back exactly as the last response had it.");
+              "The transaction began more than 10 minutes ago. If its commit was sent, it may have "
+              "been committed.",
+              Outcome::unknown);
 }
 
 }  // namespace quorate

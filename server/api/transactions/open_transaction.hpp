@@ -1,49 +1,73 @@
-// A transaction that a client sends in several requests. It lives in no server: the client gets its
-// state with each answer and sends it with the next request, to whichever process.
+// A transaction that a client sends in several requests. The client gets its state with each answer
+// and sends it with the next request, to whichever process.
 //
-// All its statements are run again with each request, on the leader, and undone. The commit runs
-// them for good, but only if every statement still answers as it did. So nothing is locked between
-// requests, and it does not matter who leads.
+// It takes its turn at the leader's writer, and stays open there (core/data/turn_step.hpp). If it
+// has lost that turn, all its statements are run again, and it goes on only if each one answers as
+// it did. So it does not matter who leads.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <cstdint>
+#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "core/data/transaction.hpp"
-#include "core/wire/transaction_codec.hpp"
 #include "server/api/services.hpp"
+#include "server/api/transactions/statement_log.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
+
+enum class TransactionKind : std::uint8_t {
+  // Takes its turn with its first statement.
+  immediate,
+  // Reads a node's copy until its first write, and is immediate from then on.
+  deferred,
+  // Never gets that far.
+  read_only,
+  // Takes no turn. Each request runs all statements again.
+  concurrent,
+};
 
 class OpenTransaction {
  public:
   // All must outlive it.
   OpenTransaction(const Services& services, const HttpRequest& request, Deadline deadline)
-      : services_(services), request_(request), deadline_(deadline) {}
+      : services_(services),
+        request_(request),
+        deadline_(deadline),
+        log_(services.kept_statements) {}
 
-  // Forgets all statements, and becomes another transaction.
-  void begin();
+  // Gives up its turn, forgets all statements, and becomes another transaction.
+  void begin(TransactionKind kind = TransactionKind::immediate);
 
-  // Runs more statements, whose results the receipt has at its end. Error: version_conflict, if
-  // others have changed what the transaction has seen; Error::statement counts from its first
-  // statement.
+  // Runs more statements, and returns their results. If one fails, all of them are undone, and the
+  // transaction can go on. Errors, without Error::statement unless a new statement has failed:
+  // version_conflict, if others have changed what the transaction has seen; idempotency_key_reused,
+  // if an earlier request has committed it.
   boost::asio::awaitable<Result<WriteReceipt>> run(std::vector<Statement> more);
+  // Like run(), but a failure is not kept. Nobody must learn of it.
+  boost::asio::awaitable<Result<WriteReceipt>> attempt(std::vector<Statement> more);
   // Returns what the statement would answer now, and forgets it.
   boost::asio::awaitable<Result<WriteReceipt>> preview(Statement statement);
   // Commits it together with more statements. However often it is sent, it happens once.
   boost::asio::awaitable<Result<WriteReceipt>> commit(std::vector<Statement> more = {});
 
   // Makes sure that it is not committed, also if a commit was sent whose answer was lost. Error:
-  // sql_error, if it is committed.
+  // idempotency_key_reused, if it is committed.
   boost::asio::awaitable<Result<void>> roll_back();
+  // Lets others write at once. It could still go on, like one that has lost its turn.
+  void give_up_turn();
 
-  // Adds a statement that has failed, as the client knows. It must fail again.
-  void add_failed(Statement statement, const Error& error);
-  void shorten(std::size_t size) { statements_.resize(size); }
-  std::size_t size() const { return statements_.size(); }
+  // Goes back to its first statements. Error: version_conflict, if they cannot be run again.
+  Result<void> shorten(std::size_t size);
+  std::size_t size() const { return log_.size(); }
+  // Whether the last error was that an earlier request has rolled it back.
+  bool is_rolled_back() const { return is_rolled_back_; }
+  // Whether a query would run on a node's copy. A commit has nothing to do then.
+  bool is_reading() const {
+    return kind_ == TransactionKind::deferred || kind_ == TransactionKind::read_only;
+  }
 
   // See Transaction::checks_references_at_end.
   bool checks_references_at_end = false;
@@ -53,22 +77,40 @@ class OpenTransaction {
   Result<void> get(Decoder& in);
 
  private:
-  boost::asio::awaitable<Result<WriteReceipt>> write(std::vector<Statement> more, bool is_last);
+  enum class Purpose : std::uint8_t { run, attempt, commit };
+  enum class Fate : std::uint8_t { open, in_doubt, committed, rolled_back };
+
+  boost::asio::awaitable<Result<WriteReceipt>> go_on(std::vector<Statement> more, Purpose purpose);
+  boost::asio::awaitable<Result<WriteReceipt>> read(Statement statement);
+  boost::asio::awaitable<Result<WriteReceipt>> step(const std::vector<Statement>& more,
+                                                    bool commits);
   boost::asio::awaitable<Result<WriteReceipt>> write(Transaction transaction);
-  bool may_change_data() const;
+  void keep(std::vector<Statement> more, const Result<WriteReceipt>& receipt, Purpose purpose);
+  Result<std::vector<Statement>> earlier_statements() const;
+  boost::asio::awaitable<Result<Fate>> look_up_fate();
+  boost::asio::awaitable<Error> explain(Error error);
+  std::string key() const;
+  std::uint64_t turn() const;
 
   const Services& services_;
   const HttpRequest& request_;
   const Deadline deadline_;
-  std::string id_;
-  std::vector<Statement> statements_;
   // Its commit may have been sent.
   bool may_be_committed_ = false;
-};
+  bool is_rolled_back_ = false;
 
-// Turns the state into text that a client can send back. Error: limit_exceeded.
-Result<std::string> to_token(const std::string& state);
-// Error: malformed_request, if the text is none of those.
-Result<std::string> from_token(std::string_view token);
+  // --- the state ---
+  StatementLog log_;
+  TransactionKind kind_ = TransactionKind::immediate;
+  // When its first statement was sent; 0 before.
+  std::int64_t began_ms_ = 0;
+  // It has asked for a turn, and has not given it up.
+  bool has_turn_ = false;
+  // The leader has had it open, just as the log ends.
+  bool may_continue_ = false;
+  std::uint8_t lost_turns_ = 0;
+  // The moment at which all its reads were last known to hold.
+  std::uint64_t read_index_ = 0;
+};
 
 }  // namespace quorate

@@ -165,15 +165,27 @@ Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits&
       store(expect_reference_checks(field, member.value), request.checks_references_at_end, error);
     } else if (member.name == "commit") {
       store(expect_boolean(field, member.value), request.commits, error);
+    } else if (member.name == "rollback") {
+      store(expect_boolean(field, member.value), request.rolls_back, error);
+    } else if (member.name == "concurrent") {
+      store(expect_boolean(field, member.value), request.is_concurrent, error);
     } else if (member.name == "timeout_ms") {
       store(expect_timeout(field, member.value, limits), request.timeout, error);
     } else {
-      return unknown_field(root, member.name,
-                           "state, statements, foreign_keys, commit, timeout_ms");
+      return unknown_field(
+          root, member.name,
+          "state, statements, foreign_keys, concurrent, commit, rollback, timeout_ms");
     }
     if (error) return fail(std::move(*error));
   }
-  const bool has_all = !request.statements.empty() || (request.commits && !request.state.empty());
+  if (request.rolls_back &&
+      (request.state.empty() || request.commits || !request.statements.empty()))
+    return malformed(root.at("rollback"),
+                     "must be sent with a state, and without statements or a commit.");
+  if (request.is_concurrent && !request.state.empty())
+    return malformed(root.at("concurrent"), "must be sent with the first statements.");
+  const bool ends = request.commits || request.rolls_back;
+  const bool has_all = !request.statements.empty() || (ends && !request.state.empty());
   if (!has_all) return malformed(root, "needs the field \"statements\".");
   if (request.checks_references_at_end && !request.state.empty())
     return malformed(root.at("foreign_keys"), "must be sent with the first statements.");

@@ -31,7 +31,9 @@ struct InteractiveRequest {
   std::string state = {};
   std::vector<Statement> statements = {};
   bool checks_references_at_end = false;
+  bool is_concurrent = false;
   bool commits = false;
+  bool rolls_back = false;
   std::chrono::milliseconds timeout;
 };
 Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits& limits);

@@ -218,57 +218,20 @@ TEST_CASE("those that had no turn go first among their equals") {
   CHECK(ids == "a b new slow ");
 }
 
-// A change of the mode once replaced the batch that was gathering, and nobody got an answer.
-TEST_CASE("what is sent during a loan joins a batch only if it belongs there") {
+TEST_CASE("some can be taken out of turn, or let all others go first") {
   CommitQueue queue{CoreLimits{}};
-  Transaction open;
-  open.statements.resize(1);
-  open.statements[0].repetition = Repetition{.seed = 1};
-  queue.note(open, fail(ErrorCode::version_conflict, ""), 1'000);
-  queue.note(open, TransactionResult{}, 2'000);
-  REQUIRE(queue.lent_until(3'000));
-  const auto take = [&](std::optional<CommitQueue::GatheringBatch> begun) {
-    return queue.take_batch(ConsistencyMode::quorum, begun, 10, 3'000).size();
+  for (const char* const id : {"a1", "b1", "a2", "b2", "c"}) push(queue, transaction(id));
+  const auto named = [](char letter) {
+    return [letter](const Submission& each) { return each.transaction.id.front() == letter; };
   };
-  push(queue, transaction("not the borrower's"));
-  Submission change;
-  change.kind = EntryKind::mode;
-  push(queue, std::move(change));
-  CHECK(take(CommitQueue::GatheringBatch{.transactions = 1}) == 0);
-  CHECK(take({}) == 1);
-  Submission own = transaction("the borrower's");
-  own.transaction.statements = open.statements;
-  own.transaction.mode = ConsistencyMode::dual_write;
-  push(queue, std::move(own));
-  CHECK(take(CommitQueue::GatheringBatch{.transactions = 1}) == 0);
-  CHECK(take({}) == 1);
-}
-
-TEST_CASE("only what is due is taken as expired") {
-  CommitQueue queue{CoreLimits{}};
-  push(queue, transaction("early", {}, 10));
-  push(queue, transaction("late", {}, 99));
-  const auto expired = queue.take_expired(50);
-  REQUIRE(expired.size() == 1);
-  CHECK(expired[0].transaction.id == "early");
-  CHECK(queue.take_all().size() == 1);
-  CHECK(queue.empty());
-}
-
-TEST_CASE("a slow transaction does not overtake one of its sequence that has to run again") {
-  const SequencePlace first{.sequence = 1, .round = 1, .number = 2};
-  const SequencePlace slow{.sequence = 1, .round = 1, .number = 3, .follows = 2};
-  PendingWrites pending{CoreLimits{}};
-  REQUIRE(pending.order.admit(first));
-  REQUIRE(pending.order.admit(slow));
-  pending.order.postpone(slow);
-  std::vector<Submission> again;
-  again.push_back(transaction("first"));
-  again.back().place = first;
-  pending.requeue(std::move(again));
-  CHECK_FALSE(pending.order.admit(slow));
-  CHECK(pending.order.admit(first));
-  CHECK(pending.order.admit(slow));
+  CHECK(queue.has_any(named('c')));
+  CHECK(queue.take_first(named('c')).has_value());
+  CHECK_FALSE(queue.has_any(named('c')));
+  CHECK_FALSE(queue.take_first(named('c')).has_value());
+  queue.move_back(named('a'));
+  std::string ids;
+  for (const Submission& each : queue.take_all()) ids += each.transaction.id + " ";
+  CHECK(ids == "b1 b2 a1 a2 ");
 }
 
 }  // namespace

@@ -1,0 +1,96 @@
+#include "core/node/turns.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace quorate {
+namespace {
+
+constexpr int kMostHalvings = 3;
+// For how long an abandoned turn counts.
+constexpr std::int64_t kSilenceMemoryUs = 10'000'000;
+
+std::string user_of_step(const Transaction& step) {
+  return step.login ? step.login->user : std::string();
+}
+
+Digest progress_before(const Transaction& step) {
+  const bool goes_on = is_continuation(step);
+  Digest progress;
+  for (std::size_t i = 0, end = first_new(step); i < end; ++i) {
+    const Repetition answered = step.statements[i].repetition.value_or(Repetition{});
+    progress =
+        goes_on && i == 0 ? answered.answer.value_or(Digest{}) : progress_after(progress, answered);
+  }
+  return progress;
+}
+
+}  // namespace
+
+Turns::Turns(const CoreLimits& limits)
+    : silence_us_(std::chrono::microseconds(limits.turn_silence).count()),
+      time_us_(std::chrono::microseconds(limits.turn_time).count()) {}
+
+bool Turns::is_holder(const Transaction& step) const {
+  return holder_ && step.turn == holder_->turn && user_of_step(step) == holder_->user;
+}
+
+bool Turns::may_continue(const Transaction& step) const {
+  if (!holder_ || !is_holder(step)) return false;
+  const Digest progress = progress_before(step);
+  return progress == holder_->progress || progress == holder_->progress_at_success;
+}
+
+void Turns::note(const Transaction& step, const Result<TransactionResult>& result,
+                 std::int64_t now_us) {
+  const bool fails_replay =
+      !result && !is_continuation(step) && result.error().statement.value_or(0) < first_new(step);
+  if (!is_only_tried(step) || fails_replay) {
+    if (result && is_of_silent_user(step)) silent_user_.reset();
+    return end();
+  }
+  if (now_us - silent_since_us_ > kSilenceMemoryUs) silent_user_.reset();
+  // The time of a replay does not count.
+  if (!holder_) holder_ = {.turn = step.turn, .user = user_of_step(step), .since_us = now_us};
+  if (step.key) holder_->key = step.key->key;
+  holder_->last_step_us = now_us;
+  holder_->progress = progress_before(step);
+  if (!is_continuation(step)) holder_->progress_at_success = holder_->progress;
+  for (const Repetition& answered :
+       result ? answers_of(step, *result) : answers_of(step, result.error()))
+    holder_->progress = progress_after(holder_->progress, answered);
+  if (result) holder_->progress_at_success = holder_->progress;
+}
+
+std::int64_t Turns::held_until_us() const {
+  if (!holder_) return 0;
+  const int halvings = silent_user_ == holder_->user ? halvings_ : 0;
+  return std::min(holder_->last_step_us + (silence_us_ >> halvings), holder_->since_us + time_us_);
+}
+
+bool Turns::is_overdue(std::int64_t now_us) const {
+  return holder_ && now_us >= holder_->since_us + time_us_;
+}
+
+bool Turns::is_expired(std::int64_t now_us) const {
+  return holder_ &&
+         now_us - holder_->since_us > std::chrono::microseconds(kLongestTransaction).count();
+}
+
+bool Turns::set_aside(std::int64_t now_us) {
+  if (!holder_) return false;
+  const bool is_silent = !is_overdue(now_us) || now_us >= holder_->last_step_us + silence_us_;
+  if (is_silent) {
+    halvings_ = silent_user_ == holder_->user ? std::min(halvings_ + 1, kMostHalvings) : 1;
+    silent_user_ = holder_->user;
+    silent_since_us_ = now_us;
+  }
+  end();
+  return is_silent;
+}
+
+bool Turns::is_of_silent_user(const Transaction& step) const {
+  return step.turn != 0 && silent_user_ == user_of_step(step);
+}
+
+}  // namespace quorate

@@ -1,0 +1,20 @@
+// Runs the statements of a transaction that only reads on a node's copy, where no writer holds them
+// up.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <vector>
+
+#include "server/api/services.hpp"
+#include "server/http/http_message.hpp"
+
+namespace quorate {
+
+// All statements see the same moment, whose index the receipt has. There must be at least one.
+// Errors: those of a query, with the place of the statement; forbidden_sql, if one writes.
+boost::asio::awaitable<Result<WriteReceipt>> read_together(const Services& services,
+                                                           const HttpRequest& request,
+                                                           std::vector<Statement> statements,
+                                                           Deadline deadline);
+
+}  // namespace quorate

@@ -1,0 +1,232 @@
+"""Transactions over several requests take turns, and say truly what came of them."""
+
+import base64
+import concurrent.futures
+import time
+
+import pytest
+from conftest import assert_problem
+from hrana import connect
+from test_interactive import send
+from test_libsql import Stream, batch
+
+LONG = ("--turn-silence-ms", 60_000, "--turn-time-ms", 60_000)
+
+
+def execute(*sqls):
+    return [{"type": "execute", "stmt": {"sql": sql}} for sql in sqls]
+
+
+@pytest.fixture
+def start(make_server):
+    def make(*flags):
+        server = make_server(*map(str, flags))
+        server.must_write("CREATE TABLE purse (id INTEGER PRIMARY KEY, balance INTEGER)", "INSERT INTO purse VALUES (1, 100)",
+                          "CREATE TABLE note (id INTEGER PRIMARY KEY, text TEXT)")
+        return server
+    return make
+
+
+def balance(server):
+    return server.rows("SELECT balance FROM purse")[0][0]
+
+
+def test_clients_of_one_row_need_no_retry(start):
+    server = start(*LONG)
+
+    def by_libsql():
+        stream = Stream(server)
+        assert stream.run("BEGIN IMMEDIATE") == []
+        [[before]] = stream.run("SELECT balance FROM purse")
+        assert stream.run(f"UPDATE purse SET balance = {int(before) + 1}") == []
+        assert stream.run("INSERT INTO note (text) VALUES ('')") == []
+        assert stream.run("COMMIT") == []
+
+    def by_state():
+        read = send(server, "SELECT balance FROM purse").json()
+        written = send(server, f"UPDATE purse SET balance = {read['results'][0]['rows'][0][0] + 1}", state=read["state"]).json()
+        assert send(server, "INSERT INTO note (text) VALUES ('')", state=written["state"], commit=True).status_code == 200
+
+    def alone():
+        server.must_write("UPDATE purse SET balance = balance + 1", "INSERT INTO note (text) VALUES ('')")
+
+    with concurrent.futures.ThreadPoolExecutor(32) as pool:
+        for done in [pool.submit(each) for each in (by_libsql, by_state, alone) * 64]:
+            done.result()
+    assert balance(server) == 292 and server.rows("SELECT count(*) FROM note") == [[192]]
+
+
+def test_writers_wait_for_a_turn_and_readers_do_not(start):
+    server = start(*LONG)
+    holder, reader = Stream(server), Stream(server)
+    assert holder.run("BEGIN IMMEDIATE") == [] and holder.run("UPDATE purse SET balance = 0") == []
+    assert_problem(server.post("/v1/transactions", {"statements": [{"sql": "DELETE FROM purse"}], "timeout_ms": 200}), 503,
+                   "deadline_exceeded", outcome="not_applied")
+    assert balance(server) == 100
+    for begin, end in (("BEGIN", "ROLLBACK"), ("BEGIN", "COMMIT"), ("BEGIN TRANSACTION READONLY", "ROLLBACK")):
+        assert [reader.run(sql) for sql in (begin, "SELECT balance FROM purse", "SELECT 1", end)] == [[], [["100"]], [["1"]], []]
+    [read] = reader.send({"type": "batch", "batch": batch("SELECT balance FROM purse")})
+    assert read["response"]["result"]["step_results"][1]["rows"][0][0]["value"] == "100"
+    assert holder.run("COMMIT") == [] and balance(server) == 0
+
+
+def test_every_end_lets_others_write_at_once(start):
+    server = start(*LONG)
+    begun = execute("BEGIN IMMEDIATE", "UPDATE purse SET balance = 0")
+
+    def in_two_requests(*end):
+        stream = Stream(server)
+        stream.send(*begun)
+        stream.send(*end)
+
+    def by_state(sql, **fields):
+        send(server, *sql, state=send(server, "UPDATE purse SET balance = 0").json()["state"], **fields)
+
+    def leave_web_socket():
+        with connect(server) as ws:
+            assert ws.run("BEGIN IMMEDIATE") == [] and ws.run("UPDATE purse SET balance = 0") == []
+
+    ends = [leave_web_socket, lambda: in_two_requests(*execute("ROLLBACK")), lambda: in_two_requests({"type": "close"}),
+            lambda: Stream(server).send(*begun, *execute("ROLLBACK")), lambda: Stream(server).send(*begun, {"type": "close"}),
+            lambda: server.post("/v1/batch", {"batch": {"steps": [{"stmt": each["stmt"]} for each in begun]}}),
+            lambda: Stream(server).send({"type": "batch", "batch": batch("UPDATE purse SET balance = 0", "SELECT nothing")}),
+            lambda: by_state([], rollback=True), lambda: by_state(["SELECT nothing"], commit=True),
+            lambda: send(server, "UPDATE purse SET balance = 0", "SELECT nothing"),
+            lambda: send(server, "UPDATE purse SET balance = 0", concurrent=True),
+            lambda: Stream(server).send(*execute("BEGIN CONCURRENT", "UPDATE purse SET balance = 0"))]
+    for number, end in enumerate(ends):
+        end()
+        server.must_write("UPDATE purse SET balance = balance + 1")
+        assert balance(server) == 101 + number
+
+
+@pytest.mark.parametrize("statements", [1, 100], ids=["in the baton", "in the server"])
+def test_a_silent_holder_is_set_aside_and_run_again(start, statements):
+    server = start("--turn-silence-ms", 50)
+    stream = Stream(server)
+    assert stream.run("BEGIN IMMEDIATE") == []
+    texts = [stream.run("INSERT INTO note (text) VALUES (hex(randomblob(8))) RETURNING text")[0] for _ in range(statements)]
+    assert stream.run("INSERT INTO purse VALUES (1, 0)") == "SQLITE_CONSTRAINT"
+    server.must_write("UPDATE purse SET balance = 7")
+    assert stream.run("SELECT balance FROM purse") == [["7"]] and stream.run("COMMIT") == []
+    assert server.rows("SELECT text FROM note ORDER BY id") == texts
+
+
+def test_a_turn_stays_while_nobody_waits(start):
+    server = start("--turn-silence-ms", 1, "--turn-time-ms", 1)
+    stream = Stream(server)
+    stream.run("BEGIN IMMEDIATE")
+    for _ in range(15):  # more than it may lose
+        assert stream.run("UPDATE purse SET balance = balance + 1") == []
+        time.sleep(0.01)
+    assert stream.run("COMMIT") == [] and balance(server) == 115
+
+
+def test_a_transaction_that_keeps_losing_its_turn_fails(start):
+    server = start("--turn-silence-ms", 1)
+    stream = Stream(server)
+    stream.run("BEGIN IMMEDIATE")
+    for _ in range(10):
+        assert stream.run("UPDATE purse SET balance = balance + 1") == []
+        server.must_write("INSERT INTO note (text) VALUES ('')")
+    [refused] = stream.send(*execute("SELECT 1"))
+    assert "lost its turn 10 times" in refused["error"]["message"]
+    assert stream.run("ROLLBACK") == [] and balance(server) == 100
+
+
+def test_other_writers_go_before_the_next_abandoned_turn(start):
+    server = start("--turn-silence-ms", 4000, "--turn-time-ms", 60_000)
+    send(server, "SELECT 1")
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        openings = [pool.submit(send, server, "SELECT balance FROM purse", timeout_ms=60_000) for _ in range(3)]
+        time.sleep(1)
+        server.must_write("UPDATE purse SET balance = 7")
+        assert [opening.result().json()["results"][0]["rows"] for opening in openings] == [[[7]]] * 3
+
+
+def test_the_baton_of_a_long_transaction_stays_small(start):
+    stream = Stream(start(*LONG))
+    stream.run("BEGIN IMMEDIATE")
+    for number in range(300):
+        assert stream.run(f"INSERT INTO note (text) VALUES ('{number}')") == []
+        assert number < 20 or len(stream.baton) < 300
+        if number == 200:
+            stream.run("SAVEPOINT a")
+    assert stream.run("ROLLBACK TO a") == [] and stream.run("SELECT count(*) FROM note") == [["201"]]
+
+
+def test_a_deferred_transaction_checks_its_reads(start):
+    server = start(*LONG)
+    for then in ("UPDATE purse SET balance = 0", "SELECT 1"):
+        for other, answer in (("INSERT INTO note (text) VALUES ('')", list), ("UPDATE purse SET balance = balance + 1", str)):
+            stream = Stream(server)
+            stream.run("BEGIN")
+            assert stream.run("SELECT balance, random(), datetime('now', 'subsec') FROM purse")
+            server.must_write(other)
+            result = stream.run(then)
+            assert isinstance(result, answer) and (answer is list or result == "SQLITE_BUSY"), (then, other)
+            assert stream.run("ROLLBACK") == []
+
+
+@pytest.mark.parametrize("begin", ["BEGIN", "BEGIN IMMEDIATE", "BEGIN CONCURRENT"])
+@pytest.mark.parametrize("read", ["SELECT balance FROM purse", "SELECT 1"])
+def test_a_lost_commit_is_never_taken_for_a_conflict(start, begin, read):
+    server = start(*LONG)
+    stream = Stream(server)
+    stream.send(*execute(begin, read))
+    before = stream.baton
+    lost = execute("UPDATE purse SET balance = balance - 10", "COMMIT")
+    assert [each["type"] for each in stream.send(*lost)] == ["ok", "ok"]
+    stream.baton = before
+    update, commit = stream.send(*lost)
+    assert update["error"]["code"] == "SQLITE_ERROR" and "has committed" in update["error"]["message"]
+    assert commit["type"] == "ok"
+    stream.baton = before
+    assert "is committed" in stream.send(*execute("ROLLBACK"))[0]["error"]["message"]
+    server.must_write("INSERT INTO note (text) VALUES ('')")
+    assert balance(server) == 90
+
+
+def test_a_failure_is_checked_again(start):
+    server = start("--turn-silence-ms", 1)
+    state = send(server, "SELECT 1").json()["state"]
+    failure = send(server, "INSERT INTO note (text) VALUES ('undone')", "INSERT INTO purse VALUES (1, 0)", state=state)
+    state = assert_problem(failure, 422, "constraint_failed", statement=1)["state"]
+    server.must_write("UPDATE purse SET balance = 7")
+    assert send(server, "SELECT count(*) FROM note", state=state).json()["results"][0]["rows"] == [[0]]
+    server.must_write("DELETE FROM purse")
+    assert_problem(send(server, "INSERT INTO note (text) VALUES ('purse 1 exists')", state=state, commit=True), 409,
+                   "version_conflict")
+
+
+def test_a_random_failure_happens_again(start):
+    server = start("--turn-silence-ms", 1)
+    server.must_write("CREATE TABLE coin (side CHECK (side = 0))")
+    stream = Stream(server)
+    stream.run("BEGIN IMMEDIATE")
+    answers = [stream.run("INSERT INTO coin VALUES (random() & 1)") for _ in range(40)]
+    server.must_write("UPDATE purse SET balance = 7")
+    assert stream.run("COMMIT") == [] and server.rows("SELECT count(*) FROM coin") == [[answers.count([])]]
+
+
+def test_a_state_from_elsewhere_changes_nothing(start, server):
+    server, other = start(*LONG), server
+    state = send(server, "UPDATE purse SET balance = 0").json()["state"]
+    assert "same cluster" in assert_problem(send(other, state=state, commit=True), 400, "malformed_request")["detail"]
+    raw = base64.b64decode(state)
+    for place in range(0, len(raw), 7):
+        damaged = base64.b64encode(raw[:place] + bytes([raw[place] ^ 1]) + raw[place + 1:]).decode()
+        assert_problem(send(server, state=damaged, commit=True), 400, "malformed_request")
+    assert balance(server) == 100
+    assert send(server, state=state, commit=True).status_code == 200 and balance(server) == 0
+
+
+def test_a_rollback_is_final(start):
+    server = start()
+    state = send(server, "UPDATE purse SET balance = 0").json()["state"]
+    for _ in range(2):
+        assert send(server, state=state, rollback=True).json() == {"results": []}
+    assert "rolled" in assert_problem(send(server, state=state, commit=True), 422, "sql_error")["detail"]
+    assert_problem(send(server, "SELECT 1", state=state, rollback=True), 400, "malformed_request")
+    assert_problem(send(server, "SELECT 1", state=state, concurrent=True), 400, "malformed_request")
+    assert balance(server) == 100

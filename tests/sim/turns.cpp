@@ -1,0 +1,79 @@
+// A client whose transactions take turns: it reads the counter, writes a row, and in a last step
+// sets the counter and deletes that row. Sometimes it is slow, gives up, or just leaves.
+//
+// The checks of every run notice if a write in between is overwritten, or the row is ever seen.
+#include <utility>
+
+#include "core/data/turn_step.hpp"
+#include "tests/sim/world.hpp"
+
+namespace quorate::sim {
+
+struct World::Turn {
+  int client = 0;
+  std::uint64_t number = 0;
+  std::vector<Statement> answered = {};
+  // Last one first.
+  std::vector<std::string> to_send = {};
+  Digest progress = {};
+  std::int64_t counter = 0;
+
+  std::vector<Statement> earlier(bool replays) const {
+    return replays ? answered : std::vector{continuation(progress)};
+  }
+};
+
+void World::write_in_turn(int client) {
+  const auto turn = std::make_shared<Turn>(
+      Turn{.client = client, .number = static_cast<std::uint64_t>(++next_turn_)});
+  // Without answers to compare, every step would commit, and that alone would be noticed.
+  if (broken_ != Rule::compare_answers)
+    turn->to_send.emplace_back("INSERT INTO journal (key, stamp) VALUES (-1, random())");
+  turn->to_send.emplace_back("SELECT value FROM counter WHERE id = 1");
+  send_step(turn, true);
+}
+
+void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
+  if (!clients_run_) return;
+  if (turn->to_send.empty()) return commit_turn(turn, replays);
+  Transaction step{.id = "s" + std::to_string(++next_turn_),
+                   .statements = turn->earlier(replays),
+                   .turn = turn->number};
+  const bool gives_up = !replays && scheduler_.random.chance(50);
+  const Repetition repetition{.clock_ms = 1, .seed = static_cast<std::uint64_t>(next_turn_)};
+  step.statements.push_back({.sql = turn->to_send.back(), .repetition = repetition});
+  if (gives_up) step.statements.clear();
+  auto go_on = [this, turn, step, replays, gives_up](const Result<WriteReceipt>& receipt) {
+    const bool is_lost =
+        !replays && !receipt && receipt.error().code == ErrorCode::version_conflict;
+    if (is_lost) return later(0, [this, turn] { send_step(turn, true); });
+    if (!receipt || gives_up || scheduler_.random.chance(50)) return run_client(turn->client);
+    const StatementResult& result = receipt->result.statements.back();
+    if (turn->answered.empty()) turn->counter = std::get<std::int64_t>(result.rows.at(0).at(0));
+    Statement answered = step.statements.back();
+    answered.repetition = answers_of(step, receipt->result).back();
+    turn->progress = progress_after(turn->progress, *answered.repetition);
+    turn->answered.push_back(std::move(answered));
+    turn->to_send.pop_back();
+    const std::int64_t most_us = scheduler_.random.chance(300) ? 150'000 : 2'000;
+    later(scheduler_.random.between(0, most_us), [this, turn] { send_step(turn, false); });
+  };
+  coordinator_for_client().write(
+      std::move(step), {.deadline = deadline_at(scheduler_.now_us() + kSecond)}, std::move(go_on));
+}
+
+void World::commit_turn(const std::shared_ptr<Turn>& turn, bool replays) {
+  Write& write = new_write(false);
+  std::vector<Statement>& statements = write.transaction.statements;
+  statements.front() = {.sql = "UPDATE counter SET value = ?, version = version + 1 WHERE id = 1",
+                        .parameters = {.positional = {turn->counter + 1}, .named = {}}};
+  std::vector<Statement> before = turn->earlier(replays);
+  before.push_back({.sql = "DELETE FROM journal WHERE key = -1", .allow_no_rows = true});
+  statements.insert(statements.begin(), before.begin(), before.end());
+  write.transaction.turn = turn->number;
+  send_write(write, [this, turn, replays, &write] {
+    replays || !write.is_refused ? run_client(turn->client) : send_step(turn, true);
+  });
+}
+
+}  // namespace quorate::sim

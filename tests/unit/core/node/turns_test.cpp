@@ -1,0 +1,82 @@
+#include "core/node/turns.hpp"
+
+#include <doctest/doctest.h>
+
+namespace quorate {
+namespace {
+
+constexpr std::int64_t kTurnSecond = 1'000'000;
+
+Transaction step_of(std::uint64_t turn, const std::string& user,
+                    std::vector<Statement> earlier = {}) {
+  earlier.push_back({.sql = "SELECT 1", .repetition = Repetition{.clock_ms = 1, .seed = turn}});
+  return {.statements = std::move(earlier), .login = Login{.user = user}, .turn = turn};
+}
+
+TransactionResult results_for(const Transaction& step) {
+  return {.statements = std::vector<StatementResult>(step.statements.size())};
+}
+
+// Runs the step, and returns the progress that its sender computes.
+Digest run_step_at(Turns& turns, const Transaction& step, Digest progress, std::int64_t now_us) {
+  turns.note(step, results_for(step), now_us);
+  for (const Repetition& answered : answers_of(step, results_for(step)))
+    progress = progress_after(progress, answered);
+  return progress;
+}
+
+TEST_CASE("only the holder's next step continues a turn") {
+  Turns turns{CoreLimits{}};
+  const Digest first = run_step_at(turns, step_of(7, "ann"), {}, 0);
+  const Transaction next = step_of(7, "ann", {continuation(first)});
+  CHECK(turns.may_continue(next));
+  CHECK_FALSE(turns.may_continue(step_of(8, "ann", {continuation(first)})));
+  CHECK_FALSE(turns.may_continue(step_of(7, "bob", {continuation(first)})));
+  const Digest second = run_step_at(turns, next, first, 0);
+  CHECK_FALSE(turns.may_continue(next));
+
+  // A failure may be kept or not.
+  const Transaction fails = step_of(7, "ann", {continuation(second)});
+  const Error error{.code = ErrorCode::sql_error, .statement = 1};
+  turns.note(fails, fail(error), 0);
+  const Digest third = progress_after(second, answers_of(fails, error).front());
+  CHECK(turns.may_continue(step_of(7, "ann", {continuation(third)})));
+  CHECK(turns.may_continue(fails));
+
+  const Transaction commit{
+      .statements = {continuation(third)}, .login = Login{.user = "ann"}, .turn = 7};
+  turns.note(commit, results_for(commit), 0);
+  CHECK_FALSE(turns.is_held());
+}
+
+TEST_CASE("a turn lasts while its holder goes on, up to a limit") {
+  Turns turns{CoreLimits{}};
+  Digest progress = run_step_at(turns, step_of(7, "ann"), {}, 0);
+  CHECK(turns.held_until_us() == kTurnSecond);
+  progress = run_step_at(turns, step_of(7, "ann", {continuation(progress)}), progress, 900'000);
+  CHECK(turns.held_until_us() == 1'900'000);
+  run_step_at(turns, step_of(7, "ann", {continuation(progress)}), progress, 2'900'000);
+  CHECK(turns.held_until_us() == 3 * kTurnSecond);
+  CHECK_FALSE(turns.is_overdue(2'999'999));
+  CHECK(turns.is_overdue(3 * kTurnSecond));
+  CHECK_FALSE(turns.is_expired(599 * kTurnSecond));
+  CHECK(turns.is_expired(601 * kTurnSecond));
+  CHECK_FALSE(turns.set_aside(3 * kTurnSecond));
+}
+
+TEST_CASE("others wait less and less for a user who abandons turns") {
+  Turns turns{CoreLimits{}};
+  std::int64_t now_us = 0;
+  for (const std::int64_t wait_us : {1'000'000, 500'000, 250'000, 125'000, 125'000}) {
+    run_step_at(turns, step_of(7, "ann"), {}, now_us);
+    CHECK(turns.held_until_us() == now_us + wait_us);
+    CHECK(turns.set_aside(now_us += wait_us));
+  }
+  CHECK(turns.is_of_silent_user(step_of(9, "ann")));
+  CHECK_FALSE(turns.is_of_silent_user(step_of(9, "bob")));
+  run_step_at(turns, step_of(9, "bob"), {}, now_us);
+  CHECK(turns.held_until_us() == now_us + kTurnSecond);
+}
+
+}  // namespace
+}  // namespace quorate
