@@ -157,6 +157,7 @@ HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& 
   for (JsonValue& each : *requests) co_await run.answer(each);
   HttpResponse response{.index = call.index(), .body = "{\"baton\":"};
   if (run.is_closed()) {
+    call.stream.close();
     response.body += "null";
   } else {
     const Result<std::string> baton = call.stream.baton();

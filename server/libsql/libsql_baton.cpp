@@ -38,6 +38,7 @@ Result<std::string> LibsqlStream::baton() const {
 Result<void> LibsqlStream::resume(std::string_view baton) {
   const Result<std::string> state = from_token(services_, request_, baton);
   if (!state) return fail(state);
+  has_baton_ = true;
   Decoder in(*state);
   const auto version = in.get<std::uint8_t>();
   if (auto known = transaction_.get(in); !known && !in.failed()) return known;

@@ -27,10 +27,9 @@ class LibsqlStream {
         deadline_(deadline),
         transaction_(services, request, deadline) {}
 
-  // Without a baton() for its client the stream is closed, and an open transaction gives up its
-  // turn.
+  // A stream for which its client has no baton is closed.
   ~LibsqlStream() {
-    if (!has_baton_) end();
+    if (!has_baton_) close();
   }
   LibsqlStream(const LibsqlStream&) = delete;
   LibsqlStream& operator=(const LibsqlStream&) = delete;
@@ -52,6 +51,9 @@ class LibsqlStream {
 
   // Returns the columns of a query and no rows. Error: forbidden_sql, if it writes.
   boost::asio::awaitable<Result<LibsqlAnswer>> describe(Statement statement);
+
+  // An open transaction gives up its turn.
+  void close() { end(); }
 
   bool is_autocommit() const { return !is_in_transaction_; }
   // Of the latest commit in this request; nullopt if there was none.

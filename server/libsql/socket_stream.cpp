@@ -82,7 +82,7 @@ void SocketStream::close() {
   close_cursor();
   if (is_in_transaction_) {
     LibsqlCall last(services_, admitted_);
-    [[maybe_unused]] const Result<void> resumed = last.stream.resume(baton_);
+    if (last.stream.resume(baton_)) last.stream.close();
   }
   baton_ = std::string();
   baton_memory_.release();
