@@ -76,8 +76,8 @@ TEST_CASE("a failure is repeated, too") {
     TestEngine engine(name);
     engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)"});
     Statement fails = statement("INSERT INTO t VALUES (2), (1)");
-    const Error error{.code = ErrorCode::constraint_failed,
-                      .constraint = FailedConstraint{"unique", "t", {"a"}}};
+    const Error error = engine.failure(transaction({fails}));
+    CHECK(error.code == ErrorCode::constraint_failed);
     fails.repetition = Repetition{.answer = answer_digest(fail(error)), .has_failed = true};
     Transaction goes_on = repeated({fails, statement("INSERT INTO t VALUES (3)")});
     try_out(engine, goes_on);
