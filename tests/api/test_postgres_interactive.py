@@ -13,7 +13,11 @@ pytestmark = pytest.mark.skipif(POSTGRES is None, reason="QUORATE_TEST_POSTGRES 
 
 @pytest.fixture
 def one(two):  # noqa: F811
-    two[0].must_write("DROP TABLE IF EXISTS purse", "CREATE TABLE purse (id SERIAL PRIMARY KEY, balance INTEGER)", "INSERT INTO purse (balance) VALUES (100)")
+    two[0].must_write(
+        "DROP TABLE IF EXISTS purse",
+        "CREATE TABLE purse (id SERIAL PRIMARY KEY, balance INTEGER)",
+        "INSERT INTO purse (balance) VALUES (100)",
+    )
     return two[0]
 
 
@@ -63,7 +67,9 @@ def test_more_clients_than_sessions_lose_no_update(one):
             response = send(one, "SELECT balance FROM purse FOR UPDATE", timeout_ms=50_000)
             assert response.status_code == 200, response.text
             [[before]] = response.json()["results"][0]["rows"]
-            response = send(one, f"UPDATE purse SET balance = {before + 1}", state=response.json()["state"], commit=True)
+            response = send(
+                one, f"UPDATE purse SET balance = {before + 1}", state=response.json()["state"], commit=True
+            )
             if response.status_code == 200:
                 return
             assert_problem(response, 409, "version_conflict")
@@ -77,5 +83,7 @@ def test_more_clients_than_sessions_lose_no_update(one):
 def test_a_libsql_client_has_them_too(one):
     stream = Stream(one)
     for end, balance in (("ROLLBACK", 100), ("COMMIT", 0)):
-        answers = [stream.run(sql) for sql in ("BEGIN", "UPDATE purse SET balance = 0", "SELECT balance FROM purse", end)]
+        answers = [
+            stream.run(sql) for sql in ("BEGIN", "UPDATE purse SET balance = 0", "SELECT balance FROM purse", end)
+        ]
         assert answers == [[], [], [["0"]], []] and one.rows("SELECT balance FROM purse") == [[balance]]

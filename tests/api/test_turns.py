@@ -21,9 +21,13 @@ def execute(*sqls):
 def start(make_server):
     def make(*flags):
         server = make_server(*map(str, flags))
-        server.must_write("CREATE TABLE purse (id INTEGER PRIMARY KEY, balance INTEGER)", "INSERT INTO purse VALUES (1, 100)",
-                          "CREATE TABLE note (id INTEGER PRIMARY KEY, text TEXT)")
+        server.must_write(
+            "CREATE TABLE purse (id INTEGER PRIMARY KEY, balance INTEGER)",
+            "INSERT INTO purse VALUES (1, 100)",
+            "CREATE TABLE note (id INTEGER PRIMARY KEY, text TEXT)",
+        )
         return server
+
     return make
 
 
@@ -44,8 +48,12 @@ def test_clients_of_one_row_need_no_retry(start):
 
     def by_state():
         read = send(server, "SELECT balance FROM purse").json()
-        written = send(server, f"UPDATE purse SET balance = {read['results'][0]['rows'][0][0] + 1}", state=read["state"]).json()
-        assert send(server, "INSERT INTO note (text) VALUES ('')", state=written["state"], commit=True).status_code == 200
+        written = send(
+            server, f"UPDATE purse SET balance = {read['results'][0]['rows'][0][0] + 1}", state=read["state"]
+        ).json()
+        assert (
+            send(server, "INSERT INTO note (text) VALUES ('')", state=written["state"], commit=True).status_code == 200
+        )
 
     def alone():
         server.must_write("UPDATE purse SET balance = balance + 1", "INSERT INTO note (text) VALUES ('')")
@@ -60,11 +68,20 @@ def test_writers_wait_for_a_turn_and_readers_do_not(start):
     server = start(*LONG)
     holder, reader = Stream(server), Stream(server)
     assert holder.run("BEGIN IMMEDIATE") == [] and holder.run("UPDATE purse SET balance = 0") == []
-    assert_problem(server.post("/v1/transactions", {"statements": [{"sql": "DELETE FROM purse"}], "timeout_ms": 200}), 503,
-                   "deadline_exceeded", outcome="not_applied")
+    assert_problem(
+        server.post("/v1/transactions", {"statements": [{"sql": "DELETE FROM purse"}], "timeout_ms": 200}),
+        503,
+        "deadline_exceeded",
+        outcome="not_applied",
+    )
     assert balance(server) == 100
     for begin, end in (("BEGIN", "ROLLBACK"), ("BEGIN", "COMMIT"), ("BEGIN TRANSACTION READONLY", "ROLLBACK")):
-        assert [reader.run(sql) for sql in (begin, "SELECT balance FROM purse", "SELECT 1", end)] == [[], [["100"]], [["1"]], []]
+        assert [reader.run(sql) for sql in (begin, "SELECT balance FROM purse", "SELECT 1", end)] == [
+            [],
+            [["100"]],
+            [["1"]],
+            [],
+        ]
     [read] = reader.send({"type": "batch", "batch": batch("SELECT balance FROM purse")})
     assert read["response"]["result"]["step_results"][1]["rows"][0][0]["value"] == "100"
     assert holder.run("COMMIT") == [] and balance(server) == 0
@@ -86,14 +103,22 @@ def test_every_end_lets_others_write_at_once(start):
         with connect(server) as ws:
             assert ws.run("BEGIN IMMEDIATE") == [] and ws.run("UPDATE purse SET balance = 0") == []
 
-    ends = [leave_web_socket, lambda: in_two_requests(*execute("ROLLBACK")), lambda: in_two_requests({"type": "close"}),
-            lambda: Stream(server).send(*begun, *execute("ROLLBACK")), lambda: Stream(server).send(*begun, {"type": "close"}),
-            lambda: server.post("/v1/batch", {"batch": {"steps": [{"stmt": each["stmt"]} for each in begun]}}),
-            lambda: Stream(server).send({"type": "batch", "batch": batch("UPDATE purse SET balance = 0", "SELECT nothing")}),
-            lambda: by_state([], rollback=True), lambda: by_state(["SELECT nothing"], commit=True),
-            lambda: send(server, "UPDATE purse SET balance = 0", "SELECT nothing"),
-            lambda: send(server, "UPDATE purse SET balance = 0", concurrent=True),
-            lambda: Stream(server).send(*execute("BEGIN CONCURRENT", "UPDATE purse SET balance = 0"))]
+    ends = [
+        leave_web_socket,
+        lambda: in_two_requests(*execute("ROLLBACK")),
+        lambda: in_two_requests({"type": "close"}),
+        lambda: Stream(server).send(*begun, *execute("ROLLBACK")),
+        lambda: Stream(server).send(*begun, {"type": "close"}),
+        lambda: server.post("/v1/batch", {"batch": {"steps": [{"stmt": each["stmt"]} for each in begun]}}),
+        lambda: Stream(server).send(
+            {"type": "batch", "batch": batch("UPDATE purse SET balance = 0", "SELECT nothing")}
+        ),
+        lambda: by_state([], rollback=True),
+        lambda: by_state(["SELECT nothing"], commit=True),
+        lambda: send(server, "UPDATE purse SET balance = 0", "SELECT nothing"),
+        lambda: send(server, "UPDATE purse SET balance = 0", concurrent=True),
+        lambda: Stream(server).send(*execute("BEGIN CONCURRENT", "UPDATE purse SET balance = 0")),
+    ]
     for number, end in enumerate(ends):
         end()
         server.must_write("UPDATE purse SET balance = balance + 1")
@@ -105,7 +130,9 @@ def test_a_silent_holder_is_set_aside_and_run_again(start, statements):
     server = start("--turn-silence-ms", 50)
     stream = Stream(server)
     assert stream.run("BEGIN IMMEDIATE") == []
-    texts = [stream.run("INSERT INTO note (text) VALUES (hex(randomblob(8))) RETURNING text")[0] for _ in range(statements)]
+    texts = [
+        stream.run("INSERT INTO note (text) VALUES (hex(randomblob(8))) RETURNING text")[0] for _ in range(statements)
+    ]
     assert stream.run("INSERT INTO purse VALUES (1, 0)") == "SQLITE_CONSTRAINT"
     server.must_write("UPDATE purse SET balance = 7")
     assert stream.run("SELECT balance FROM purse") == [["7"]] and stream.run("COMMIT") == []
@@ -158,7 +185,10 @@ def test_the_baton_of_a_long_transaction_stays_small(start):
 def test_a_deferred_transaction_checks_its_reads(start):
     server = start(*LONG)
     for then in ("UPDATE purse SET balance = 0", "SELECT 1"):
-        for other, answer in (("INSERT INTO note (text) VALUES ('')", list), ("UPDATE purse SET balance = balance + 1", str)):
+        for other, answer in (
+            ("INSERT INTO note (text) VALUES ('')", list),
+            ("UPDATE purse SET balance = balance + 1", str),
+        ):
             stream = Stream(server)
             stream.run("BEGIN")
             assert stream.run("SELECT balance, random(), datetime('now', 'subsec') FROM purse")
@@ -195,8 +225,11 @@ def test_a_failure_is_checked_again(start):
     server.must_write("UPDATE purse SET balance = 7")
     assert send(server, "SELECT count(*) FROM note", state=state).json()["results"][0]["rows"] == [[0]]
     server.must_write("DELETE FROM purse")
-    assert_problem(send(server, "INSERT INTO note (text) VALUES ('purse 1 exists')", state=state, commit=True), 409,
-                   "version_conflict")
+    assert_problem(
+        send(server, "INSERT INTO note (text) VALUES ('purse 1 exists')", state=state, commit=True),
+        409,
+        "version_conflict",
+    )
 
 
 def test_a_random_failure_happens_again(start):
@@ -215,7 +248,7 @@ def test_a_state_from_elsewhere_changes_nothing(start, server):
     assert "same cluster" in assert_problem(send(other, state=state, commit=True), 400, "malformed_request")["detail"]
     raw = base64.b64decode(state)
     for place in range(0, len(raw), 7):
-        damaged = base64.b64encode(raw[:place] + bytes([raw[place] ^ 1]) + raw[place + 1:]).decode()
+        damaged = base64.b64encode(raw[:place] + bytes([raw[place] ^ 1]) + raw[place + 1 :]).decode()
         assert_problem(send(server, state=damaged, commit=True), 400, "malformed_request")
     assert balance(server) == 100
     assert send(server, state=state, commit=True).status_code == 200 and balance(server) == 0

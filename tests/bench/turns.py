@@ -1,5 +1,5 @@
-"""Measures libSQL transactions over several requests on three processes: many clients on one row, without a retry loop,
-and one long transaction."""
+"""Measures libSQL transactions over several requests on three processes: many clients on one row, without a retry
+loop, and one long transaction."""
 
 import argparse
 import concurrent.futures
