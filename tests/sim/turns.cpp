@@ -51,8 +51,10 @@ void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
     const StatementResult& result = receipt->result.statements.back();
     if (turn->answered.empty()) turn->counter = std::get<std::int64_t>(result.rows.at(0).at(0));
     Statement answered = step.statements.back();
-    answered.repetition = answers_of(step, receipt->result).back();
-    turn->progress = progress_after(turn->progress, *answered.repetition);
+    Repetition told = answered.repetition.value_or(Repetition{});
+    told.answer = answer_digest(result);
+    answered.repetition = told;
+    turn->progress = progress_after(turn->progress, told);
     turn->answered.push_back(std::move(answered));
     turn->to_send.pop_back();
     const std::int64_t most_us = scheduler_.random.chance(300) ? 150'000 : 2'000;
