@@ -181,7 +181,8 @@ boost::asio::awaitable<void> wait_for_content(const Services& services, std::uin
   }
 }
 
-// Returns the data nodes that run and have applied `index`, as the leader sees them.
+// Returns the data nodes that run and have applied `index`, as the leader sees them. One that has
+// not reported yet, as just after an election, counts as being at 0.
 boost::asio::awaitable<std::set<std::string>> nodes_at(const Services& services,
                                                        std::uint64_t index) {
   const Deadline deadline = deadline_after(kFollowTime);
@@ -193,8 +194,8 @@ boost::asio::awaitable<std::set<std::string>> nodes_at(const Services& services,
   std::set<std::string> ids;
   if (!status) co_return ids;
   for (const NodeStatus& node : status->nodes) {
-    if (node.role != "witness" && node.state == "running" && node.applied_index >= index)
-      ids.insert(node.id);
+    const bool is_up = node.state == "running" || node.state == "starting";
+    if (node.role != "witness" && is_up && node.applied_index >= index) ids.insert(node.id);
   }
   co_return ids;
 }
