@@ -92,6 +92,7 @@ add_library(quorate_engines STATIC
   sqlite/schema/dumped_virtual_table.cpp
   sqlite/schema/missing_rows.cpp
   sqlite/schema/schema.cpp
+  sqlite/schema/shadow_attachments.cpp
   sqlite/schema/table_descriptions.cpp
   sqlite/schema/table_list.cpp
   sqlite/sqlite_engine.cpp

@@ -102,3 +102,21 @@ def test_no_restored_file_reaches_pages(make_server, tmp_path):
     view = ("view", "pages", 0, "CREATE VIEW pages AS SELECT data FROM sqlite_dbpage")
     assert restore(server, tmp_path / "view.db", view).status_code == 200
     assert_missing(server.query("SELECT * FROM pages"))
+
+
+@pytest.mark.parametrize(("attach", "remove"), [
+    ("CREATE TABLE child (x REFERENCES F_DATA ON DELETE CASCADE)", "DROP TABLE child"),
+    ("CREATE UNIQUE INDEX i ON f_data (id + 1)", "DROP INDEX i"),
+    ("CREATE TRIGGER t AFTER INSERT ON f_idx BEGIN INSERT INTO log VALUES (1); END", "DROP TRIGGER t"),
+], ids=["foreign key", "index", "trigger"])
+def test_what_is_on_a_shadow_table_crashes_no_node(make_server, tmp_path, attach, remove):
+    path = tmp_path / "attached.db"
+    with contextlib.closing(sqlite3.connect(path, isolation_level=None)) as database:
+        database.executescript(f"CREATE VIRTUAL TABLE f USING fts5 (a); CREATE TABLE log (a NOT NULL); {attach}")
+    server = make_server()
+    assert server.post_raw("/v1/restore", path.read_bytes(), "application/octet-stream").ok
+    insert = "INSERT INTO f VALUES ('word')"
+    assert "can crash SQLite" in assert_problem(server.write(insert), 422, "forbidden_sql")["detail"]
+    server.must_write(remove, insert)
+    assert_problem(server.write(insert, attach, insert), 422, "forbidden_sql")
+    assert server.rows("SELECT a FROM f('word')") == [["word"]]

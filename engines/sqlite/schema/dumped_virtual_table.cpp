@@ -8,6 +8,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
+#include "engines/sqlite/schema/shadow_attachments.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 
 namespace quorate {
@@ -65,29 +66,6 @@ void insert_definition(SQLite::Database& database, const DumpedVirtualTable& tab
                 "; PRAGMA writable_schema = RESET");
 }
 
-// A module writes to its shadow tables when a savepoint begins. If such a write needs a savepoint
-// of its own, as with a trigger or a foreign key, FTS5 calls itself until the stack is full.
-Result<void> check_nothing_attached(SQLite::Database& database, const DumpedVirtualTable& table) {
-  SQLite::Statement attached(database, R"(
-SELECT type || ' ' || name
-FROM (SELECT * FROM main.sqlite_master UNION ALL SELECT * FROM temp.sqlite_master)
-WHERE type IN ('trigger', 'index') AND sql IS NOT NULL AND tbl_name = ?1 COLLATE NOCASE
-UNION ALL SELECT 'foreign key of ' || t.name
-FROM main.sqlite_master t, pragma_foreign_key_list(t.name, 'main') k
-WHERE t.rootpage > 0 AND t.type = 'table' AND ?1 COLLATE NOCASE IN (t.name, k."table"))");
-  for (const ListedTable& each : list_tables(database.getHandle())) {
-    if (each.type != "shadow" || each.owner != table.name) continue;
-    attached.reset();
-    attached.bind(1, each.name);
-    if (!attached.executeStep()) continue;
-    return fail(ErrorCode::forbidden_sql, "The " + attached.getColumn(0).getString() + " is on " +
-                                              each.name + ", which holds the content of " +
-                                              table.name +
-                                              ". That can crash SQLite. Remove it from the dump.");
-  }
-  return {};
-}
-
 // Returns what is wrong with its shadow tables, or an empty string.
 std::string fault_of(SQLite::Database& database, const DumpedVirtualTable& table) {
   const std::string name = quoted_name(table.name);
@@ -124,7 +102,11 @@ std::optional<DumpedVirtualTable> dumped_virtual_table_of(std::string_view sql) 
 Result<void> add_virtual_table(Connection& connection, const DumpedVirtualTable& table) {
   if (auto allowed = check_dumped_definition(connection, table); !allowed) return allowed;
   insert_definition(connection.database(), table);
-  if (auto free = check_nothing_attached(connection.database(), table); !free) return free;
+  for (const ListedTable& each : list_tables(connection.handle())) {
+    if (each.type != "shadow" || each.owner != table.name) continue;
+    if (auto free = check_nothing_attached(connection.database(), each.name, each.owner); !free)
+      return free;
+  }
   const std::string fault = fault_of(connection.database(), table);
   if (fault.empty()) return {};
   return fail(ErrorCode::sql_error,

@@ -11,6 +11,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/client_schema.hpp"
 #include "engines/sqlite/schema/alter_column.hpp"
+#include "engines/sqlite/schema/shadow_attachments.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 #include "engines/sqlite/statement/fixed_settings.hpp"
 #include "engines/sqlite/statement/point_read.hpp"
@@ -138,9 +139,15 @@ Result<CompiledStatement> CompiledStatement::compile(Connection& connection,
     const auto shadow = std::ranges::find_if(writes, [&](const std::string& table) {
       return is_shadow_table(connection.handle(), table);
     });
-    if (shadow == writes.end()) return statement;
-    if (!is_first)
+    if (shadow != writes.end() && is_first) continue;
+    if (shadow != writes.end())
       return fail(ErrorCode::forbidden_sql, "table " + *shadow + " may not be modified");
+    if (statement->reach_.defines) return statement;
+    for (const std::string& table : writes) {
+      if (auto safe = check_full_text_writable(connection.database(), table); !safe)
+        return fail(safe);
+    }
+    return statement;
   }
 }
 
