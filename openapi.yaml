@@ -708,6 +708,14 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - name: progress
+          in: query
+          description: |
+            With `false`, the response waits for the end and has only the last line, and every failure gets an ordinary
+            error response. Use it in a browser, which may drop the last line of a response that is cut off.
+          schema:
+            type: boolean
+            default: true
       requestBody:
         required: true
         description: One JSON array or object a line, or CSV.

@@ -103,7 +103,7 @@ std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& re
                             request_id);
   }
   if (route.body == RouteBody::sql) {
-    if (is_media_type(kSql, content_type.substr(0, content_type.find(';')))) return std::nullopt;
+    if (names_media_type(kSql, content_type)) return std::nullopt;
     return problem_response(HttpProblem::unsupported_media_type,
                             "The Content-Type must be application/sql.", request_id);
   }

@@ -1,6 +1,5 @@
 // Sends a CSV file to /v1/ingest. Only the server reads it.
-import { Problem, request, send } from "./api.js";
-import { parseJson } from "./values.js";
+import { request } from "./api.js";
 
 /**
  * @typedef {{file: File, encoding: string, options: Record<string, string>}} Upload Empty options are left out.
@@ -27,44 +26,14 @@ export function previewCsv(upload, signal) {
 }
 
 /**
- * The last line of the response has the outcome.
- * @type {(text: string) => Imported}
- */
-function readOutcome(text) {
-  let last;
-  try {
-    last = parseJson(text.trimEnd().split("\n").at(-1));
-  } catch {
-    last = {};
-  }
-  if (last.end) return last;
-  throw new Problem(last.error ?? {
-    title: "Import cut off",
-    detail: "The connection ended before the outcome arrived. A row may have been refused; `quorate sql` names it " +
-      "with .import. Some rows may be stored. You can import the file again from here: no row is stored twice.",
-  });
-}
-
-/**
  * Uploads the file, or throws a Problem. Uploads into an existing table that have the same `key` store each row once.
  * A new table needs none, because it is dropped if its import fails.
  * @type {(upload: Upload, key: string, signal: AbortSignal) => Promise<Imported>}
  */
-export async function importCsv(upload, key, signal) {
+export function importCsv(upload, key, signal) {
   const { file, options } = upload;
   const rows_per_transaction = file.size <= ONE_TRANSACTION_BYTES ? "all" : "";
   const headers = { "Content-Type": contentType(upload), ...(!options.create && { "Idempotency-Key": key }) };
   const sent = { headers, body: file, signal };
-  const response = await send("POST", ingestPath({ ...options, rows_per_transaction }), sent);
-  const reader = /** @type {ReadableStream<Uint8Array>} */ (response.body).getReader();
-  const decoder = new TextDecoder();
-  let text = "";
-  try {
-    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read())
-      text += decoder.decode(chunk.value, { stream: true });
-  } catch {
-    // A response that reports a failure is cut off after it, so what has arrived still counts.
-    signal.throwIfAborted();
-  }
-  return readOutcome(text);
+  return request("POST", ingestPath({ ...options, rows_per_transaction, progress: "false" }), sent);
 }

@@ -1,5 +1,7 @@
 #include "server/csv/column_survey.hpp"
 
+#include <algorithm>
+
 #include "core/util/ascii.hpp"
 
 namespace quorate {
@@ -21,7 +23,15 @@ void ColumnSurvey::Reading::add(std::uint64_t line, std::string_view value,
   if (!number->fits_real) beyond_real.note(line, value);
   if (number->is_doubtful) doubtful.note(line, value);
   if (number->is_grouped) grouped.note(line, value);
-  if (!number->is_integer) fraction.note(line, value);
+  if (number->is_integer) return;
+  fraction.note(line, value);
+  const std::string& plain = number->plain;
+  if (plain.contains('e')) return;
+  const std::size_t decimals = plain.size() - plain.find('.') - 1;
+  fewest_decimals = std::min(fewest_decimals, decimals);
+  if (decimals == 1 || !plain.ends_with('0') || padded) return;
+  padded.note(line, value);
+  padded_decimals = decimals;
 }
 
 void ColumnSurvey::add(std::uint64_t line, std::string_view value) {

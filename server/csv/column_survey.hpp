@@ -29,6 +29,13 @@ struct ColumnSurvey {
     Example doubtful;
     Example grouped;
     Example fraction;
+    // Ends with a needless zero, as 1.10 does.
+    Example padded;
+    std::size_t padded_decimals = 0;
+    std::size_t fewest_decimals = SIZE_MAX;
+
+    // Whether such a zero may be part of a name, since not all values are padded alike.
+    bool has_odd_padding() const { return fewest_decimals < padded_decimals; }
 
     void add(std::uint64_t line, std::string_view value, const std::optional<CsvNumber>& number);
   };

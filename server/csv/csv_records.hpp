@@ -31,6 +31,8 @@ class CsvRecords {
   // The first few of them.
   const std::vector<SkippedRow>& skipped() const { return skipped_; }
   // Appends sentences about all skipped rows.
+  bool has_repeated_header() const { return headers_.count != 0; }
+  // That about repeated headers is the last.
   void append_notes(std::vector<std::string>& notes) const;
 
  private:

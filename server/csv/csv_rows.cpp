@@ -90,6 +90,10 @@ Result<std::optional<CsvNumber>> CsvRows::read_number(std::size_t column, std::s
 std::vector<std::string> CsvRows::notes() const {
   std::vector<std::string> notes = plan_.notes;
   records_.append_notes(notes);
+  if (records_.has_repeated_header() && plan_.layout.is_new_table) {
+    notes.back() += " If line " + std::to_string(plan_.layout.header_line) + " is a row, use " +
+                    plan_.options.spelled("header_line", "0") + ".";
+  }
   for (std::size_t i = 0; i < strays_.size(); ++i) {
     if (!strays_[i]) continue;
     notes.push_back("Values for the column " + quoted_name(plan_.layout.columns[i].name) +

@@ -52,6 +52,14 @@ const Example* find_obstacle(const ColumnSurvey& survey, const ColumnSurvey::Rea
   return rest ? &rest : nullptr;
 }
 
+// For the column that is planned next.
+void note_padding(CsvPlan& plan, const std::string& subject, const Example& padded) {
+  plan.notes.push_back(
+      subject + " is REAL, so " + shown_cell(padded.text) + " on line " +
+      std::to_string(padded.line) + " loses its last zero. If it is a version or a code, use " +
+      plan.options.spelled("types", std::string(plan.rules.size(), ',') + "TEXT") + ".");
+}
+
 // Sets the type of the column if it has none, and returns its rule.
 Result<ColumnRule> plan_column(CsvPlan& plan, CsvColumn& column, const ColumnSurvey& survey,
                                std::optional<char> mark_of_file) {
@@ -76,6 +84,7 @@ Result<ColumnRule> plan_column(CsvPlan& plan, CsvColumn& column, const ColumnSur
     }
     column.type = reading.fraction ? "REAL" : "INTEGER";
     rule.kind = reading.fraction ? ColumnRule::Kind::real : ColumnRule::Kind::integer;
+    if (reading.has_odd_padding()) note_padding(plan, subject, reading.padded);
   }
   const bool has_commas = rule.decimal_mark == ',' && reading.fraction;
   if (const Example& shown = has_commas ? reading.fraction : reading.grouped) {

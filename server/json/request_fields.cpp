@@ -69,6 +69,12 @@ Result<bool> expect_boolean(const JsonPointer& place, const JsonValue& value) {
   return wrong_type(place, value, "true or false");
 }
 
+Result<bool> expect_flag(const JsonPointer& place, JsonValue& value) {
+  const auto* text = value.as<std::string>();
+  if (text != nullptr && (*text == "true" || *text == "false")) return *text == "true";
+  return malformed(place, "must be true or false.");
+}
+
 Result<std::string> expect_string(const JsonPointer& place, JsonValue& value) {
   if (auto* text = value.as<std::string>()) return std::move(*text);
   return wrong_type(place, value, "a string");

@@ -28,6 +28,8 @@ Result<JsonValue::Object*> expect_object(const JsonPointer& place, JsonValue& va
 Result<std::int64_t> expect_integer(const JsonPointer& place, const JsonValue& value,
                                     std::int64_t low, std::int64_t high);
 Result<bool> expect_boolean(const JsonPointer& place, const JsonValue& value);
+// Decodes a query parameter that is "true" or "false".
+Result<bool> expect_flag(const JsonPointer& place, JsonValue& value);
 // Moves the string out of `value`.
 Result<std::string> expect_string(const JsonPointer& place, JsonValue& value);
 

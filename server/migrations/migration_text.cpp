@@ -8,6 +8,7 @@
 #include "core/text/line_ends.hpp"
 #include "core/text/text_decoder.hpp"
 #include "core/util/digest.hpp"
+#include "core/util/hex.hpp"
 #include "engines/common/value_digest.hpp"
 #include "server/json/base64.hpp"
 #include "server/migrations/migration_files.hpp"
@@ -74,10 +75,7 @@ std::string checksum_of(MigrationChecksum kind, std::string_view bytes) {
     return text;
   }
   SHA256(data, bytes.size(), hash.data());
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  for (std::size_t i = 0; i < SHA256_DIGEST_LENGTH; ++i)
-    text += {kDigits[hash[i] >> 4], kDigits[hash[i] & 15]};
-  return text;
+  return to_hex({reinterpret_cast<const char*>(hash.data()), SHA256_DIGEST_LENGTH});
 }
 
 }  // namespace

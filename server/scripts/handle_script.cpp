@@ -35,11 +35,8 @@ Result<ScriptOptions> decode_options(const HttpRequest& request, const CoreLimit
     } else if (member.name == "timeout_ms") {
       store(expect_timeout(place, member.value, limits), options.timeout, error);
     } else if (member.name != "integers") {
-      const auto* const text = member.value.as<std::string>();
       bool& flag = member.name == "progress" ? options.reports_progress : options.is_dry_run;
-      flag = text != nullptr && *text == "true";
-      if (!flag && (text == nullptr || *text != "false"))
-        error = malformed(place, "must be true or false.").error();
+      store(expect_flag(place, member.value), flag, error);
     }
     if (error) return fail(std::move(*error));
   }

@@ -5,11 +5,6 @@
 #include "core/storage/space_reserve.hpp"
 
 namespace quorate {
-namespace {
-
-constexpr std::size_t kDigestBlockBytes = 256UL * 1024;
-
-}  // namespace
 
 Result<ScriptFile> ScriptFile::create(const std::filesystem::path& directory) {
   std::string name = directory / "quorate-script-XXXXXX";
@@ -30,16 +25,10 @@ Result<void> ScriptFile::append(std::string_view text) {
                 "The server's disk has no room for the script. Free some disk space.");
   }
   while (!text.empty()) {
-    const std::string_view piece = text.substr(0, kDigestBlockBytes - block_.size());
-    const ssize_t written = ::write(file_.descriptor(), piece.data(), piece.size());
+    const ssize_t written = ::write(file_.descriptor(), text.data(), text.size());
     if (written <= 0) return file_error("write the script to", directory_);
-    block_ += text.substr(0, static_cast<std::size_t>(written));
+    written_.add(text.data(), static_cast<std::size_t>(written));
     text.remove_prefix(static_cast<std::size_t>(written));
-    size_ += static_cast<std::size_t>(written);
-    if (block_.size() == kDigestBlockBytes) {
-      digest_ = digest();
-      block_.clear();
-    }
   }
   return {};
 }

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "core/storage/file.hpp"
-#include "core/util/digest.hpp"
+#include "core/util/running_digest.hpp"
 
 namespace quorate {
 
@@ -23,8 +23,8 @@ class ScriptFile {
   Result<void> append(std::string_view text);
   // Returns fewer bytes only at the end. Error: io_error.
   Result<std::string> read(std::uint64_t offset, std::size_t bytes) const;
-  std::uint64_t size() const { return size_; }
-  Digest digest() const { return chain(digest_, digest_of(block_)); }
+  std::uint64_t size() const { return written_.size(); }
+  Digest digest() const { return written_.digest(); }
 
  private:
   ScriptFile(File file, std::filesystem::path directory)
@@ -32,10 +32,7 @@ class ScriptFile {
 
   File file_;
   std::filesystem::path directory_;
-  std::uint64_t size_ = 0;
-  // Of the whole blocks, so that it does not depend on how the text has arrived.
-  Digest digest_;
-  std::string block_;
+  RunningDigest written_;
 };
 
 }  // namespace quorate

@@ -1,13 +1,11 @@
 #include "server/scripts/script_text.hpp"
 
-#include "core/text/encodings.hpp"
+#include "server/api/ingest/upload_text.hpp"
 
 namespace quorate {
 
 Result<ScriptText> ScriptText::open(const HttpRequest& request) {
-  Result<TextDecoder> decoder =
-      TextDecoder::create({.encoding = charset_of(request.headers.find("Content-Type")),
-                           .option = EncodingOption::charset});
+  Result<TextDecoder> decoder = decoder_for(request);
   if (!decoder) return fail(decoder);
   return ScriptText(request, std::move(*decoder));
 }

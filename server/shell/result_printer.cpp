@@ -4,6 +4,7 @@
 #include <iostream>
 #include <set>
 
+#include "core/util/hex.hpp"
 #include "core/util/quoting.hpp"
 #include "server/csv/csv_formulas.hpp"
 #include "server/json/base64.hpp"
@@ -17,6 +18,7 @@ constexpr std::size_t kShownBytes = 32;
 std::string text_of(const JsonTree& value, std::size_t most_bytes) {
   if (value.is_null()) return "NULL";
   if (value.is_string()) return value.get<std::string>();
+  if (value.contains("real")) return text_of(value["real"], most_bytes);
   if (!value.is_object() || !value.contains("base64")) return to_text(value);
   const auto bytes = decode_base64(value["base64"].get<std::string>());
   if (!bytes) return to_text(value);
@@ -158,16 +160,6 @@ std::string draw_plan(const JsonTree& rows) {
 
 std::string rows_text(std::uint64_t rows) {
   return std::to_string(rows) + (rows == 1 ? " row" : " rows");
-}
-
-std::string to_hex(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    text.append({kDigits[byte / 16], kDigits[byte % 16]});
-  }
-  return text;
 }
 
 }  // namespace quorate

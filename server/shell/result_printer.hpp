@@ -58,6 +58,5 @@ std::string draw_plan(const JsonTree& rows);
 
 // Returns "1 row" or "2 rows".
 std::string rows_text(std::uint64_t rows);
-std::string to_hex(std::string_view bytes);
 
 }  // namespace quorate

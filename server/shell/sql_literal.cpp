@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/util/hex.hpp"
 #include "core/util/quoting.hpp"
 #include "server/json/base64.hpp"
 #include "server/shell/result_printer.hpp"

@@ -47,13 +47,22 @@ def test_a_failed_import_is_repeated_without_doubling(server, console, tmp_path,
     page.wait("document.querySelector('[role=alert]')")
     [[kept]] = server.rows("SELECT count(*) FROM stock")
     assert (kept > 0) == is_anything_kept
-    # A browser may drop the last bytes of a response that is cut off.
-    if not is_anything_kept or "Import cut off" not in page.text():
-        page.wait_text(f"Line {count + 2}: CHECK", f"The first {kept:,} rows stay" if kept else "")
+    page.wait_text(f"Line {count + 2}: CHECK", f"The first {kept:,} rows stay" if kept else "")
     page.choose_file(tmp_path / "good.csv")
     page.press("Import")
     page.wait_text(f"Imported {count + 1:,} rows")
     assert server.rows("SELECT count(*), count(DISTINCT n) FROM stock") == [[count + 1, count + 1]]
+
+
+def test_a_failure_is_shown_while_much_of_the_file_is_still_to_be_sent(server, console, tmp_path):
+    server.must_write("DROP TABLE IF EXISTS stock", "CREATE TABLE stock (item TEXT, n INTEGER CHECK (n >= 0))")
+    row = "x" * 500 + ",1\n"
+    (tmp_path / "bad.csv").write_text("item,n\n" + row * 12_000 + "bad,-1\n" + row * 120_000)
+    page = console("tables/stock")
+    page.press("Import rows")
+    page.choose_file(tmp_path / "bad.csv")
+    page.press("Import")
+    page.wait_text("Line 12002: CHECK")
 
 
 def test_exports_do_not_run_as_formulas(server, console):

@@ -107,6 +107,25 @@ def test_a_new_table_gets_types_that_change_no_value(server, load):
     ]
 
 
+def test_a_zero_that_may_be_part_of_a_version_is_named(server, load):
+    said = load("price,version\n1.50,1.9\n2.25,1.10\n")[1]
+    assert '"version" is REAL, so "1.10" on line 3' in said and ",TEXT" in said and "price" not in said
+
+
+def test_a_header_that_is_repeated_may_be_a_row(server, load):
+    assert "If line 1 is a row" in load("red,small\nblue,large\nred,small\n")[1]
+
+
+def test_without_progress_a_late_failure_has_its_status(server):
+    server.must_write("CREATE TABLE t (n INTEGER CHECK (n > 0))")
+    options = {"table": "t", "rows_per_transaction": 2, "progress": "false"}
+    problem = assert_problem(upload(server, "n\n1\n2\n3\n0\n", **options), 422, "constraint_failed")
+    assert (problem["line"], problem["rows"]) == (5, 2)
+    done = upload(server, "n\n1\n2\n3\n4\n5\n", skip_rows=2, **options).json()
+    assert (done["end"], done["transactions"]) == (True, 2)
+    assert server.rows("SELECT n FROM t") == [[1], [2], [3], [4], [5]]
+
+
 @pytest.mark.parametrize("data, rows", [
     ("a;b\n12,50;1.234\n1.007,25;7\n", [[12.5, 1234], [1007.25, 7]]),
     ('a,b\n"1,234.5","1,234"\n2,"12,34,567"\n', [[1234.5, 1234], [2, 1234567]]),

@@ -72,6 +72,10 @@ def test_line_mode(server):
     assert done.stdout == "  id = 1\nname = a\n       b\n\n  id = 2\nname = NULL\n"
 
 
+def test_infinity_is_exported_as_by_the_api(server):
+    assert run(server, "--format", "csv", "SELECT 9e999 AS a, -9e999 AS b").stdout == "a,b\nInfinity,-Infinity\n"
+
+
 def test_exports_have_no_limit(server, tmp_path):
     query = NUMBERS.format(100_001, "i")
     assert run(server, "--format", "csv", query).stdout.split() == ["i", *map(str, range(1, 100_002))]

@@ -1,5 +1,4 @@
 // POST /v1/ingest
-#include "core/text/encodings.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/ingest/csv_upload.hpp"
@@ -20,6 +19,14 @@ void append_progress(std::string& out, const Ingest& ingest, std::uint64_t index
   out += ",\"index\":";
   append_json_integer(out, index);
   out += "}\n";
+}
+
+void append_ingest_end(std::string& out, const Ingest& ingest) {
+  out += "{\"end\":true,\"rows\":";
+  append_json_integer(out, ingest.rows());
+  out += ",\"transactions\":";
+  append_json_integer(out, ingest.transactions());
+  out += ingest.end_members() + "}\n";
 }
 
 // Streams progress while the rest of the upload is ingested.
@@ -48,11 +55,7 @@ class IngestBody final : public BodyStream {
       append_progress(out, *ingest_, (*done)->index);
       co_return Progress::more;
     }
-    out += "{\"end\":true,\"rows\":";
-    append_json_integer(out, ingest_->rows());
-    out += ",\"transactions\":";
-    append_json_integer(out, ingest_->transactions());
-    out += ingest_->end_members() + "}\n";
+    append_ingest_end(out, *ingest_);
     co_return Progress::end;
   }
   const Error& failure() const override { return failure_; }
@@ -72,19 +75,30 @@ IngestLimits chunk_limits(const IngestOptions& options) {
 
 Result<std::unique_ptr<UploadText>> open_text(const Services& services, const HttpRequest& request,
                                               const IngestOptions& options) {
-  Result<TextDecoder> decoder =
-      TextDecoder::create({.encoding = charset_of(request.headers.find("Content-Type")),
-                           .option = EncodingOption::charset});
+  Result<TextDecoder> decoder = decoder_for(request);
   if (!decoder) return fail(decoder);
   UploadText::Options text{.joins_line_ends = !options.is_csv, .boundary = kCsvSampleBytes};
   if (!options.rows_per_transaction) text.max_bytes = services.http_limits.body_bytes;
   return std::make_unique<UploadText>(*request.upload, std::move(*decoder), text);
 }
 
-// Responds once the first transaction is committed, with its progress or its error.
-HandlerResult begin_progress(const HttpRequest& request, std::unique_ptr<Ingest> ingest,
-                             SharedSlots::Slot turn, bool is_csv,
-                             std::optional<IntegerStyle> receipt_style) {
+// Ingests the rest, and responds with the outcome alone.
+HandlerResult finish_ingest(const HttpRequest& request, Ingest& ingest, HttpResponse response) {
+  while (true) {
+    const Result<std::optional<WriteReceipt>> done = co_await ingest.step();
+    if (!done)
+      co_return problem_response(done.error(), request.context.id, ingest.problem_members());
+    if (!*done) break;
+    response.index = (*done)->index;
+  }
+  append_ingest_end(response.body, ingest);
+  co_return response;
+}
+
+// With progress, responds once the first transaction is committed or has failed.
+HandlerResult run_ingest(const HttpRequest& request, std::unique_ptr<Ingest> ingest,
+                         SharedSlots::Slot turn, bool is_csv, bool reports_progress,
+                         std::optional<IntegerStyle> receipt_style) {
   const Result<std::optional<WriteReceipt>> first = co_await ingest->step();
   if (!first)
     co_return problem_response(first.error(), request.context.id, ingest->problem_members());
@@ -97,6 +111,7 @@ HandlerResult begin_progress(const HttpRequest& request, std::unique_ptr<Ingest>
     co_return response;
   }
   response.content_type = "application/x-ndjson";
+  if (!reports_progress) co_return co_await finish_ingest(request, *ingest, std::move(response));
   response.stream =
       std::make_unique<IngestBody>(std::move(ingest), std::move(turn), *first, request.context.id);
   co_return response;
@@ -119,10 +134,11 @@ HandlerResult ingest_csv(const Services& services, const HttpRequest& request,
   if (!options.table.empty()) options.statement.sql = insert_sql(*plan, options.table);
   std::string create =
       options.creates_table ? create_table_sql(*plan, options.table, services.dialect) : "";
+  const bool reports_progress = options.reports_progress;
   auto ingest = std::make_unique<Ingest>(services, request, std::move(options), std::move(key),
                                          std::move(reader), std::move(create));
-  co_return co_await begin_progress(request, std::move(ingest), std::move(turn), true,
-                                    std::nullopt);
+  co_return co_await run_ingest(request, std::move(ingest), std::move(turn), true, reports_progress,
+                                std::nullopt);
 }
 
 }  // namespace
@@ -153,10 +169,11 @@ HandlerResult post_ingest(const Services& services, const HttpRequest& request) 
                                                services.json_limits, row_limits);
   std::optional<IntegerStyle> receipt_style;
   if (!options->rows_per_transaction) receipt_style = *integers;
+  const bool reports_progress = options->reports_progress;
   auto ingest = std::make_unique<Ingest>(services, request, std::move(*options), std::move(*key),
                                          std::move(reader), "");
-  co_return co_await begin_progress(request, std::move(ingest), std::move(turn), false,
-                                    receipt_style);
+  co_return co_await run_ingest(request, std::move(ingest), std::move(turn), false,
+                                reports_progress, receipt_style);
 }
 
 }  // namespace quorate

@@ -19,12 +19,6 @@ Result<std::optional<std::size_t>> decode_rows(const JsonPointer& place, JsonVal
   return static_cast<std::size_t>(*rows);
 }
 
-Result<bool> decode_flag(const JsonPointer& place, JsonValue& value) {
-  const auto* text = value.as<std::string>();
-  if (text != nullptr && (*text == "true" || *text == "false")) return *text == "true";
-  return malformed(place, "must be true or false.");
-}
-
 Result<IngestOptions> with_csv_options(const HttpRequest& request, IngestOptions options) {
   for (const QueryParameter& parameter : request.query) {
     if (auto set = options.csv.set(parameter.name, parameter.value); !set) return fail(set);
@@ -50,9 +44,9 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
       is_csv ? check_query_parameters(
                    request, {"sql", "rows_per_transaction", "allow_no_rows", "mode", "timeout_ms",
                              "integers", "table", "create", "preview", "separator", "decimal",
-                             "header_line", "types", "skip_rows"})
+                             "header_line", "types", "skip_rows", "progress"})
              : check_query_parameters(request, {"sql", "rows_per_transaction", "allow_no_rows",
-                                                "mode", "timeout_ms", "integers"});
+                                                "mode", "timeout_ms", "integers", "progress"});
   if (!known) return fail(known);
   Result<JsonValue> given = query_parameters_as_json(request.query, json_limits);
   if (!given) return fail(given);
@@ -66,15 +60,17 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
     if (member.name == "rows_per_transaction")
       store(decode_rows(field, member.value, limits), options.rows_per_transaction, error);
     if (member.name == "allow_no_rows")
-      store(decode_flag(field, member.value), options.statement.allow_no_rows, error);
+      store(expect_flag(field, member.value), options.statement.allow_no_rows, error);
     if (member.name == "mode") store(expect_mode(field, member.value), options.mode, error);
     if (member.name == "timeout_ms")
       store(expect_timeout(field, member.value, limits), options.timeout, error);
+    if (member.name == "progress")
+      store(expect_flag(field, member.value), options.reports_progress, error);
     if (member.name == "table") store(expect_string(field, member.value), options.table, error);
     if (member.name == "create")
-      store(decode_flag(field, member.value), options.creates_table, error);
+      store(expect_flag(field, member.value), options.creates_table, error);
     if (member.name == "preview")
-      store(decode_flag(field, member.value), options.is_preview, error);
+      store(expect_flag(field, member.value), options.is_preview, error);
     if (error) return fail(std::move(*error));
   }
   if (is_csv) return with_csv_options(request, std::move(options));

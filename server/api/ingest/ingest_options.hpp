@@ -22,6 +22,7 @@ struct IngestOptions {
   std::chrono::milliseconds timeout;
   // nullopt puts all rows into a single transaction.
   std::optional<std::size_t> rows_per_transaction = kIngestRows;
+  bool reports_progress = true;
 
   // The rest is for CSV.
   bool is_csv = false;

@@ -2,9 +2,15 @@
 
 #include <utility>
 
+#include "core/text/encodings.hpp"
 #include "core/text/line_ends.hpp"
 
 namespace quorate {
+
+Result<TextDecoder> decoder_for(const HttpRequest& request) {
+  return TextDecoder::create({.encoding = charset_of(request.headers.find("Content-Type")),
+                              .option = EncodingOption::charset});
+}
 
 boost::asio::awaitable<Result<std::string>> UploadText::next() {
   std::string text;

@@ -7,8 +7,12 @@
 
 #include "core/text/text_decoder.hpp"
 #include "server/http/body_source.hpp"
+#include "server/http/http_message.hpp"
 
 namespace quorate {
+
+// Error: malformed_request, if the Content-Type names an unknown charset.
+Result<TextDecoder> decoder_for(const HttpRequest& request);
 
 // Runs on the connection's strand.
 class UploadText final : public BodySource {
