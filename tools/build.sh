@@ -15,7 +15,8 @@ build() {
     echo "dev: configuring build/$preset; the first build then takes some minutes"
     cmake --preset "$preset" >"$(log_file configure)" || { tail -n 40 "$(log_file configure)" >&2; die "cmake failed"; }
   fi
-  cmake --build --preset "$preset" -j "$(nproc)" --target "$@"
+  # Two ninjas in one directory would damage its records.
+  flock "build/$preset" cmake --build --preset "$preset" -j "$(nproc)" --target "$@"
 }
 
 command_build() { build release quorate; }
