@@ -110,6 +110,30 @@ Result<void> choose_tool(const std::map<std::string, JsonTree>& tables, const st
   return {};
 }
 
+// A second history for the same files would run those again that the first has applied.
+Result<void> check_not_adopted(const std::map<std::string, JsonTree>& tables,
+                               const MigrationDirectory& directory,
+                               const MigrationHistory& history) {
+  if (!history.tool || !history.applied.empty()) return {};
+  for (const auto& [name, result] : tables) {
+    const auto source = column_place(result, kAdoptedColumn);
+    if (!source || !digests_in(result)) continue;
+    for (const JsonTree& row : result["rows"]) {
+      const std::string file = row[*column_place(result, "name")];
+      if (row[*source] != history.tool->table ||
+          std::ranges::count(directory.migrations, file, &Migration::name) == 0)
+        continue;
+      return fail(
+          ErrorCode::malformed_request,
+          "The history in " + history.tool->table + " was adopted into " + name +
+              (name == history.tool->table + "_quorate" ? ". Use --table " + history.tool->table
+                                                        : std::string(". Leave out --table")) +
+              ". Nothing was applied.");
+    }
+  }
+  return {};
+}
+
 std::string sql_to_create(const std::string& table, const std::string& more_columns) {
   return "CREATE TABLE IF NOT EXISTS " + quoted_name(table) +
          " (name TEXT PRIMARY KEY, digest TEXT NOT NULL, applied_at TEXT NOT NULL DEFAULT "
@@ -125,7 +149,7 @@ Result<MigrationHistory> read_migration_history(ApiClient& server, SqlDialect di
   const std::string first = table.empty() ? kDefaultHistoryTable : to_lower(table);
   const std::string second = first + "_quorate";
   std::vector<std::string> wanted{first, second};
-  wanted.insert(wanted.end(), kToolTables.begin(), kToolTables.end());
+  for (const std::string name : kToolTables) wanted.insert(wanted.end(), {name, name + "_quorate"});
   const auto tables = read_tables(server, dialect, wanted);
   if (!tables) return fail(tables);
   const bool is_taken =
@@ -139,6 +163,8 @@ Result<MigrationHistory> read_migration_history(ApiClient& server, SqlDialect di
   }
   if (auto chosen = choose_tool(*tables, to_lower(table), directory, history); !chosen)
     return fail(chosen);
+  if (auto first_time = check_not_adopted(*tables, directory, history); !first_time)
+    return fail(first_time);
   return history;
 }
 

@@ -9,6 +9,10 @@ namespace {
 
 using Kind = Migration::Kind;
 
+std::string number_of_migration(std::string_view name) {
+  return canonical_version(leading_digits(name.substr(name.starts_with('V') ? 1 : 0)));
+}
+
 class MigrationPlanner {
  public:
   MigrationPlanner(const MigrationDirectory& directory, const MigrationHistory& history,
@@ -88,6 +92,7 @@ class MigrationPlanner {
         std::ranges::any_of(directory_.migrations, is_twin))
       return refuse_file(migration.name, tool.table + " has its number, which other files share.");
     const std::string* const checksum = tool.find(migration);
+    if (auto certain = check_late_adoption(migration, checksum); !certain) return certain;
     const bool has_changed = checksum != nullptr && !checksum->empty() &&
                              migration.kind != Kind::program &&
                              !file.matches(tool.checksum, *checksum);
@@ -104,6 +109,27 @@ class MigrationPlanner {
     return {};
   }
 
+  // A number in the tool's table does not prove that this file ran, if an earlier run adopted
+  // another file by that number, or went past it.
+  Result<void> check_late_adoption(const Migration& migration, const std::string* checksum) const {
+    if (migration.version.empty() || (checksum != nullptr && !checksum->empty())) return {};
+    for (const auto& [name, digest] : missing_) {
+      if (number_of_migration(name) != number_of_migration(migration.name)) continue;
+      return refuse_file(migration.name, "Its number was applied as " + name +
+                                             ". Take the name back. If that was another "
+                                             "application's file, use --table.");
+    }
+    const auto is_past = [&](const Migration& other) {
+      return &other > &migration && !other.version.empty() && history_.applied.contains(other.name);
+    };
+    if (checksum != nullptr || std::ranges::none_of(directory_.migrations, is_past)) return {};
+    return refuse_file(migration.name,
+                       "It was not there when the later migrations were adopted, and " +
+                           history_.tool->table +
+                           " does not say whether it ran. If it did not, give it a later number. "
+                           "If it did, leave it out with --skip.");
+  }
+
   Result<void> add_pending(const Migration& migration, const MigrationText& file) {
     if (!migration.objection.empty()) return refuse_file(migration.name, migration.objection);
     if (migration.kind == Kind::program) {
@@ -113,10 +139,8 @@ class MigrationPlanner {
     }
     if (!file.text()) return refuse_file(migration.name, file.text().error().message);
     for (const auto& [name, digest] : missing_) {
-      const auto number_of = [](std::string_view of) {
-        return canonical_version(leading_digits(of.substr(of.starts_with('V') ? 1 : 0)));
-      };
-      if (migration.kind != Kind::repeatable && number_of(name) == number_of(migration.name) &&
+      if (migration.kind != Kind::repeatable &&
+          number_of_migration(name) == number_of_migration(migration.name) &&
           file.matches(MigrationChecksum::digest, digest)) {
         return refuse_file(migration.name, "It was applied as " + name +
                                                ". Take the name back, or change it in the table " +

@@ -121,6 +121,27 @@ def test_what_the_tool_applies_later_is_adopted_too(migrator):
     assert migrator.steps() == ["3"]
 
 
+def test_a_number_is_adopted_only_once(migrator, tmp_path):
+    migrator.execute(GOOSE + "INSERT INTO goose_db_version VALUES (1, 1, 1)")
+    migrator.run({"1_users.sql": "-- +goose Up\n" + step(1)})
+    second = Migrator(migrator.node, tmp_path / "second")
+    assert "applied as 1_users.sql" in second.run({"1_bills.sql": "-- +goose Up\n" + step(2)}, status=1)
+
+
+def test_a_file_that_appears_below_the_adopted_ones_is_not_taken_for_applied(migrator):
+    migrator.execute(GOLANG_MIGRATE + "INSERT INTO schema_migrations VALUES (10, false)")
+    migrator.run({"1_a.up.sql": step(1), "10_c.up.sql": step(10)})
+    assert "give it a later number" in migrator.run({"5_merged.up.sql": step(5)}, status=1)
+
+
+@pytest.mark.parametrize("flags", [[("--table", "goose_db_version"), ()], [(), ("--table", "goose_db_version")]])
+def test_a_history_is_adopted_into_one_table(migrator, flags):
+    migrator.execute(GOOSE + "INSERT INTO goose_db_version VALUES (1, 1, 1)")
+    migrator.run({f"{n}_a.sql": "-- +goose Up\n" + step(n) for n in (1, 2)}, *flags[0])
+    assert "was adopted into" in migrator.run({}, *flags[1], status=1)
+    assert migrator.steps() == ["2"]
+
+
 def test_a_second_application_has_its_own_history(migrator, tmp_path):
     migrator.execute(GOOSE + "INSERT INTO goose_db_version VALUES (1, 1, 1)")
     migrator.run({"1_init.sql": "-- +goose Up\n" + step("first")})
