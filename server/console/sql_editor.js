@@ -1,6 +1,7 @@
 // The editor for SQL. CodeMirror is large, so only the page that needs it imports this module.
-import { acceptCompletion, autocompletion, closeBrackets, closeBracketsKeymap, closeCompletion, insertBracket }
-  from "./codemirror_autocomplete.js";
+import {
+  acceptCompletion, autocompletion, closeBrackets, closeBracketsKeymap, closeCompletion, completionKeymap, insertBracket,
+} from "./codemirror_autocomplete.js";
 import { defaultKeymap, history, historyKeymap } from "./codemirror_commands.js";
 import { bracketMatching, HighlightStyle, syntaxHighlighting } from "./codemirror_language.js";
 import { Compartment } from "./codemirror_state.js";
@@ -35,6 +36,9 @@ const COLOURS = HighlightStyle.define([
   { tag: [tags.number, tags.bool, tags.null], color: "var(--busy)" },
   { tag: tags.comment, color: "var(--quiet)", fontStyle: "italic" },
 ]);
+
+// Something is offered after nearly every word, so Enter would change the last word of a line instead of ending it.
+const COMPLETION_KEYS = completionKeymap.filter((/** @type {{key?: string}} */ { key }) => key !== "Enter");
 
 // When a browser types over highlighted text, it tries to keep the colour with a style attribute, which the content
 // security policy forbids.
@@ -73,9 +77,9 @@ export class SqlEditor {
       parent: root,
       doc: text,
       extensions: [
-        keymap.of([...keys, ...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap]),
+        keymap.of([...keys, ...COMPLETION_KEYS, ...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap]),
         this.#language.of(sqlLanguage(isPostgres, [])),
-        autocompletion({ icons: false }), bracketMatching(), closeBrackets(), history(), lineNumbers(),
+        autocompletion({ icons: false, defaultKeymap: false }), bracketMatching(), closeBrackets(), history(), lineNumbers(),
         highlightSpecialChars(), syntaxHighlighting(COLOURS), THEME, TYPING_OVER, EditorView.lineWrapping,
         EditorView.contentAttributes.of({ "aria-label": label }),
       ],

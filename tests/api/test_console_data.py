@@ -1,6 +1,7 @@
 """Working with data in the web console: cells, typed inputs, indexes, new tables, and the SQL editor."""
 
 import json
+import time
 import shutil
 
 import pytest
@@ -150,6 +151,16 @@ def test_the_editor_completes_tables_and_columns(shop):
         page.wait(f"{content} === {json.dumps(completed)}")
     page.key("Enter", CONTROL)
     page.wait_text("Ash, Upper", "2 rows")
+
+
+def test_enter_ends_a_line_although_something_is_offered(shop):
+    page = shop("sql")
+    page.type_sql("SELECT * FROM customer c")
+    page.wait(f"{EDITOR}.querySelector('[aria-selected]')")
+    time.sleep(0.2)  # CodeMirror ignores keys for offers that are younger
+    page.key("Enter")
+    page.wait(f"{EDITOR}.querySelectorAll('.cm-line').length === 2")
+    assert page.evaluate(f"{EDITOR}.querySelector('.cm-line').textContent") == "SELECT * FROM customer c"
 
 
 def test_a_delete_without_where_is_asked_about(server, shop):
