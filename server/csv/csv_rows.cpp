@@ -6,6 +6,15 @@
 #include "core/util/quoting.hpp"
 
 namespace quorate {
+namespace {
+
+// Whether SQLite keeps the field as text, although the column's type asks for something else.
+bool stays_text(std::string_view type, std::string_view field) {
+  if (equal_ignoring_case(type, "BLOB")) return true;
+  return equal_ignoring_case(type.substr(0, 4), "BOOL") && !is_short_integer(field);
+}
+
+}  // namespace
 
 CsvRows::CsvRows(CsvPlan plan)
     : plan_(std::move(plan)),
@@ -29,6 +38,8 @@ Result<const CsvRow*> CsvRows::next() {
       value = {};
     } else if (kind == ColumnRule::Kind::text) {
       value = {.kind = CsvValue::Kind::text, .text = field.text};
+      if (!strays_[i] && stays_text(plan_.layout.columns[i].type, field.text))
+        strays_[i].note(line(), field.text);
     } else if (is_short_integer(field.text)) {
       const bool is_declared = kind == ColumnRule::Kind::declared_number;
       value = {.kind = is_declared ? CsvValue::Kind::text : CsvValue::Kind::integer,
@@ -96,9 +107,13 @@ std::vector<std::string> CsvRows::notes() const {
   }
   for (std::size_t i = 0; i < strays_.size(); ++i) {
     if (!strays_[i]) continue;
-    notes.push_back("Values for the column " + quoted_name(plan_.layout.columns[i].name) +
-                    " that are no numbers stay as they are, first " + shown_cell(strays_[i].text) +
-                    " on line " + std::to_string(strays_[i].line) + ".");
+    const CsvColumn& column = plan_.layout.columns[i];
+    const std::string what = plan_.rules[i].kind == ColumnRule::Kind::text
+                                 ? " stay text on SQLite, although it is " + column.type
+                                 : " that are no numbers stay as they are";
+    notes.push_back("Values for the column " + quoted_name(column.name) + what + ", first " +
+                    shown_cell(strays_[i].text) + " on line " + std::to_string(strays_[i].line) +
+                    ".");
   }
   return notes;
 }

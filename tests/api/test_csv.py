@@ -112,6 +112,13 @@ def test_a_zero_that_may_be_part_of_a_version_is_named(server, load):
     assert '"version" is REAL, so "1.10" on line 3' in said and ",TEXT" in said and "price" not in said
 
 
+@pytest.mark.sqlite_only
+def test_text_for_booleans_and_blobs_is_named(server, load):
+    server.must_write("CREATE TABLE t (yes BOOLEAN, bytes BLOB, digit BOOLEAN)")
+    said = load("yes,bytes,digit\nTRUE,AP8=,1\n")[1]
+    assert 'BOOLEAN, first "TRUE"' in said and 'BLOB, first "AP8="' in said and "digit" not in said
+
+
 def test_a_header_that_is_repeated_may_be_a_row(server, load):
     assert "If line 1 is a row" in load("red,small\nblue,large\nred,small\n")[1]
 
