@@ -229,6 +229,7 @@ add_library(quorate_server STATIC
   rows/row_page.cpp
   rows/row_precondition.cpp
   rows/row_sql.cpp
+  rows/row_version.cpp
   rows/table_json.cpp
   rows/value_list.cpp
   scripts/dump_form.cpp

@@ -75,7 +75,8 @@ Result<ColumnValues> without_identity(ColumnValues values, const RowLayout& layo
           "is part of the row's key and differs from the path. A key cannot be changed: delete the "
           "row and create another.");
     }
-    if (!is_version || precondition.kind == RowPrecondition::Kind::absent) {
+    if (!is_version || precondition.kind == RowPrecondition::Kind::absent ||
+        is_version_data(layout.kind_of_version, value)) {
       kept.emplace_back(std::move(column), std::move(value));
     } else if (precondition.kind == RowPrecondition::Kind::version &&
                value != precondition.version) {

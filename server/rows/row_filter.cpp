@@ -58,4 +58,15 @@ Result<RowFilter> read_condition(const std::string& column, std::string_view tex
   return filter;
 }
 
+void match_booleans(RowFilter& filter) {
+  const bool is_negated = filter.comparison == "<>";
+  if (!is_negated && filter.comparison != "=" && filter.comparison != "IN") return;
+  for (const auto& [word, digit] : {std::pair{"true", "1"}, std::pair{"false", "0"}}) {
+    if (std::ranges::count(filter.values, Value(std::string(word))) == 0) continue;
+    // As text, which both engines convert to the column's type.
+    filter.values.emplace_back(std::string(digit));
+    filter.comparison = is_negated ? "NOT IN" : "IN";
+  }
+}
+
 }  // namespace quorate

@@ -21,4 +21,7 @@ struct RowFilter {
 // Reads a condition such as gte.50. Error: malformed_request.
 Result<RowFilter> read_condition(const std::string& column, std::string_view text);
 
+// For a Boolean column: true and false also match 1 and 0, as which SQLite stores them.
+void match_booleans(RowFilter& filter);
+
 }  // namespace quorate

@@ -51,8 +51,10 @@ Result<RowLayout> layout_of(const TableDescription& table) {
     layout.order.push_back(layout.selected.size());
     layout.selected.push_back(table.row_id);
   }
-  if (const ColumnDescription* version = table.version_column())
+  if (const ColumnDescription* version = table.version_column()) {
     layout.version = position_of(version->name);
+    layout.kind_of_version = version_kind(*version);
+  }
   return layout;
 }
 

@@ -10,6 +10,7 @@
 #include "core/data/table_description.hpp"
 #include "core/data/value.hpp"
 #include "core/util/error.hpp"
+#include "server/rows/row_version.hpp"
 
 namespace quorate {
 
@@ -28,6 +29,7 @@ struct RowLayout {
   std::vector<std::size_t> order;
   // Position in `columns` of the version.
   std::optional<std::size_t> version = {};
+  VersionKind kind_of_version = {};
 };
 
 // Rows of a table without a primary key are identified by their row id, which becomes the first

@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
 #include "server/json/rows_json.hpp"
 #include "server/rows/row_cursor.hpp"
@@ -34,7 +35,8 @@ std::unexpected<Error> no_column(const RowLayout& layout, const std::string& col
   return bad(message + ".");
 }
 
-Result<std::vector<RowFilter>> read_filters(const RowOptions& options, const RowLayout& layout) {
+Result<std::vector<RowFilter>> read_filters(const RowOptions& options, const RowTable& table) {
+  const RowLayout& layout = table.layout;
   std::vector<RowFilter> filters;
   for (const auto& [name, text] : options.filters) {
     std::string column = name;
@@ -51,6 +53,8 @@ Result<std::vector<RowFilter>> read_filters(const RowOptions& options, const Row
     if (!has_column(layout, column)) return no_column(layout, column);
     Result<RowFilter> filter = read_condition(column, condition);
     if (!filter) return fail(filter);
+    const ColumnDescription* const known = table.description.find_column(column);
+    if (known != nullptr && to_upper(known->type).starts_with("BOOL")) match_booleans(*filter);
     filters.push_back(std::move(*filter));
   }
   return filters;
@@ -172,7 +176,7 @@ SqlText filtered_rows(const RowPage& page) {
   for (const RowFilter& filter : page.filters) {
     text.sql += std::exchange(before, " AND ") + column_of(page.layout, filter.column) + ' ' +
                 filter.comparison;
-    const bool is_list = filter.comparison == "IN";
+    const bool is_list = filter.comparison.ends_with("IN");
     for (std::size_t i = 0; i < filter.values.size(); ++i) {
       text.sql += !is_list ? " " : i == 0 ? " (" : ", ";
       text.add_value(filter.values[i]);
@@ -206,7 +210,7 @@ SqlText rows_of(const RowPage& page) {
 
 Result<RowPage> choose_page(const RowOptions& options, const RowTable& table) {
   RowPage page{.layout = table.layout, .limit = options.limit, .counts = options.counts};
-  Result<std::vector<RowFilter>> filters = read_filters(options, table.layout);
+  Result<std::vector<RowFilter>> filters = read_filters(options, table);
   if (!filters) return fail(filters);
   page.filters = std::move(*filters);
   Result<std::vector<RowOrder>> order = read_order(split(options.order), table);

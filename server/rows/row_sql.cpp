@@ -44,7 +44,10 @@ class SqlBuilder {
                   [this](std::size_t position) { return quoted_name(layout_.columns[position]); });
   }
   const std::string& version() const { return layout_.columns[*layout_.version]; }
-  std::string next_version() const { return "coalesce(" + column(version()) + ", 0) + 1"; }
+  std::string next_version() const {
+    const std::string current = column(version());
+    return if_counter(layout_.kind_of_version, current, "coalesce(" + current + ", 0) + 1");
+  }
 
   SqlBuilder& where_key(const Row& key) {
     for (std::size_t i = 0; i < key.size(); ++i) {
@@ -78,12 +81,15 @@ class SqlBuilder {
   Row values_;
 };
 
+bool lacks_version(const RowLayout& layout, const ColumnValues& values) {
+  return layout.version && std::ranges::none_of(values, [&](const auto& value) {
+           return value.first == layout.columns[*layout.version];
+         });
+}
+
 void add_version(const RowLayout& layout, ColumnValues& values) {
-  if (!layout.version) return;
-  const std::string& version = layout.columns[*layout.version];
-  const auto name_of = [](const auto& value) -> const std::string& { return value.first; };
-  if (std::ranges::find(values, version, name_of) == values.end())
-    values.emplace_back(version, std::int64_t{1});
+  if (lacks_version(layout, values) && !layout.kind_of_version.has_own_default)
+    values.emplace_back(layout.columns[*layout.version], std::int64_t{1});
 }
 
 SqlBuilder insertion(const RowLayout& layout, ColumnValues values) {
@@ -115,9 +121,14 @@ Statement insert_or_update(const RowLayout& layout, const ColumnValues& values,
     for (const auto& [column, value] : values) {
       const bool is_version = layout.version && column == sql.version();
       const std::string name = quoted_name(column);
-      changes += (changes.empty() ? "" : ", ") + name + " = " +
-                 (is_version ? sql.next_version() : "excluded." + name);
+      changes +=
+          (changes.empty() ? "" : ", ") + name + " = " +
+          (is_version ? if_counter(layout.kind_of_version, "excluded." + name, sql.next_version())
+                      : "excluded." + name);
     }
+    if (layout.kind_of_version.has_own_default && lacks_version(layout, values))
+      changes +=
+          (changes.empty() ? "" : ", ") + quoted_name(sql.version()) + " = " + sql.next_version();
     sql.add(changes);
   }
   if (returns_rows) sql.returning();
@@ -194,6 +205,7 @@ Statement create_row(const RowLayout& layout, ColumnValues values) {
 Statement change_row(const RowLayout& layout, const Row& key, const RowCondition& condition,
                      ColumnValues values) {
   if (values.empty() && !layout.version) return keep_row(layout, key, condition);
+  const bool counts = lacks_version(layout, values);
   SqlBuilder sql(layout);
   sql.add("UPDATE ").table();
   const char* before = " SET ";
@@ -202,8 +214,7 @@ Statement change_row(const RowLayout& layout, const Row& key, const RowCondition
         .add(quoted_name(column))
         .add(" = ")
         .value(std::move(value));
-  if (layout.version)
-    sql.add(before).add(quoted_name(sql.version())).add(" = ").add(sql.next_version());
+  if (counts) sql.add(before).add(quoted_name(sql.version())).add(" = ").add(sql.next_version());
   sql.where_key(key).and_also(condition).returning();
   return std::move(sql).statement();
 }
@@ -213,14 +224,15 @@ Statement change_row(const RowLayout& layout, const Row& key, const RowCondition
 Statement replace_row(const RowLayout& layout, const Row& key, const RowCondition& condition,
                       ColumnValues values, const std::vector<std::string>& writable) {
   if (writable.empty() && !layout.version) return keep_row(layout, key, condition);
+  const bool counts = lacks_version(layout, values);
   SqlBuilder sql(layout);
   sql.add("INSERT INTO ").table().add(" (").add(sql.key_names());
-  if (layout.version) sql.add(", ").add(quoted_name(sql.version()));
+  if (counts) sql.add(", ").add(quoted_name(sql.version()));
   for (const auto& [column, value] : values) sql.add(", ").add(quoted_name(column));
   sql.add(") SELECT ").add(joined(layout.key, ", ", [&](std::size_t position) {
     return sql.column(layout.columns[position]);
   }));
-  if (layout.version) sql.add(", ").add(sql.next_version());
+  if (counts) sql.add(", ").add(sql.next_version());
   for (auto& [column, value] : values) sql.add(", ").value(std::move(value));
   sql.add(" FROM ").table().where_key(key).and_also(condition);
   sql.add(" ON CONFLICT (").add(sql.key_names()).add(") DO UPDATE SET ");

@@ -43,6 +43,8 @@ Result<Value> take_list_value(std::string_view& rest) {
 }  // namespace
 
 Result<Row> read_value_list(std::string_view list) {
+  // Nothing equals NULL, and PostgreSQL has no empty list.
+  if (list == "()") return Row{Null{}};
   if (list.starts_with('(') && list.ends_with(')')) list = list.substr(1, list.size() - 2);
   Row values;
   while (true) {

@@ -135,3 +135,19 @@ def test_a_table_that_is_all_key(make_table, columns, key):
         kept = change(key, created.json(), match=created.headers["ETag"])
         assert (kept.json(), kept.headers["ETag"]) == (created.json(), created.headers["ETag"])
     assert rows.delete(key, match=created.headers["ETag"]).status_code == 204
+
+
+@pytest.mark.sqlite_only
+@pytest.mark.parametrize(("declared", "data"), [("TEXT", "1.2.3"), ("TEXT", "1.0"), ("DATE", "2024-05-01"), ("REAL", 1.5)])
+def test_a_version_that_is_data_is_not_counted_up(server, make_table, declared, data):
+    rows = make_table(f"CREATE TABLE {{}} (id INTEGER PRIMARY KEY, t, version {declared} DEFAULT '{data}')", name="pkg")
+    assert rows.must_post({"id": 1}).json()["version"] == data
+    assert rows.patch(1, {"t": "a"}, match="*").json() == {"id": 1, "t": "a", "version": data}
+    assert rows.put(1, {"t": "b"}, match="*").json() == {"id": 1, "t": "b", "version": data}
+    assert rows.patch(1, {"version": "v2"}, match="*").json()["version"] == "v2"
+    assert rows.put(1, {"version": "v3"}, match="*").json()["version"] == "v3"
+    for row, stored in (({"id": 1, "t": "c"}, "v3"), ({"id": 1, "version": "v4"}, "v4")):
+        done = server.post(rows.path.removesuffix("rows") + "batch", {"if_exists": "update", "rows": [row]})
+        assert done.json()["rows"][0]["version"] == stored
+    rows.must_post({"id": 2, "version": 7})
+    assert float(rows.patch(2, {"t": "a"}, match="*").json()["version"]) == 8

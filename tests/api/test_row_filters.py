@@ -183,3 +183,12 @@ def test_order_by_a_column_with_a_comma_in_its_name(make_table):
     for i in (1, 2):
         rows.must_post({"id": i, "price, net": -i})
     assert ids(rows, order="price, net") == [2, 1] and ids(rows, order="price, net.desc") == [1, 2]
+
+
+def test_booleans_and_empty_lists(make_table):
+    rows = make_table("CREATE TABLE {} (id INTEGER PRIMARY KEY, active BOOLEAN, code TEXT)")
+    for row in ({"id": 1, "active": True, "code": ""}, {"id": 2, "active": False}, {"id": 3}):
+        rows.must_post(row)
+    assert ids(rows, active="eq.true") == ids(rows, active="ne.false") == [1]
+    assert ids(rows, active="in.(true,false)") == [1, 2]
+    assert (ids(rows, code="in.()"), ids(rows, code='in.("")')) == ([], [1])
