@@ -27,8 +27,9 @@ Result<void> ScriptFile::append(std::string_view text) {
   while (!text.empty()) {
     const ssize_t written = ::write(file_.descriptor(), text.data(), text.size());
     if (written <= 0) return file_error("write the script to", directory_);
-    written_.add(text.data(), static_cast<std::size_t>(written));
-    text.remove_prefix(static_cast<std::size_t>(written));
+    const std::string_view stored = text.substr(0, static_cast<std::size_t>(written));
+    written_.add(stored.data(), stored.size());
+    text.remove_prefix(stored.size());
   }
   return {};
 }

@@ -138,7 +138,9 @@ def test_a_table_that_is_all_key(make_table, columns, key):
 
 
 @pytest.mark.sqlite_only
-@pytest.mark.parametrize(("declared", "data"), [("TEXT", "1.2.3"), ("TEXT", "1.0"), ("DATE", "2024-05-01"), ("REAL", 1.5)])
+@pytest.mark.parametrize(
+    ("declared", "data"), [("TEXT", "1.2.3"), ("TEXT", "1.0"), ("DATE", "2024-05-01"), ("REAL", 1.5)]
+)
 def test_a_version_that_is_data_is_not_counted_up(server, make_table, declared, data):
     rows = make_table(f"CREATE TABLE {{}} (id INTEGER PRIMARY KEY, t, version {declared} DEFAULT '{data}')", name="pkg")
     assert rows.must_post({"id": 1}).json()["version"] == data
