@@ -15,7 +15,7 @@ const TableDescription kHostile{.name = "t\"; DROP TABLE x; --",
                                 .row_id = "rowid",
                                 .columns = {{.name = "k\"1", .key_position = 2},
                                             {.name = "k2", .key_position = 1},
-                                            {.name = "version"}}};
+                                            {.name = "version", .type = "INTEGER"}}};
 
 RowLayout layout(const TableDescription& table) {
   Result<RowLayout> result = layout_of(table);
