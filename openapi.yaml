@@ -3217,7 +3217,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: A token from POST /v1/tokens.
+      description: A token from POST /v1/tokens, or a JWT of the identity provider that --jwt-keys names.
     password:
       type: http
       scheme: basic

@@ -5,6 +5,7 @@ add_library(quorate_config STATIC
   core_settings.cpp
   loader.cpp
   log_settings.cpp
+  otel_variables.cpp
   serve_settings.cpp
   setting_checks.cpp
   setting_values.cpp

@@ -3,6 +3,7 @@
 #include <ranges>
 
 #include "config/setting_makers.hpp"
+#include "core/cluster/accounts.hpp"
 
 namespace quorate {
 namespace {
@@ -16,6 +17,65 @@ Applied apply_trusted_proxies(ServeConfig& config, std::string_view given) {
     config.http.trusted_proxies.emplace_back(address);
   }
   return {};
+}
+
+// The environment separates rules by commas, so no fragment of a rule may pass for one that matches
+// all tokens.
+Applied apply_jwt_role(ServeConfig& config, std::string_view given) {
+  const std::size_t colon = given.find(':');
+  const std::string_view condition = given.substr(colon + 1);
+  const std::size_t equals = condition.find('=');
+  JwtRole role{.user = std::string(given.substr(0, colon))};
+  if (equals != std::string_view::npos) {
+    role.claim = condition.substr(0, equals);
+    role.value = condition.substr(equals + 1);
+  }
+  const bool has_condition = condition == "*" || (!role.claim.empty() && !role.value.empty());
+  if (!is_user_name(role.user) || !has_condition)
+    return std::unexpected("must be USER:CLAIM=VALUE, or USER:* for all tokens");
+  config.jwt.roles.push_back(std::move(role));
+  return {};
+}
+
+Applied apply_jwt_format(ServeConfig& config, std::string_view given) {
+  if (given != "oidc" && given != "libsql") return std::unexpected("must be oidc or libsql");
+  config.jwt.format = given == "oidc" ? JwtFormat::oidc : JwtFormat::libsql;
+  return {};
+}
+
+void add_jwt_settings(std::vector<Setting>& settings, const std::string& group) {
+  settings.push_back(text(
+      "jwt-keys", group, "FILE|URL", [](ServeConfig& c) -> auto& { return c.jwt.keys; },
+      "Accept signed tokens (JWT) of an identity provider, with its public keys: a JSON Web Key "
+      "Set, or Ed25519 keys as libSQL takes them."));
+  settings.push_back(text(
+      "jwt-issuer", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt.issuer; },
+      "The required iss claim of these tokens."));
+  settings.push_back(text(
+      "jwt-audience", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt.audience; },
+      "The value that the aud claim of these tokens must equal or contain. For Cognito, the app "
+      "client's id; for libSQL, the namespace."));
+  Setting claim = text(
+      "jwt-user-claim", group, "NAME", [](ServeConfig& c) -> auto& { return c.jwt.user_claim; },
+      "The claim that says who has logged in. Without --jwt-role, it must name a user.");
+  claim.default_text = defaults().jwt.user_claim;
+  settings.push_back(std::move(claim));
+  settings.push_back({.name = "jwt-role",
+                      .group = group,
+                      .value_name = "USER:CLAIM=VALUE",
+                      .documentation = "Tokens whose claim is or contains the value get the rights "
+                                       "and limits of this user; with USER:*, all do. Repeat it "
+                                       "for more roles: the first that matches counts.",
+                      .default_text = {},
+                      .is_list = true,
+                      .apply = apply_jwt_role});
+  settings.push_back({.name = "jwt-format",
+                      .group = group,
+                      .value_name = "oidc|libsql",
+                      .documentation = "libsql takes the tokens of libSQL's server, which need no "
+                                       "issuer, audience, subject or expiry.",
+                      .default_text = "oidc",
+                      .apply = apply_jwt_format});
 }
 
 }  // namespace
@@ -68,21 +128,7 @@ void add_access_settings(std::vector<Setting>& settings) {
                       .is_list = true,
                       .is_live = true,
                       .apply = apply_trusted_proxies});
-  settings.push_back(text(
-      "jwt-keys", group, "FILE|URL", [](ServeConfig& c) -> auto& { return c.jwt_keys; },
-      "Accept signed tokens (JWT) of an identity provider, with its public keys in a JSON Web Key "
-      "Set."));
-  settings.push_back(text(
-      "jwt-issuer", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt_issuer; },
-      "The required iss claim of these tokens."));
-  settings.push_back(text(
-      "jwt-audience", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt_audience; },
-      "The value that the aud claim of these tokens must equal or contain."));
-  Setting claim = text(
-      "jwt-user-claim", group, "NAME", [](ServeConfig& c) -> auto& { return c.jwt_user_claim; },
-      "The claim with the name of the user, who must exist.");
-  claim.default_text = defaults().jwt_user_claim;
-  settings.push_back(std::move(claim));
+  add_jwt_settings(settings, group);
   settings.push_back(text(
       "audit-log", group, "FILE", [](ServeConfig& c) -> auto& { return c.audit_log; },
       "Where to record logins and changes of users, members and mode, and restores. By default, "

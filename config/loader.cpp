@@ -7,6 +7,7 @@
 #include <sstream>
 #include <utility>
 
+#include "config/otel_variables.hpp"
 #include "config/setting_checks.hpp"
 #include "config/setting_values.hpp"
 #include "config/toml_file.hpp"
@@ -191,7 +192,8 @@ LoadedConfig load_config(const ConfigSources& sources, ConfigErrors& errors) {
   sources.witness ? make_witness(config) : make_nodes(config);
   for (const std::string& error : find_contradictions(config, sources.witness))
     errors.push_back(with_places(error, loaded.given));
-  loaded.warnings = find_ignored(config, loaded.given);
+  loaded.warnings = apply_otel_variables(sources.environment, config.trace);
+  std::ranges::move(find_ignored(config, loaded.given), std::back_inserter(loaded.warnings));
   std::ranges::move(find_unknown(sources.environment, settings),
                     std::back_inserter(loaded.warnings));
   return loaded;

@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "config/http_options.hpp"
+#include "config/jwt_options.hpp"
+#include "config/trace_options.hpp"
 #include "core/cluster/cluster_config.hpp"
 
 namespace quorate {
@@ -16,13 +18,6 @@ struct BackupOptions {
   std::chrono::milliseconds every{10'000};
   std::chrono::milliseconds snapshot_every{24L * 3'600'000};
   std::chrono::milliseconds keep{30L * 24 * 3'600'000};
-};
-
-struct TraceOptions {
-  // URL of a collector that takes OpenTelemetry's protocol over HTTP. Empty: traces go nowhere.
-  std::string to;
-  // Of the requests that come without a traceparent, one in so many is traced.
-  std::size_t one_in = 1;
 };
 
 struct ServeConfig {
@@ -46,12 +41,7 @@ struct ServeConfig {
   bool legacy_roles = false;
   // File with a token that is always an admin's. Empty if there is none.
   std::string admin_token_file;
-  // Tokens of an identity provider: its public keys (a file or a URL), what their claims `iss` and
-  // `aud` must be, and the claim with the user's name. No keys: such tokens are not accepted.
-  std::string jwt_keys;
-  std::string jwt_issuer;
-  std::string jwt_audience;
-  std::string jwt_user_claim = "sub";
+  JwtOptions jwt;
   // Empty: the server's own log.
   std::string audit_log;
   BackupOptions backup;

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "config/otel_variables.hpp"
 #include "config/setting_values.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/util/ascii.hpp"
@@ -82,6 +83,23 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
     errors.push_back("--audit-log names " + config.audit_log + ", which belongs to a database.");
 }
 
+void check_jwt(const JwtOptions& jwt, std::vector<std::string>& errors) {
+  if (jwt.keys.empty()) return;
+  if (jwt.format == JwtFormat::oidc) {
+    if (jwt.issuer.empty() || jwt.audience.empty())
+      errors.push_back("--jwt-keys needs --jwt-issuer and --jwt-audience.");
+    return;
+  }
+  // With a rule for another claim, a token that may only read could get the right to write.
+  const auto is_by_access = [](const JwtRole& role) {
+    return role.claim == "a" && (role.value == "ro" || role.value == "rw");
+  };
+  if (jwt.roles.empty() || !std::ranges::all_of(jwt.roles, is_by_access)) {
+    errors.push_back(
+        "--jwt-format libsql needs --jwt-role USER:a=rw, USER:a=ro or both, and no other role.");
+  }
+}
+
 void check_together(const ServeConfig& config, std::vector<std::string>& errors) {
   const CoreLimits& limits = config.cluster.limits;
   const Timing& timing = config.cluster.timing;
@@ -109,9 +127,7 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
   const TlsOptions& tls = config.http.tls;
   if (tls.certificate.empty() != tls.key.empty())
     errors.push_back("--tls-cert and --tls-key need each other.");
-  const bool has_all = !config.jwt_issuer.empty() && !config.jwt_audience.empty();
-  if (!config.jwt_keys.empty() && !has_all)
-    errors.push_back("--jwt-keys needs --jwt-issuer and --jwt-audience.");
+  check_jwt(config.jwt, errors);
   if (tls.certificate.empty() && !tls.client_authorities.empty())
     errors.push_back("--tls-client-ca needs --tls-cert.");
   const int peer_files = static_cast<int>(!member.certificate.empty()) +
@@ -239,8 +255,8 @@ std::vector<std::string> find_ignored(const ServeConfig& config, const GivenSett
     }
   };
   check(!config.databases.empty(), "because --db is given", {"data-dir"});
-  check(config.jwt_keys.empty(), "without --jwt-keys",
-        {"jwt-issuer", "jwt-audience", "jwt-user-claim"});
+  check(config.jwt.keys.empty(), "without --jwt-keys",
+        {"jwt-issuer", "jwt-audience", "jwt-user-claim", "jwt-role", "jwt-format"});
   check(config.trace.to.empty(), "without --trace-to", {"trace-one-in"});
   check(config.insecure, "with --insecure: nobody has to log in",
         {"admin-token-file", "jwt-keys", "tls-client-ca"});
@@ -266,7 +282,7 @@ std::vector<std::string> find_unknown(const std::map<std::string, std::string>& 
   for (const Setting& setting : serve_settings()) known.insert(environment_name(setting.name));
   std::vector<std::string> unknown;
   for (const auto& [name, value] : environment) {
-    if (known.contains(name) || is_from_kubernetes(name)) continue;
+    if (known.contains(name) || name.starts_with(kOtelPrefix) || is_from_kubernetes(name)) continue;
     std::string setting = name.substr(environment_name("").size());
     std::ranges::transform(setting, setting.begin(),
                            [](char c) { return c == '_' ? '-' : lower_char(c); });

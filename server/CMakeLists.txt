@@ -38,10 +38,15 @@ add_library(quorate_server STATIC
   access/authenticator.cpp
   access/first_admin.cpp
   access/identity.cpp
+  access/jwt_claims.cpp
   access/jwt_verifier.cpp
+  access/key_set.cpp
+  access/key_source.cpp
   access/login_throttle.cpp
   access/password_checker.cpp
+  access/public_key.cpp
   access/secrets.cpp
+  access/signed_token.cpp
   access/user_quota.cpp
   api/admin/cluster_json.cpp
   api/admin/handle_accounts.cpp
@@ -158,6 +163,7 @@ add_library(quorate_server STATIC
   http/session.cpp
   http/session_output.cpp
   http/session_web_socket.cpp
+  http/url_text.cpp
   json/base64.cpp
   json/json_pointer.cpp
   json/json_fault.cpp
@@ -265,6 +271,8 @@ add_library(quorate_server STATIC
   shell/terminal.cpp
   shell/text_table.cpp
   telemetry/logging.cpp
+  telemetry/otlp_client.cpp
+  telemetry/otlp_json.cpp
   telemetry/trace_exporter.cpp
   tls/certificates.cpp
   tls/received_bytes.cpp
@@ -278,7 +286,7 @@ target_compile_definitions(quorate_server PUBLIC BOOST_ASIO_DISABLE_AWAITABLE_FR
 target_link_libraries(quorate_server
   PUBLIC quorate_core quorate_engines quorate_config Boost::url nlohmann_json::nlohmann_json spdlog::spdlog
          CLI11::CLI11 OpenSSL::SSL
-  PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::RHONABWY PkgConfig::LIBEDIT CURL::libcurl
+  PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::CJOSE ZLIB::ZLIB PkgConfig::LIBEDIT CURL::libcurl
 )
 compile_by_directory(quorate_legacy)
 compile_by_directory(quorate_server

@@ -32,6 +32,7 @@ void AuditLog::record(const AuditEvent& event) const {
                 {"user", event.user},
                 {"address", event.address},
                 {"request_id", event.request_id}};
+  if (!event.rights_of.empty()) json["rights_of"] = event.rights_of;
   if (event.status != 0) json["status"] = event.status;
   if (event.times > 1) json["times"] = event.times;
   if (JsonTree answer = JsonTree::parse(event.answer, nullptr, false); answer.is_object()) {

@@ -20,6 +20,8 @@ struct AuditEvent {
   unsigned times = 0;
   // What was answered, as JSON. Never shown: the secret of a new token.
   std::string_view answer = {};
+  // The user whose rights a token of an identity provider gets, if that is not `user`.
+  std::string_view rights_of = {};
 };
 
 class AuditLog {

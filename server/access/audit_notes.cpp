@@ -36,13 +36,16 @@ void Authenticator::note_change(const HttpRequest& request, const HttpResponse& 
 }
 
 void Authenticator::note_login(const HttpRequest& request, std::string_view user,
-                               std::string_view credential) {
+                               std::string_view credential, std::string_view role) {
   std::string what = "login";
-  for (const std::string_view part : {user, credential, std::string_view(request.client)})
+  for (const std::string_view part : {user, credential, role, std::string_view(request.client)})
     what.append(1, '\n').append(part);
   if (events_.note(what, kLoginTime) != 1) return;
-  audit_.record(
-      {.what = "login", .user = user, .address = request.client, .request_id = request.context.id});
+  audit_.record({.what = "login",
+                 .user = user,
+                 .address = request.client,
+                 .request_id = request.context.id,
+                 .rights_of = role});
 }
 
 // Somebody who guesses must not fill the disk, but it must show how often they have tried.

@@ -191,9 +191,20 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
   return std::nullopt;
 }
 
+// A provider may sign with a key as soon as it has published it.
+asio::awaitable<void> Authenticator::wait_for_key(const HttpRequest& request) {
+  const auto token = after_scheme(request.headers.find("Authorization"), "Bearer");
+  if (!token || !options_.jwt->lacks_key_of(*token)) co_return;
+  // Anybody can make up a key, so most connections stay free for others.
+  const std::size_t most = std::max<std::size_t>(options_.concurrent_logins / 2, 1);
+  const SharedSlots::Slot slot = key_waits_.take(client_key(request), most);
+  if (slot) co_await options_.jwt->renew_keys();
+}
+
 asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest& request,
                                                               Permission needed) {
   if (std::optional<Found> found = identify_at_once(request, needed)) co_return std::move(*found);
+  if (options_.jwt) co_await wait_for_key(request);
   KnownAccounts known = certain_accounts();
   if (!known) known = co_await accounts();
   // Its own copy is no newer than what it knows about users.
@@ -258,13 +269,24 @@ Authenticator::FirstLook Authenticator::log_in(const KnownAccounts& accounts, Lo
                                                std::string_view credential,
                                                const HttpRequest& request,
                                                std::chrono::milliseconds recent) {
+  const std::string name = login.user;
+  return log_in_as(name, accounts, std::move(login), credential, request, recent);
+}
+
+// The client goes by `name`, and has the rights and limits of the login's user. Other nodes see
+// only the login, and check it again like any other.
+Authenticator::FirstLook Authenticator::log_in_as(const std::string& name,
+                                                  const KnownAccounts& accounts, Login login,
+                                                  std::string_view credential,
+                                                  const HttpRequest& request,
+                                                  std::chrono::milliseconds recent) {
   const User* found = accounts->users().find(login.user);
   if (found == nullptr)
     return Refusal{.user = login.user, .detail = "There is no user " + login.user + "."};
   const User& user = *found;
-  note_login(request, user.name, credential);
+  note_login(request, name, credential, name == user.name ? "" : user.name);
   login.accounts_version = accounts->version();
-  Identity identity{.user = user.name,
+  Identity identity{.user = name,
                     .role = user.role,
                     .rights = user.rights(),
                     .limits = user.limits,
@@ -283,9 +305,14 @@ Authenticator::FirstLook Authenticator::check_token(const KnownAccounts& account
                                                     const HttpRequest& request) {
   // Two dots set the parts of a JWT apart, and Quorate's own tokens have none.
   if (options_.jwt && text.contains('.')) {
-    const Result<std::string> name = options_.jwt->check(std::string(text));
-    if (!name) return Refusal{.user = "", .detail = name.error().message};
-    return log_in(accounts, {.user = *name}, "jwt", request);
+    const Result<JwtLogin> login = options_.jwt->check(text);
+    if (!login) return Refusal{.user = "", .detail = login.error().message};
+    if (!is_user_name(login->user)) {
+      return Refusal{.user = "",
+                     .detail = "No user can have the name " + login->user +
+                               ". Give such tokens a role with --jwt-role."};
+    }
+    return log_in_as(login->name, accounts, {.user = login->user}, "jwt", request, kRecentTime);
   }
   const std::string kWrong = "The token is wrong, or has expired or been revoked.";
   const std::optional<TokenText> given = parse_token(text);

@@ -84,6 +84,10 @@ class Authenticator {
   FirstLook identify_among(const KnownAccounts& accounts, const HttpRequest& request);
   FirstLook log_in(const KnownAccounts& accounts, Login login, std::string_view credential,
                    const HttpRequest& request, std::chrono::milliseconds recent = kRecentTime);
+  FirstLook log_in_as(const std::string& name, const KnownAccounts& accounts, Login login,
+                      std::string_view credential, const HttpRequest& request,
+                      std::chrono::milliseconds recent);
+  boost::asio::awaitable<void> wait_for_key(const HttpRequest& request);
   FirstLook check_token(const KnownAccounts& accounts, std::string_view text,
                         const HttpRequest& request);
   FirstLook check_basic(const KnownAccounts& accounts, std::string_view encoded,
@@ -92,7 +96,8 @@ class Authenticator {
                                                PasswordLogin given);
   bool needs_no_users() const { return options_.is_local && options_.admin_token.empty(); }
   Found refuse(const HttpRequest& request, const Refusal& why);
-  void note_login(const HttpRequest& request, std::string_view user, std::string_view credential);
+  void note_login(const HttpRequest& request, std::string_view user, std::string_view credential,
+                  std::string_view role = {});
   void note_failure(const HttpRequest& request, std::string_view user);
 
   Database& database_;
@@ -102,6 +107,8 @@ class Authenticator {
   LoginThrottle throttle_;
   // Passwords that are being checked. A delayed one keeps its connection.
   SharedSlots logins_;
+  // Requests that wait for the identity provider's keys.
+  SharedSlots key_waits_;
   const TimePoint started_ = std::chrono::steady_clock::now();
   // This process has heard from a leader who the users are.
   std::atomic<bool> is_settled_ = false;

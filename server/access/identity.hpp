@@ -8,7 +8,7 @@
 namespace quorate {
 
 struct Identity {
-  // Empty if nobody needs to log in.
+  // Empty if nobody needs to log in. For a token with a role, it is not the user of `login`.
   std::string user;
   UserRole role = UserRole::admin;
   // nullopt: everything.

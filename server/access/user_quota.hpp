@@ -21,6 +21,9 @@ class UserQuota {
   Result<Slot> begin(const std::string& user, const UserLimits& limits,
                      std::chrono::steady_clock::time_point now);
 
+  // How many users it keeps count of.
+  std::size_t size();
+
  private:
   struct Usage {
     std::mutex mutex;
@@ -32,11 +35,14 @@ class UserQuota {
     std::chrono::steady_clock::time_point refilled = {};
   };
 
-  std::shared_ptr<Usage> usage_of(const std::string& user);
+  std::shared_ptr<Usage> usage_of(const std::string& user,
+                                  std::chrono::steady_clock::time_point now);
 
   std::mutex mutex_;
-  // Guarded by mutex_. There are at most as many as users have existed.
+  // Guarded by mutex_. An identity provider may have any number of users, so idle ones are
+  // forgotten whenever there are `sweep_at_`.
   std::map<std::string, std::shared_ptr<Usage>> usage_;
+  std::size_t sweep_at_ = 0;
 };
 
 }  // namespace quorate

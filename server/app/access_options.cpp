@@ -22,11 +22,8 @@ Result<void> check_audit_log(const ServeConfig& config) {
 }
 
 Result<std::unique_ptr<JwtVerifier>> open_jwt_keys(const ServeConfig& config) {
-  if (config.jwt_keys.empty()) return nullptr;
-  return JwtVerifier::open({.keys = config.jwt_keys,
-                            .issuer = config.jwt_issuer,
-                            .audience = config.jwt_audience,
-                            .user_claim = config.jwt_user_claim});
+  if (config.jwt.keys.empty()) return nullptr;
+  return JwtVerifier::open(config.jwt);
 }
 
 Result<std::string> read_admin_token(const ServeConfig& config) {

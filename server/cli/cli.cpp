@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "config/loader.hpp"
+#include "config/otel_variables.hpp"
 #include "config/setting.hpp"
 #include "core/util/version.hpp"
 #include "engines/registry.hpp"
@@ -53,7 +54,8 @@ std::map<std::string, std::string> own_environment() {
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     const std::size_t equals = text.find('=');
-    if (text.starts_with("QUORATE_") && equals != std::string_view::npos)
+    const bool is_setting = text.starts_with("QUORATE_") || text.starts_with(kOtelPrefix);
+    if (is_setting && equals != std::string_view::npos)
       variables.emplace(text.substr(0, equals), text.substr(equals + 1));
   }
   return variables;

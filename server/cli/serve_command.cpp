@@ -219,9 +219,9 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   std::optional<TraceExporter> traces;
   if (!config.trace.to.empty()) {
     const NodeId& node = config.cluster.member.id;
-    traces.emplace(
-        config.trace.to,
-        node.empty() ? config.http.address + ":" + std::to_string(config.http.port) : node);
+    traces.emplace(config.trace, node.empty()
+                                     ? config.http.address + ":" + std::to_string(config.http.port)
+                                     : node);
   }
   Result<AccessOptions> access = access_options(config);
   if (!access) return report(access.error());

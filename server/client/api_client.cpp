@@ -167,7 +167,7 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
     request.lines->restart();
     sent.headers.emplace_back("Accept: application/x-ndjson");
     sent.take_body = [&request](std::string_view bytes) { return request.lines->add(bytes); };
-    sent.silence = std::exchange(sent.time, {});
+    sent.silence = std::chrono::ceil<std::chrono::seconds>(std::exchange(sent.time, {}));
   }
   const Result<FetchedResponse> response = fetch(sent);
   if (!response) {

@@ -2,6 +2,7 @@
 
 #include <curl/curl.h>
 
+#include <algorithm>
 #include <array>
 #include <memory>
 
@@ -97,6 +98,8 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
     // Else those that the system trusts would count as well.
     set(CURLOPT_CAPATH, nullptr);
   }
+  if (!request.client_certificate.empty()) set(CURLOPT_SSLCERT, request.client_certificate.c_str());
+  if (!request.client_key.empty()) set(CURLOPT_SSLKEY, request.client_key.c_str());
   if (request.trusts_any_certificate) {
     set(CURLOPT_SSL_VERIFYPEER, 0L);
     set(CURLOPT_SSL_VERIFYHOST, 0L);
@@ -111,7 +114,7 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
     set(CURLOPT_XFERINFOFUNCTION, check_cancelled);
     set(CURLOPT_XFERINFODATA, request.is_cancelled);
   }
-  set(CURLOPT_TIMEOUT, static_cast<long>(request.time.count()));
+  set(CURLOPT_TIMEOUT_MS, static_cast<long>(request.time.count()));
   if (const auto silence = static_cast<long>(request.silence.count()); silence != 0) {
     set(CURLOPT_CONNECTTIMEOUT, silence);
     set(CURLOPT_LOW_SPEED_LIMIT, 1L);
@@ -130,6 +133,9 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
   }
   FetchedResponse response{.body = std::move(received.text)};
   curl_easy_getinfo(transfer.get(), CURLINFO_RESPONSE_CODE, &response.status);
+  curl_off_t retry_after_s = 0;
+  curl_easy_getinfo(transfer.get(), CURLINFO_RETRY_AFTER, &retry_after_s);
+  response.retry_after = std::chrono::seconds(std::max<curl_off_t>(retry_after_s, 0));
   return response;
 }
 

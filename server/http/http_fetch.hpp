@@ -34,7 +34,7 @@ struct FetchRequest {
   bool trusts_any_certificate = false;
   // Whether to go through the proxy that https_proxy and its like name.
   bool uses_proxy = false;
-  std::chrono::seconds time{60};
+  std::chrono::milliseconds time{60'000};
   // If not 0, the request also fails once nothing has been sent or received for so long.
   std::chrono::seconds silence{0};
   std::size_t max_bytes = 64UL * 1024 * 1024;
@@ -51,11 +51,16 @@ struct FetchRequest {
   // If given, it replaces `body`. It returns the next piece, which must stay valid until the next
   // call; "" at the end; and nullopt to break the request off.
   std::function<std::optional<std::string_view>()> give_body = {};
+  // PEM files, for a server that asks who the client is. The key may be in the certificate's file.
+  std::string client_certificate = {};
+  std::string client_key = {};
 };
 
 struct FetchedResponse {
   long status = 0;
   std::string body;
+  // From the header Retry-After; 0 without one.
+  std::chrono::seconds retry_after{0};
 };
 
 // Follows no redirects. Errors: node_unavailable if nobody listens there, identity_mismatch if the

@@ -2,71 +2,57 @@
 
 #include <spdlog/spdlog.h>
 
-#include <chrono>
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
+#include "core/util/random_number.hpp"
 #include "core/util/version.hpp"
-#include "server/http/http_fetch.hpp"
-#include "server/json/json_tree.hpp"
+#include "server/http/url_text.hpp"
+#include "server/telemetry/otlp_client.hpp"
+#include "server/telemetry/otlp_json.hpp"
 
 namespace quorate {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+using std::chrono::milliseconds;
 
-// They make a request of about 8 MB.
 constexpr std::size_t kMostWaiting = 20'000;
-constexpr std::chrono::seconds kPause{1};
-constexpr std::chrono::seconds kTimeToSend{3};
-constexpr std::chrono::seconds kTimeToEnd{1};
-constexpr std::string_view kPath = "/v1/traces";
+// They make a request of less than 1 MB.
+constexpr std::size_t kBatchSpans = 2'000;
+constexpr milliseconds kPause{1'000};
+constexpr milliseconds kFirstBackoff{250};
+constexpr milliseconds kLongestBackoff{30'000};
+// For one batch.
+constexpr std::chrono::seconds kTimeToRetry{300};
+constexpr milliseconds kTimeToEnd{1'000};
+// The same problem is not logged again for this long, unless it is frequent.
+constexpr std::chrono::minutes kProblemTime{10};
 
-// SpanKind and StatusCode of OpenTelemetry.
-constexpr int kInternal = 1;
-constexpr int kServer = 2;
-constexpr int kError = 2;
-
-JsonTree attribute(const std::string& name, const SpanValue& value) {
-  if (const auto* const number = std::get_if<std::int64_t>(&value))
-    return {{"key", name}, {"value", {{"intValue", std::to_string(*number)}}}};
-  return {{"key", name}, {"value", {{"stringValue", std::get<std::string>(value)}}}};
+TraceOptions with_own_resource(TraceOptions options, const std::string& instance) {
+  options.resource.emplace("service.name", "quorate");
+  options.resource.emplace("service.version", kVersion);
+  options.resource.emplace("service.instance.id", instance);
+  return options;
 }
 
-// `offset_us` is what to add to the steady clock for Unix time.
-JsonTree to_json(Span span, std::int64_t offset_us) {
-  const auto time = [offset_us](std::int64_t at_us) {
-    return std::to_string((at_us + offset_us) * 1'000);
-  };
-  JsonTree json{{"traceId", std::move(span.trace_id)},
-                {"spanId", std::move(span.id)},
-                {"name", std::move(span.name)},
-                {"kind", span.is_request ? kServer : kInternal},
-                {"startTimeUnixNano", time(span.begin_us)},
-                {"endTimeUnixNano", time(span.end_us)}};
-  if (!span.parent_id.empty()) json["parentSpanId"] = std::move(span.parent_id);
-  if (span.has_failed) json["status"] = {{"code", kError}};
-  for (const auto& [name, value] : span.attributes)
-    json["attributes"].push_back(attribute(name, value));
-  return json;
-}
-
-std::string url_of(std::string collector) {
-  while (collector.ends_with('/')) collector.pop_back();
-  return collector.ends_with(kPath) ? collector : collector + std::string(kPath);
+// Returns from a half to all of the time, so that processes do not retry in step.
+milliseconds with_jitter(milliseconds time) {
+  const auto half = static_cast<std::uint64_t>(time.count() / 2);
+  return milliseconds(half + random_number() % (half + 1));
 }
 
 }  // namespace
 
-TraceExporter::TraceExporter(std::string collector, std::string instance)
-    : url_(url_of(std::move(collector))),
-      instance_(std::move(instance)),
+TraceExporter::TraceExporter(TraceOptions options, const std::string& instance)
+    : options_(with_own_resource(std::move(options), instance)),
       thread_([this](const std::stop_token& stop) { run(stop); }) {
   spans().send_to([this](Span span) { add(std::move(span)); });
 }
 
 TraceExporter::~TraceExporter() {
   spans().send_to({});
-  is_stopping_ = true;
 }
 
 void TraceExporter::add(Span span) {
@@ -75,53 +61,76 @@ void TraceExporter::add(Span span) {
     waiting_.push_back(std::move(span));
   else
     ++dropped_;
+  if (waiting_.size() == kBatchSpans) wake_.notify_one();
 }
 
 void TraceExporter::run(const std::stop_token& stop) {
-  for (bool is_last = false; !is_last;) {
-    std::vector<Span> ready;
+  const std::stop_callback cancel(stop, [this] { is_stopping_ = true; });
+  while (true) {
     {
       std::unique_lock lock(mutex_);
-      wake_.wait_for(lock, stop, kPause, [] { return false; });
-      is_last = stop.stop_requested();
-      ready = std::exchange(waiting_, {});
-      if (const std::size_t dropped = std::exchange(dropped_, 0); dropped != 0)
-        spdlog::warn("{} spans were not sent: the collector is too slow", dropped);
+      wake_.wait_for(lock, stop, kPause, [this] { return waiting_.size() >= kBatchSpans; });
     }
-    if (!ready.empty()) send(std::move(ready), is_last);
+    std::string batch = take_batch();
+    if (stop.stop_requested() || (!batch.empty() && !deliver(batch, stop)))
+      return flush(std::move(batch));
   }
 }
 
-void TraceExporter::send(std::vector<Span> spans, bool is_last) {
-  const auto unix_time = std::chrono::system_clock::now().time_since_epoch();
-  const auto offset = unix_time - Clock::now().time_since_epoch();
-  const std::int64_t offset_us =
-      std::chrono::duration_cast<std::chrono::microseconds>(offset).count();
-  JsonTree list = JsonTree::array();
-  for (Span& span : spans) list.push_back(to_json(std::move(span), offset_us));
-  const JsonTree attributes{attribute("service.name", std::string("quorate")),
-                            attribute("service.version", std::string(kVersion)),
-                            attribute("service.instance.id", instance_)};
-  const JsonTree scope{{"scope", {{"name", "quorate"}}}, {"spans", std::move(list)}};
-  const JsonTree body{
-      {"resourceSpans", JsonTree::array({{{"resource", {{"attributes", attributes}}},
-                                          {"scopeSpans", JsonTree::array({scope})}}})}};
-  const Result<FetchedResponse> response =
-      fetch({.url = url_,
-             .method = "POST",
-             .headers = {"Content-Type: application/json"},
-             .body = to_text(body),
-             .time = is_last ? kTimeToEnd : kTimeToSend,
-             .is_cancelled = is_last ? nullptr : &is_stopping_});
-  const bool is_sent = response && response->status / 100 == 2;
-  if (!is_sent && !has_failed_) {
-    spdlog::warn(
-        "traces cannot be sent to {}: {}", url_,
-        response ? "status " + std::to_string(response->status) : response.error().message);
-  } else if (is_sent && has_failed_) {
-    spdlog::info("traces are sent again");
+std::string TraceExporter::take_batch() {
+  std::unique_lock lock(mutex_);
+  const auto end = waiting_.begin() + std::min<std::ptrdiff_t>(std::ssize(waiting_), kBatchSpans);
+  std::vector<Span> batch(std::move_iterator(waiting_.begin()), std::move_iterator(end));
+  waiting_.erase(waiting_.begin(), end);
+  const std::size_t dropped = std::exchange(dropped_, 0);
+  lock.unlock();
+  if (dropped != 0) spdlog::warn("{} spans were not sent: the collector is too slow", dropped);
+  return batch.empty() ? "" : to_otlp_json(std::move(batch), options_.resource);
+}
+
+bool TraceExporter::deliver(const std::string& batch, const std::stop_token& stop) {
+  const Clock::time_point until = Clock::now() + kTimeToRetry;
+  for (milliseconds backoff = kFirstBackoff;; backoff = std::min(backoff * 2, kLongestBackoff)) {
+    const ExportOutcome outcome = post_traces(options_, batch, options_.timeout, &is_stopping_);
+    if (!outcome.is_transient) {
+      report(outcome.problem, "not retrying");
+      return true;
+    }
+    if (stop.stop_requested()) return false;
+    const milliseconds pause =
+        std::max<milliseconds>(std::min(outcome.retry_after, kTimeToRetry), with_jitter(backoff));
+    const bool gives_up = Clock::now() + pause > until;
+    report(outcome.problem, gives_up ? "dropping the spans" : "retrying");
+    // The collector needs the pause, whichever batch comes next.
+    std::unique_lock lock(mutex_);
+    wake_.wait_for(lock, stop, pause, [] { return false; });
+    if (gives_up || stop.stop_requested()) return gives_up;
   }
-  has_failed_ = !is_sent;
+}
+
+void TraceExporter::flush(std::string batch) {
+  const Clock::time_point until = Clock::now() + kTimeToEnd;
+  for (; !batch.empty(); batch = take_batch()) {
+    const auto left = std::chrono::duration_cast<milliseconds>(until - Clock::now());
+    const ExportOutcome outcome =
+        left.count() > 0 ? post_traces(options_, batch, left, nullptr)
+                         : ExportOutcome{.problem = "the server is stopping", .is_transient = true};
+    report(outcome.problem, outcome.is_transient ? "dropping the spans" : "not retrying");
+    if (outcome.is_transient) return;
+  }
+}
+
+void TraceExporter::report(const std::string& problem, const std::string& consequence) {
+  if (problem.empty()) {
+    if (std::exchange(has_reported_, false)) spdlog::info("traces are sent again");
+    return;
+  }
+  // Messages differ in their times and counts, so only their beginnings are compared.
+  constexpr std::size_t kComparedBytes = 10;
+  if (problems_.note(problem.substr(0, kComparedBytes) + consequence, kProblemTime) == 0) return;
+  has_reported_ = true;
+  spdlog::warn("traces cannot be sent to {}: {}; {}", url_without_secrets(options_.to), problem,
+               consequence);
 }
 
 }  // namespace quorate

@@ -31,7 +31,7 @@ class Server:
     def __init__(self, folder, *flags, environment=None):
         self.folder = pathlib.Path(folder)
         self.flags = flags
-        self.environment = {key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")}
+        self.environment = {key: value for key, value in os.environ.items() if not key.startswith(("QUORATE_", "OTEL_"))}
         self.environment.update(environment or {})
         self.process = None
         self.url = None

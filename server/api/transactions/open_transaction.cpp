@@ -7,6 +7,7 @@
 #include "core/sql/sql_words.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
+#include "server/access/secrets.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_fate.hpp"
@@ -79,7 +80,12 @@ std::string OpenTransaction::key() const {
 }
 
 std::uint64_t OpenTransaction::turn() const {
-  return parse_digest(log_.id()).low | 1U;
+  const RequestContext& context = request_.context;
+  if (!context.login || context.login->user == context.user)
+    return parse_digest(log_.id()).low | 1U;
+  // The leader tells turns apart by their logins, which all who have the same role share.
+  constexpr std::size_t kDigits = 32;
+  return parse_digest(secret_digest(context.user + '\n' + log_.id()).substr(0, kDigits)).low | 1U;
 }
 
 awaitable<Result<WriteReceipt>> OpenTransaction::run(std::vector<Statement> more) {

@@ -65,5 +65,20 @@ TEST_CASE("a user stays within the limits") {
   CHECK(quota.begin("c", {}, kBegin));
 }
 
+TEST_CASE("the quota forgets idle users, and only those") {
+  UserQuota quota;
+  const UserLimits limits{.requests_per_second = 1, .concurrent_requests = 1};
+  const auto running = quota.begin("running", limits, kBegin);
+  for (int i = 0; i < 10'000; ++i)
+    REQUIRE(quota.begin(std::to_string(i), limits, kBegin + seconds(i)));
+  CHECK(quota.size() <= 1'000);
+
+  const auto later = kBegin + seconds(20'000);
+  CHECK(quota.begin("recent", limits, later));
+  for (int i = 0; i < 2'000; ++i) REQUIRE(quota.begin(std::to_string(i), limits, later));
+  CHECK_FALSE(quota.begin("running", limits, later));
+  CHECK_FALSE(quota.begin("recent", limits, later));
+}
+
 }  // namespace
 }  // namespace quorate
