@@ -46,6 +46,7 @@ SignatureCheck check_by_cjose(const JsonTree& jwk, const char* first, const char
       };
 }
 
+// Debian's cjose has no EdDSA, and libsodium has no Ed448.
 SignatureCheck check_by_eddsa(const JsonTree& jwk) {
   const std::string curve = jwk_text(jwk, "crv");
   if (curve != "Ed25519" && curve != "Ed448") return nullptr;
