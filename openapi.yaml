@@ -4751,6 +4751,46 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Node'
+        backup:
+          $ref: '#/components/schemas/BackupState'
+    BackupState:
+      type: object
+      description: The continuous backup. Absent unless the leader keeps one.
+      required: [state, restore_check]
+      properties:
+        state:
+          description: It is `late` if nothing fails, but ten rounds of `backup-every-ms`, and at least 5 s, are missing.
+          type: string
+          enum: [starting, up_to_date, late, failing]
+        detail:
+          description: Why it is failing.
+          type: string
+        index:
+          $ref: '#/components/schemas/Index'
+        complete_at:
+          description: Everything that was written before this time is in the backup.
+          type: string
+          format: date-time
+        restore_check:
+          $ref: '#/components/schemas/RestoreCheck'
+    RestoreCheck:
+      type: object
+      description: The leader's last attempt to restore its backup.
+      required: [state]
+      properties:
+        state:
+          description: It is `none` until the first check has ended.
+          type: string
+          enum: [none, passed, failed]
+        detail:
+          description: Why it has failed.
+          type: string
+        index:
+          $ref: '#/components/schemas/Index'
+        passed_at:
+          description: When a check last passed. It restored `index`.
+          type: string
+          format: date-time
     Node:
       type: object
       description: One node as the leader sees it.

@@ -18,6 +18,12 @@ struct BackupOptions {
   std::chrono::milliseconds every{10'000};
   std::chrono::milliseconds snapshot_every{24L * 3'600'000};
   std::chrono::milliseconds keep{30L * 24 * 3'600'000};
+  // Holds the key that encrypts the backup. Empty: it is not encrypted.
+  std::string key_file;
+  // How often the leader restores the backup to check it. 0: never.
+  std::chrono::milliseconds check_every{24L * 3'600'000};
+  // Where it does that. Empty: beside its database.
+  std::string check_directory;
 };
 
 struct ServeConfig {

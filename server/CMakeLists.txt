@@ -91,13 +91,23 @@ add_library(quorate_server STATIC
   app/request_span.cpp
   app/routes.cpp
   app/spare_memory.cpp
+  backup/aws/aws_credentials.cpp
+  backup/aws/aws_profile.cpp
+  backup/aws/s3_address.cpp
+  backup/aws/s3_errors.cpp
+  backup/aws/temporary_keys.cpp
+  backup/aws/xml_texts.cpp
   backup/backup_catalog.cpp
+  backup/backup_health.cpp
   backup/backup_keeper.cpp
+  backup/backup_key.cpp
   backup/backup_restore.cpp
   backup/backup_store.cpp
   backup/backup_watch.cpp
   backup/content_chain.cpp
   backup/directory_store.cpp
+  backup/log_cutter.cpp
+  backup/restore_check.cpp
   backup/restore_upload.cpp
   backup/s3_store.cpp
   cli/account_commands.cpp
@@ -286,7 +296,7 @@ target_compile_definitions(quorate_server PUBLIC BOOST_ASIO_DISABLE_AWAITABLE_FR
 target_link_libraries(quorate_server
   PUBLIC quorate_core quorate_engines quorate_config Boost::url nlohmann_json::nlohmann_json spdlog::spdlog
          CLI11::CLI11 OpenSSL::SSL
-  PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::CJOSE ZLIB::ZLIB PkgConfig::LIBEDIT CURL::libcurl
+  PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::EXPAT PkgConfig::CJOSE ZLIB::ZLIB PkgConfig::LIBEDIT CURL::libcurl
 )
 compile_by_directory(quorate_legacy)
 compile_by_directory(quorate_server

@@ -21,6 +21,12 @@ command_bench() {
       build release quorate
       exec /usr/bin/python3 -m "tests.bench.$1" "${@:2}"
       ;;
+    bucket)
+      install_packages "${TEST_PACKAGES[@]}"
+      install_s3_server
+      build release quorate
+      exec /usr/bin/python3 -m tests.bench.bucket "${@:2}"
+      ;;
     pgbench)
       install_postgres
       build release quorate quorate-bench

@@ -7,7 +7,7 @@ readonly BUILD_PACKAGES=(
   clang-19 lld-19 ccache ninja-build cmake pkg-config make patch curl
   libboost1.83-dev libboost-url1.83-dev libsqlitecpp-dev libsqlite3-dev nlohmann-json3-dev libspdlog-dev libfmt-dev
   libcli11-dev libtomlplusplus-dev libxxhash-dev libzstd-dev libgoogle-perftools-dev libcurl4-gnutls-dev libsodium-dev
-  libcjose-dev libjansson-dev zlib1g-dev libssl-dev libedit-dev libpq-dev libre2-dev doctest-dev ca-certificates
+  libcjose-dev libjansson-dev zlib1g-dev libssl-dev libedit-dev libpq-dev libre2-dev libexpat1-dev doctest-dev ca-certificates
 )
 # What the tests need on top of that.
 readonly TEST_PACKAGES=(

@@ -14,6 +14,7 @@ readonly SPECTRAL=6.15.0
 readonly SCHEMATHESIS=4.32.5
 readonly PYTHON_LINTERS=(ruff==0.17.5 mypy==2.4.1)
 readonly SCRIPT_LINTERS=(@biomejs/biome@2.6.9 typescript@5.8.3 @types/node@18.19.130)
+readonly SEAWEEDFS=4.18 VERSITYGW=1.8.0 VERSITYGW_GO=1.25.5
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
 # install_tool NAME VERSION FUNCTION: calls the function to fill build/tools/NAME, unless this version is there.
@@ -64,6 +65,24 @@ get_prometheus() {
   if (($(debian_version) > 12)); then unpack "$1" prometheus promtool; else unpack "$1" prometheus; fi
 }
 
+get_seaweedfs() { micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "seaweedfs=$SEAWEEDFS" && ln -s root/bin "$1/bin"; }
+# Debian's Go is too old for it, but fetches a later one.
+get_versitygw() {
+  GOTOOLCHAIN=go$VERSITYGW_GO GOBIN=$PWD/$1/bin CGO_ENABLED=0 \
+    "/usr/lib/go-$(debian_go)/bin/go" install "github.com/versity/versitygw/cmd/versitygw@v$VERSITYGW"
+}
+debian_go() { if (($(debian_version) > 12)); then echo 1.24; else echo 1.23; fi; }
+
+# An S3 server that checks signatures. Debian has none, and building one takes minutes.
+install_s3_server() {
+  if command -v micromamba >/dev/null; then
+    install_tool s3 "seaweedfs-$SEAWEEDFS" get_seaweedfs
+  else
+    install_packages "golang-$(debian_go)-go"  # Debian 12 has it in backports, like Boost
+    install_tool s3 "versitygw-$VERSITYGW" get_versitygw
+  fi
+}
+
 # Unless told otherwise, Debian's package starts a server.
 install_postgres() {
   local settings=/etc/postgresql-common/createcluster.conf
@@ -91,6 +110,7 @@ install_for_group() {
       install_packages chromium e2fsprogs
       install_tool proxies "$(debian_version)" get_proxies
       install_tool prometheus "$(debian_version)" get_prometheus
+      install_s3_server
       ;;
     openapi)
       install_commands node=nodejs npm=npm

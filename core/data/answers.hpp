@@ -95,6 +95,24 @@ struct NodeStatus {
   std::optional<std::int64_t> last_contact_ms = {};
 };
 
+// The continuous backup, as the process that keeps it sees it. Times are in milliseconds since
+// 1970, and 0 means never.
+struct BackupReport {
+  // The last log entry that can be restored.
+  std::uint64_t index = 0;
+  // Everything that was written before this time is in the backup.
+  std::int64_t complete_ms = 0;
+  // The backup is late if this is still the latest report by then.
+  std::int64_t due_ms = 0;
+  // Why it is not up to date; empty if the last attempt succeeded.
+  std::string failure = {};
+  // When a restore check last passed, and the index that it restored.
+  std::int64_t checked_ms = 0;
+  std::uint64_t checked_index = 0;
+  // Why a later check failed; empty if none did.
+  std::string check_failure = {};
+};
+
 struct ClusterStatus {
   std::string cluster_id;
   ConsistencyMode mode = ConsistencyMode::quorum;
@@ -105,6 +123,8 @@ struct ClusterStatus {
   // The node whose view this is: the leader, or the queried node itself while no leader is known.
   std::string source;
   std::vector<NodeStatus> nodes;
+  // nullopt unless the process of `source` keeps a continuous backup.
+  std::optional<BackupReport> backup = {};
 };
 
 struct VerifyReport {

@@ -74,9 +74,10 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   node.state = !leads && !is_viewer      ? "unknown"
                : !is_known && in_contact ? "starting"
                                          : state_of(report, node.lag, in_contact);
-  if (const auto failure = is_viewer ? backup_failure().load() : nullptr) {
+  const auto backup = is_viewer ? backup_report().load() : nullptr;
+  if (backup && !backup->failure.empty()) {
     if (!node.detail.empty()) node.detail += ' ';
-    node.detail += "The backup is not up to date: " + *failure;
+    node.detail += "The backup is not up to date: " + backup->failure;
   }
   return node;
 }
@@ -90,6 +91,7 @@ ClusterStatus status_of(const NodeView& view, const NodeId& viewer, const Timing
                        .commit_index = view.commit,
                        .leader = view.leadership.leader,
                        .source = viewer};
+  if (const auto backup = backup_report().load()) status.backup = *backup;
   const std::int64_t contact_us = 2 * to_us(timing.election_timeout);
   for (const Member& member : view.membership.members)
     status.nodes.push_back(status_of_member(member, view, viewer, contact_us));

@@ -4,9 +4,9 @@
 #include <atomic>
 #include <limits>
 #include <memory>
-#include <string>
 
 #include "core/consensus/types.hpp"
+#include "core/data/answers.hpp"
 
 namespace quorate {
 
@@ -17,10 +17,10 @@ inline std::atomic<Index>& backed_up_to() {
   return index;
 }
 
-// Why the backup that this process keeps is not up to date; null if it is, or if there is none.
-inline std::atomic<std::shared_ptr<const std::string>>& backup_failure() {
-  static std::atomic<std::shared_ptr<const std::string>> failure;
-  return failure;
+// The state of the backup that this process keeps; null if it keeps none.
+inline std::atomic<std::shared_ptr<const BackupReport>>& backup_report() {
+  static std::atomic<std::shared_ptr<const BackupReport>> report;
+  return report;
 }
 
 }  // namespace quorate

@@ -1,9 +1,9 @@
 #include "core/storage/log_rescue.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <fstream>
-#include <iterator>
 #include <utility>
 
 namespace quorate {
@@ -53,6 +53,50 @@ void add_frame(RescuedLog& log, Index applied, LogFrame frame) {
   for (const Entry& entry : frame.entries) add_entry(log, applied, entry);
 }
 
+// Which entries after `after` a log has, without the entries themselves.
+struct LogSurvey {
+  // From this frame on, earlier entries with this index or a higher one do not count.
+  struct Cut {
+    LogOffset place = 0;
+    Index index = 0;
+  };
+
+  void add(LogOffset place, const LogFrame& frame) {
+    if (frame.base) last = std::max(last, frame.base->position.index);
+    if (frame.truncate_from) {
+      cuts.push_back({.place = place, .index = *frame.truncate_from});
+      reach = std::min(reach, std::max(*frame.truncate_from - 1, after));
+      last = std::min(last, *frame.truncate_from - 1);
+    }
+    for (const Entry& entry : frame.entries) {
+      last = entry.index;
+      if (entry.index <= after || entry.index > reach + 1) continue;
+      if (entry.index <= reach) cuts.push_back({.place = place, .index = entry.index});
+      reach = entry.index;
+    }
+  }
+  bool replaces(LogOffset place, Index index) const {
+    return std::ranges::any_of(
+        cuts, [&](const Cut& cut) { return cut.place > place && cut.index <= index; });
+  }
+
+  Index after = 0;
+  // The last entry that follows `after` without a gap.
+  Index reach = 0;
+  Index last = 0;
+  std::vector<Cut> cuts = {};
+};
+
+// LogSegments::inspect(), for a visitor of decoded frames.
+Result<std::string> inspect_frames(const fs::path& directory, LogOffset from,
+                                   const std::function<Result<void>(LogOffset, LogFrame)>& visit) {
+  const auto decode = [&](LogOffset place, bool, std::string_view content) -> Result<void> {
+    auto frame = decode_log_frame(place, content);
+    return frame ? visit(place, std::move(*frame)) : fail(frame);
+  };
+  return LogSegments::inspect(directory, decode, from);
+}
+
 }  // namespace
 
 Result<std::string> LogSegments::inspect(const fs::path& directory, const Visitor& visit,
@@ -68,8 +112,11 @@ Result<std::string> LogSegments::inspect(const fs::path& directory, const Visito
     std::ifstream file(path, std::ios::binary);
     // A running node removes the oldest segments when it does not need them any more.
     if (!file && !fs::exists(path)) continue;
-    const std::string bytes(std::istreambuf_iterator<char>(file), {});
-    if (!file) return fail(ErrorCode::io_error, "cannot read " + path.string());
+    std::string bytes;
+    for (std::array<char, 64UL * 1024> block{};
+         file.read(block.data(), block.size()), file.gcount() != 0;)
+      bytes.append(block.data(), static_cast<std::size_t>(file.gcount()));
+    if (!file.eof()) return fail(ErrorCode::io_error, "cannot read " + path.string());
     const LogOffset start = start_of(path);
     if (damage.empty() && path != paths->front() && start != expected)
       damage = "what precedes " + path.string() + " is damaged or missing";
@@ -94,43 +141,46 @@ Result<std::string> LogSegments::inspect(const fs::path& directory, const Visito
 
 Result<RescuedLog> rescue_log(const fs::path& directory, Index applied) {
   RescuedLog log;
-  auto damage = LogSegments::inspect(
-      directory, [&](LogOffset place, bool, std::string_view content) -> Result<void> {
-        auto frame = decode_log_frame(place, content);
-        if (!frame) return fail(frame);
-        add_frame(log, applied, std::move(*frame));
-        return {};
-      });
+  auto damage = inspect_frames(directory, 0, [&](LogOffset, LogFrame frame) {
+    add_frame(log, applied, std::move(frame));
+    return Result<void>();
+  });
   if (!damage) return fail(damage);
   log.damage = std::move(*damage);
   return log;
 }
 
-Result<std::vector<Entry>> read_decided(const fs::path& directory, Index after, Index last,
-                                        LogOffset& from) {
-  RescuedLog log;
-  LogOffset latest = from;
-  auto damage = LogSegments::inspect(
-      directory,
-      [&](LogOffset place, bool, std::string_view content) -> Result<void> {
-        auto frame = decode_log_frame(place, content);
-        if (!frame) return fail(frame);
-        const auto is_decided = [last](const Entry& entry) { return entry.index <= last; };
-        if (std::ranges::any_of(frame->entries, is_decided)) latest = place;
-        add_frame(log, after, std::move(*frame));
-        return {};
-      },
-      from);
+// A later frame may replace an entry, so the log is surveyed before any entry is passed on.
+Result<void> read_decided(const fs::path& directory, Index after, Index last, LogOffset& from,
+                          const std::function<Result<void>(Entry)>& take) {
+  LogSurvey survey{.after = after, .reach = after};
+  const auto damage = inspect_frames(directory, from, [&](LogOffset place, const LogFrame& frame) {
+    survey.add(place, frame);
+    return Result<void>();
+  });
   if (!damage) return fail(damage);
   // A file may be read while the node writes to it, and others may have an entry on disk before.
-  if (log.last.index < last || (!damage->empty() && log.entries.size() < last - after))
+  if (survey.last < last || (!damage->empty() && survey.reach < last))
     return fail(ErrorCode::node_unavailable, "The end of the log is still being written.");
-  if (log.entries.size() < last - after)
+  Index next = after + 1;
+  LogOffset latest = from;
+  const auto pass_on = [&](LogOffset place, LogFrame frame) -> Result<void> {
+    for (Entry& entry : frame.entries) {
+      if (entry.index != next || next > last || survey.replaces(place, next)) continue;
+      latest = place;
+      ++next;
+      if (auto taken = take(std::move(entry)); !taken) return taken;
+    }
+    return {};
+  };
+  if (survey.reach >= last) {
+    if (auto read = inspect_frames(directory, from, pass_on); !read) return fail(read);
+  }
+  if (next <= last)
     return fail(ErrorCode::not_found,
                 "The log no longer has all entries after " + std::to_string(after) + ".");
-  log.entries.resize(last - after);
   from = latest;
-  return std::move(log.entries);
+  return {};
 }
 
 }  // namespace quorate

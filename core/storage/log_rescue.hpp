@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -31,10 +32,11 @@ struct RescuedLog {
 // version).
 Result<RescuedLog> rescue_log(const std::filesystem::path& directory, Index applied);
 
-// Returns the entries after `after` up to `last`, which must be decided, from the log of a node
-// that may be running. `from` is 0 at first, and then tells the next call where to begin. Errors:
-// io_error, not_found (some are no longer there), node_unavailable (some are not there yet).
-Result<std::vector<Entry>> read_decided(const std::filesystem::path& directory, Index after,
-                                        Index last, LogOffset& from);
+// Passes the entries after `after` up to `last`, which must be decided, to `take`, from the log of
+// a node that may be running. Holds one segment in memory at a time. `from` is 0 at first, and then
+// tells the next call where to begin. Errors: io_error, not_found (some are no longer there),
+// node_unavailable (some are not there yet), and those of `take`.
+Result<void> read_decided(const std::filesystem::path& directory, Index after, Index last,
+                          LogOffset& from, const std::function<Result<void>(Entry)>& take);
 
 }  // namespace quorate

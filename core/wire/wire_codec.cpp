@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 17};
+const WireVersions kWireVersions{.oldest = 13, .newest = 18};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -216,11 +216,16 @@ void fields(auto& visit, Like<NodeStatus> auto& m) {
         m.version);
   visit(m.match_index, m.applied_index, m.lag, m.digest, m.disk_free_bytes, m.last_contact_ms);
 }
+void fields(auto& visit, Like<BackupReport> auto& m) {
+  visit(m.index, m.complete_ms, m.due_ms, m.failure, m.checked_ms, m.checked_index,
+        m.check_failure);
+}
 void fields(auto& visit, Like<ClusterStatus> auto& m) {
   visit(m.cluster_id, m.mode, m.term, m.commit_index);
   visit.node(m.leader);
   visit.node(m.source);
   visit(m.nodes);
+  if (visit.version() >= 18) visit(m.backup);
 }
 void fields(auto& visit, Like<CallReply> auto& m) {
   visit(m.id, m.answer);

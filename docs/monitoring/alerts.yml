@@ -157,6 +157,14 @@ groups:
           summary: The backup of {{ $labels.job }} keeps failing
           description: The leader's log says why. Check what --backup-to names (docs/backups.md).
 
+      - alert: QuorateBackupNotRestorable
+        expr: max by (job) (quorate_backup_check_failed) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.job }} could not be restored
+          description: The leader's restore check failed, and `quorate status` says why (docs/backups.md).
+
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 5m

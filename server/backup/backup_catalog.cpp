@@ -13,8 +13,9 @@
 namespace quorate {
 namespace {
 
-// No part is larger.
-constexpr std::size_t kMostBytes = 2UL * 1024 * 1024 * 1024;
+// Release 0.2 put a backlog of any size into one file.
+constexpr std::size_t kMostBytes = 5UL * 1024 * 1024 * 1024;
+constexpr std::string_view kOpenLog = "open";
 
 // With leading zeros, so that names are in the order of their numbers.
 std::string digits(std::uint64_t number) {
@@ -43,7 +44,23 @@ void add(BackupCatalog& catalog, const std::string& name) {
                             .last = number_in(words[2]),
                             .time_ms = static_cast<std::int64_t>(number_in(words[3])),
                             .digest = parse_digest(words[4])});
+    if (words[4] == kOpenLog) catalog.logs.back().digest.reset();
   }
+  if (words.size() == 3 && words[0] == "check") {
+    catalog.checks.push_back(
+        {.index = number_in(words[1]), .time_ms = static_cast<std::int64_t>(number_in(words[2]))});
+  }
+  // Until its snapshot is found.
+  if (words.size() == 4 && words[0] == "part")
+    catalog.strays.push_back(
+        {.name = name, .time_ms = static_cast<std::int64_t>(number_in(words[2]))});
+}
+
+std::string pack(std::string_view bytes) {
+  const std::optional<std::string> smaller = compress_chunk(bytes);
+  std::string packed = (smaller ? 'z' : 'p') + to_string(digest_of(bytes));
+  packed += smaller ? *smaller : bytes;
+  return packed;
 }
 
 }  // namespace
@@ -61,7 +78,12 @@ std::string name_of_part(const BackupSnapshot& snapshot, std::uint64_t number) {
 
 std::string name_of(const BackupLog& log) {
   return "log-" + digits(log.first) + "-" + digits(log.last) + "-" +
-         digits(static_cast<std::uint64_t>(log.time_ms)) + "-" + to_string(log.digest);
+         digits(static_cast<std::uint64_t>(log.time_ms)) + "-" +
+         (log.digest ? to_string(*log.digest) : std::string(kOpenLog));
+}
+
+std::string name_of(const BackupCheck& check) {
+  return "check-" + digits(check.index) + "-" + digits(static_cast<std::uint64_t>(check.time_ms));
 }
 
 std::vector<BackupLog> BackupCatalog::logs_after(const BackupSnapshot& snapshot) const {
@@ -73,6 +95,7 @@ std::vector<BackupLog> BackupCatalog::logs_after(const BackupSnapshot& snapshot)
     chain.push_back(log);
     end = log.last;
   }
+  while (!chain.empty() && !chain.back().digest) chain.pop_back();
   return chain;
 }
 
@@ -83,7 +106,7 @@ std::optional<BackupCatalog::End> BackupCatalog::end() const {
     const std::vector<BackupLog> chain = logs_after(snapshot);
     // What came between the former end and a snapshot without a log may still be in the node's log.
     if (!chain.empty())
-      end = {.index = chain.back().last, .digest = chain.back().digest};
+      end = {.index = chain.back().last, .digest = chain.back().digest.value_or(Digest())};
     else if (!end)
       end = {.index = snapshot.index, .digest = snapshot.digest};
   }
@@ -108,6 +131,10 @@ Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store) {
         snapshot.has_all_parts =
             std::ranges::binary_search(*names, id + "/" + name_of_part(snapshot, part));
     }
+    std::erase_if(catalog.strays, [&catalog](const StrayPart& part) {
+      return std::ranges::count(catalog.snapshots, part.time_ms, &BackupSnapshot::time_ms) != 0;
+    });
+    std::ranges::sort(catalog.checks, {}, &BackupCheck::time_ms);
     all.push_back(std::move(catalog));
   }
   return all;
@@ -124,22 +151,58 @@ std::string place_text(Index index, std::int64_t time_ms) {
   return "index " + std::to_string(index) + ", of " + time_text(time_ms);
 }
 
-std::string pack(std::string_view bytes) {
-  const std::optional<std::string> smaller = compress_chunk(bytes);
-  return (smaller ? 'z' : 'p') + to_string(digest_of(bytes)) +
-         (smaller ? *smaller : std::string(bytes));
+Result<std::optional<std::string>> read_fingerprint(BackupStore& store,
+                                                    const BackupCatalog& catalog) {
+  for (const BackupSnapshot& snapshot : std::views::reverse(catalog.snapshots)) {
+    const Result<std::string> text = store.get(catalog.cluster_id + "/" + name_of(snapshot));
+    if (!text && !is_lost(text.error())) return fail(text);
+    if (text && (text->empty() || (text->size() == BackupKey::kFingerprintDigits &&
+                                   text->find_first_not_of("0123456789abcdef") == text->npos)))
+      return *text;
+  }
+  return std::nullopt;
+}
+
+Result<void> check_key(BackupStore& store, const BackupCatalog& catalog) {
+  const auto read = read_fingerprint(store, catalog);
+  if (!read) return fail(read);
+  const std::string own = store.key ? store.key->fingerprint() : "";
+  const std::string found = read->value_or(own);
+  if (found == own) return {};
+  if (!store.key) {
+    return fail(ErrorCode::not_permitted, "The backup is encrypted with the key " + found +
+                                              ". Name its file with --backup-key-file.");
+  }
+  // Else anyone who can write to the store could slip in files of their own.
+  if (found.empty()) {
+    return fail(ErrorCode::not_permitted,
+                "The backup is not encrypted, but --backup-key-file names " + store.key->file() +
+                    ". Leave that out, or begin an encrypted backup in another place.");
+  }
+  return fail(ErrorCode::not_permitted, "The backup is encrypted with the key " + found +
+                                            ", but --backup-key-file " + store.key->file() +
+                                            " holds the key " + own + ".");
+}
+
+Result<void> write_file(BackupStore& store, const BackupCatalog& catalog, const std::string& name,
+                        std::string_view bytes) {
+  const std::string path = catalog.cluster_id + "/" + name;
+  std::string file = pack(bytes);
+  if (store.key) file = store.key->seal(file, path);
+  return store.put(path, file);
 }
 
 Result<std::string> read_file(BackupStore& store, const BackupCatalog& catalog,
                               const std::string& name) {
   const std::string path = catalog.cluster_id + "/" + name;
-  const Result<std::string> file = store.get(path);
+  Result<std::string> file = store.get(path);
   if (!file) return file;
+  if (store.key) file = store.key->unseal(*file, path).value_or("");
   const std::string_view packed = *file;
   constexpr std::size_t kHead = 1 + 32;
   if (packed.size() >= kHead && (packed[0] == 'p' || packed[0] == 'z')) {
     const std::string_view rest = packed.substr(kHead);
-    const Result<std::string> bytes =
+    Result<std::string> bytes =
         packed[0] == 'p' ? std::string(rest) : decompress_chunk(rest, kMostBytes);
     if (bytes && to_string(digest_of(*bytes)) == packed.substr(1, kHead - 1)) return bytes;
   }

@@ -1,9 +1,11 @@
 // What a place holds of a cluster's backups: snapshots of the content, and the parts of the log in
 // between. The names of the files tell everything that is needed to choose among them:
 //
-//   CLUSTER/snapshot-INDEX-TIME-PARTS-DIGEST  its parts are complete
+//   CLUSTER/snapshot-INDEX-TIME-PARTS-DIGEST  its parts are complete; holds the key's fingerprint
 //   CLUSTER/part-INDEX-TIME-NUMBER            a part of the snapshot's file
 //   CLUSTER/log-FIRST-LAST-TIME-DIGEST        entries, and the digest of the content after the last
+//   CLUSTER/log-FIRST-LAST-TIME-open          entries that count only once such a file follows
+//   CLUSTER/check-INDEX-TIME                  a restore of this index has passed its check
 //
 // TIME is in milliseconds since 1970. Nothing later is in the file. CLUSTER is the cluster's id. If
 // its history does not continue the one that is kept, because older files were put back or another
@@ -34,20 +36,39 @@ struct BackupLog {
   Index first = 0;
   Index last = 0;
   std::int64_t time_ms = 0;
-  Digest digest;
+  // nullopt if the file is open (server/backup/log_cutter.hpp).
+  std::optional<Digest> digest;
+};
+
+// A part that belongs to no snapshot, because an upload or a removal did not end.
+struct StrayPart {
+  std::string name;
+  std::int64_t time_ms = 0;
+};
+
+struct BackupCheck {
+  Index index = 0;
+  std::int64_t time_ms = 0;
 };
 
 std::string name_of(const BackupSnapshot& snapshot);
 std::string name_of_part(const BackupSnapshot& snapshot, std::uint64_t number);
 std::string name_of(const BackupLog& log);
+std::string name_of(const BackupCheck& check);
+inline std::string name_of(const StrayPart& part) {
+  return part.name;
+}
 
 struct BackupCatalog {
   std::string cluster_id;
   // Both in the order of their indexes.
   std::vector<BackupSnapshot> snapshots = {};
   std::vector<BackupLog> logs = {};
+  // In the order of their times.
+  std::vector<BackupCheck> checks = {};
+  std::vector<StrayPart> strays = {};
 
-  // The parts of the log that follow the snapshot without a gap.
+  // The parts of the log that follow the snapshot without a gap. The last one is not open.
   std::vector<BackupLog> logs_after(const BackupSnapshot& snapshot) const;
   // The end of what can be restored without a gap: where to go on. Empty if there is no snapshot.
   struct End {
@@ -65,8 +86,17 @@ std::string time_text(std::int64_t time_ms);
 // Returns "index 7, of 2026-05-01T12:30:00Z".
 std::string place_text(Index index, std::int64_t time_ms);
 
-// Files begin with a checksum, and are compressed if that saves something.
-std::string pack(std::string_view bytes);
+// Returns the fingerprint of the key that the backup is encrypted with: empty if it is not, nullopt
+// if no snapshot tells. Errors: io_error.
+Result<std::optional<std::string>> read_fingerprint(BackupStore& store,
+                                                    const BackupCatalog& catalog);
+// Errors: not_permitted unless the store has the backup's key, or both have none; io_error.
+Result<void> check_key(BackupStore& store, const BackupCatalog& catalog);
+
+// Files begin with a checksum, are compressed if that saves something, and are then encrypted if
+// the store has a key. Errors: those of BackupStore::put().
+Result<void> write_file(BackupStore& store, const BackupCatalog& catalog, const std::string& name,
+                        std::string_view bytes);
 // Whether this error of read_file() means that trying again will not help.
 inline bool is_lost(const Error& error) {
   return error.code == ErrorCode::corrupt || error.code == ErrorCode::not_found;

@@ -9,9 +9,7 @@
 
 #include "core/storage/backed_up.hpp"
 #include "core/storage/file_log_store.hpp"
-#include "core/storage/log_rescue.hpp"
 #include "core/util/unix_time.hpp"
-#include "core/wire/batch_codec.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 
 namespace quorate {
@@ -19,17 +17,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kPartBytes = 64UL * 1024 * 1024;
 constexpr std::int64_t kPatienceMs = 10'000;
-// A snapshot that failed, perhaps for lack of space, is tried again after this time.
-constexpr std::int64_t kRetryMs = 60'000;
+// A snapshot that failed, perhaps for lack of space, is tried again after this time at the latest.
+constexpr std::chrono::milliseconds kLongestSnapshotPause = std::chrono::minutes(10);
+// Until then, another leader may still be uploading the snapshot of a part.
+constexpr std::chrono::milliseconds kStrayTime = std::chrono::hours(24);
 // How often a process looks whether it is its turn to keep the backup.
 constexpr std::chrono::milliseconds kKeeperLookTime{500};
 constexpr std::chrono::seconds kFinishTime{3};
 // Other processes that are stopping, too, may forward writes for a moment longer.
 constexpr std::chrono::milliseconds kQuietTime{50};
 constexpr int kLastRounds = 10;
-constexpr std::chrono::seconds kLongestQuiet{3'600};
 
 const NodeConfig* find_node(const ClusterConfig& config, const std::string& id) {
   const auto found = std::ranges::find(config.nodes, id, &NodeConfig::id);
@@ -51,6 +49,8 @@ BackupKeeper::BackupKeeper(RunningCluster& cluster, std::unique_ptr<BackupStore>
       store_(std::move(store)),
       options_(std::move(options)),
       snapshot_file_(cluster.config().nodes.front().database + ".backup-snapshot"),
+      health_(options_.every),
+      check_(options_, cluster.config().nodes.front().database),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 BackupKeeper::~BackupKeeper() {
@@ -61,7 +61,8 @@ void BackupKeeper::finish() {
   std::unique_lock lock(mutex_);
   is_finishing_ = true;
   wake_.notify_all();
-  if (!wake_.wait_for(lock, kFinishTime, [this] { return has_finished_; }) || failure_)
+  if (!wake_.wait_for(lock, kFinishTime, [this] { return has_finished_; }) ||
+      BackupHealth::is_failing())
     spdlog::warn("the backup lacks the latest writes until a node of this cluster leads again");
 }
 
@@ -73,12 +74,15 @@ void BackupKeeper::run(const std::stop_token& stop) {
   for (const char* suffix : {"", ".partial"}) fs::remove(snapshot_file_ + suffix, ignored);
   for (bool is_finishing = false; !is_finishing;) {
     attempt([&] { return keep_up(stop); });
-    const auto pause =
-        catalog_ || failure_ ? options_.every : std::min(options_.every, kKeeperLookTime);
+    const auto pause = catalog_ || BackupHealth::is_failing()
+                           ? options_.every
+                           : std::min(options_.every, kKeeperLookTime);
     std::unique_lock lock(mutex_);
     is_finishing = wake_.wait_for(lock, stop, pause, [this] { return is_finishing_; });
     if (stop.stop_requested()) return;
   }
+  check_.stop();
+  failed_snapshot_.reset();
   attempt([this] { return keep_last_writes(); });
   const std::lock_guard lock(mutex_);
   has_finished_ = true;
@@ -92,29 +96,31 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
   } catch (const std::exception& exception) {
     done = fail(ErrorCode::internal, exception.what());
   }
-  if (!done) {
-    // What is there may have changed, or only part of it was written.
-    catalog_.reset();
-    log_failure(done.error());
-  } else if (failure_) {
-    spdlog::info("the backup is up to date again");
-    failure_.reset();
-  }
-  backup_failure() = done ? nullptr : std::make_shared<const std::string>(done.error().message);
-  if (!done) ++failures;
+  // What is there may have changed, or only part of it was written.
+  if (!done) catalog_.reset();
+  if (!done)
+    health_.note_failure(done.error());
+  else if (failed_snapshot_)
+    health_.note_failure(failed_snapshot_->error);
+  else if (catalog_)
+    health_.note_success();
+  else if (!leads_)
+    health_.withdraw();
 }
 
-void BackupKeeper::log_failure(const Error& error) {
-  Failure& failure = failure_ ? *failure_ : failure_.emplace(Failure{});
-  const auto now = std::chrono::steady_clock::now();
-  const bool is_news = error.message != failure.message && now >= failure.quiet_until &&
-                       error.code != ErrorCode::shutting_down;
-  spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
-              "the backup is not up to date: {}", error.message);
-  if (!is_news) return;
-  failure = {.message = error.message,
-             .quiet_until = now + failure.pause,
-             .pause = std::min(2 * failure.pause, kLongestQuiet)};
+// A check that has passed leaves a file, so that the next leader keeps to the schedule.
+void BackupKeeper::check_restore() {
+  if (const std::optional<Result<Index>> result = check_.take_result(); result && *result) {
+    const BackupCheck passed{.index = **result, .time_ms = unix_ms()};
+    spdlog::info("backup: the restore check of index {} has passed", passed.index);
+    health_.note_check(passed);
+    if (catalog_ && store_->put(path_of(name_of(passed)), "")) catalog_->checks.push_back(passed);
+  } else if (result) {
+    health_.note_failed_check(result->error());
+    watch_.distrust();
+  }
+  if (catalog_ && !catalog_->snapshots.empty())
+    check_.start_if_due(catalog_->cluster_id, health_.checked_ms());
 }
 
 // Adds what a node of this process has applied. It need not be the leader for that.
@@ -134,7 +140,7 @@ Result<void> BackupKeeper::keep_last_writes() {
     const ClusterStatus status = cluster_.database().known_status();
     const bool is_others_turn = !status.leader.empty() && status.leader != status.source;
     if (is_others_turn || find_node(cluster_.config(), status.source) == nullptr) return {};
-    if (round != 0 && log_end_ >= status.commit_index) return {};
+    if (round != 0 && log_.end() >= status.commit_index) return {};
     const Result<void> kept = keep_rest(status);
     // The end of the log may just be being written.
     if (!kept && kept.error().code != ErrorCode::node_unavailable) return kept;
@@ -147,33 +153,46 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   const std::int64_t now_ms = unix_ms();
   const ClusterStatus status = cluster_.database().known_status();
   const NodeConfig* const node = find_node(cluster_.config(), status.leader);
-  if (node == nullptr || status.source != status.leader) {
+  leads_ = node != nullptr && status.source == status.leader;
+  if (!leads_) {
+    check_.stop();
+    failed_snapshot_.reset();
     // If the majority is lost, nobody else will add what this node has decided last.
     const Result<void> kept =
         catalog_ && status.leader.empty() ? keep_rest(status) : Result<void>();
     catalog_.reset();
     return kept;
   }
-  const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
+  health_.begin();
   // The first leader of a new cluster has nothing to copy yet.
-  if (leader.applied_index == 0) return {};
-  if (!catalog_) {
-    if (auto opened = open_catalog(status.cluster_id); !opened) return opened;
+  if (std::ranges::find(status.nodes, status.leader, &NodeStatus::id)->applied_index == 0)
+    return {};
+  Result<void> kept = catalog_ ? Result<void>() : open_catalog(status.cluster_id);
+  if (kept) {
+    // First, because the disk may be full. A store that refuses it still gets the new files.
+    const Result<void> removed = remove_old(now_ms);
+    kept = keep_as_leader(status, *node, now_ms, stop);
+    if (kept) kept = removed;
   }
-  // First, because the disk may be full.
-  if (auto removed = remove_old(now_ms); !removed) return removed;
+  check_restore();
+  return kept;
+}
+
+Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const NodeConfig& node,
+                                          std::int64_t now_ms, const std::stop_token& stop) {
+  const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
   if (catalog_->snapshots.empty()) {
     if (auto taken = take_snapshot(stop); !taken) return taken;
     go_on_from_snapshot();
   }
   // A new leader may need a moment to learn what is decided.
-  if (leader.applied_index >= log_end_)
+  if (leader.applied_index >= log_.end())
     behind_since_ms_ = 0;
   else if (behind_since_ms_ == 0)
     behind_since_ms_ = now_ms;
   if (behind_since_ms_ != 0 && now_ms - behind_since_ms_ > kPatienceMs)
     return begin_another(status.cluster_id, stop);
-  Result<void> kept = keep_log(*node, leader, now_ms);
+  Result<void> kept = keep_log(node, leader, now_ms);
   if (!kept && kept.error().code == ErrorCode::identity_mismatch)
     return begin_another(status.cluster_id, stop);
   const bool is_unfinished = !kept && kept.error().code == ErrorCode::node_unavailable;
@@ -187,35 +206,38 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
       spdlog::warn(
           "backup: the log no longer has everything after index {}, so no moment between that and "
           "index {} can be restored",
-          log_end_, catalog_->snapshots.back().index);
+          log_.closed_end(), catalog_->snapshots.back().index);
       go_on_from_snapshot();
     }
   }
   if (!kept) return kept;
-  backed_up_to() = log_end_;
-  index = log_end_;
+  backed_up_to() = log_.closed_end();
+  health_.note_index(log_.closed_end());
   if (auto looked = look_for_damage(); !looked) return looked;
-  if (!needs_snapshot_) complete_since_ms = now_ms;
-  const bool is_due = needs_snapshot_ ||
-                      now_ms - catalog_->snapshots.back().time_ms > options_.snapshot_every.count();
-  if (is_due && now_ms >= next_snapshot_ms_) {
-    if (auto taken = take_snapshot(stop); !taken) {
-      next_snapshot_ms_ = now_ms + kRetryMs;
-      return taken;
-    }
-    needs_snapshot_ = false;
-    complete_since_ms = now_ms;
+  if (!needs_snapshot_) health_.note_complete(now_ms);
+  if (!needs_snapshot_ &&
+      now_ms - catalog_->snapshots.back().time_ms <= options_.snapshot_every.count()) {
+    failed_snapshot_.reset();
+    return {};
   }
+  if (failed_snapshot_ && now_ms < failed_snapshot_->next_ms) return {};
+  const auto meanwhile = [&] { return keep_log_meanwhile(node); };
+  const bool was_needed = std::exchange(needs_snapshot_, false);
+  if (auto taken = take_snapshot(stop, was_needed ? Meanwhile() : meanwhile); !taken) {
+    needs_snapshot_ |= was_needed;
+    return taken;
+  }
+  if (was_needed) health_.note_complete(now_ms);
   return {};
 }
 
 Result<void> BackupKeeper::look_for_damage() {
   if (needs_snapshot_) return {};
-  const Result<void> sound = watch_.look(*store_, *catalog_, log_end_);
+  const Result<void> sound = watch_.look(*store_, *catalog_, log_.closed_end());
   if (sound || !is_lost(sound.error())) return sound;
   if (auto there = check_files(); !there) return there;
   spdlog::error("backup: {} A new snapshot follows.", sound.error().message);
-  ++failures;
+  ++health_.failures;
   needs_snapshot_ = true;
   return {};
 }
@@ -241,7 +263,14 @@ Result<void> BackupKeeper::open_catalog(const std::string& cluster_id) {
   if (!end && has_begun_) {
     return fail(vanished());
   }
+  // Before anything is added or removed.
+  if (auto fits = check_key(*store_, *catalog_); !fits) {
+    catalog_.reset();
+    return fits;
+  }
   if (end) go_on_from(end->index, end->digest);
+  if (!catalog_->checks.empty() && catalog_->checks.back().time_ms > health_.checked_ms())
+    health_.note_check(catalog_->checks.back());
   return {};
 }
 
@@ -251,13 +280,15 @@ void BackupKeeper::go_on_from_snapshot() {
 
 void BackupKeeper::go_on_from(Index end, const Digest& digest) {
   has_begun_ = true;
-  log_end_ = end;
-  log_place_ = 0;
-  content_.begin_at(digest);
+  log_.begin_at(end, digest);
 }
 
 Result<void> BackupKeeper::begin_another(const std::string& cluster_id,
                                          const std::stop_token& stop) {
+  if (failed_snapshot_ && unix_ms() < failed_snapshot_->next_ms)
+    return fail(failed_snapshot_->error);
+  check_.stop();
+  health_.note_check({});
   spdlog::warn(
       "backup: the cluster's history does not continue the one that is kept, so another backup "
       "begins beside it");
@@ -268,7 +299,22 @@ Result<void> BackupKeeper::begin_another(const std::string& cluster_id,
   return taken;
 }
 
-Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop) {
+Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile) {
+  if (failed_snapshot_ && unix_ms() < failed_snapshot_->next_ms)
+    return fail(failed_snapshot_->error);
+  Result<void> taken = copy_snapshot(stop, meanwhile);
+  if (taken) {
+    failed_snapshot_.reset();
+    return {};
+  }
+  taken.error().message = "A snapshot failed: " + taken.error().message;
+  const auto pause = std::min(failed_snapshot_ ? 2 * failed_snapshot_->pause : 2 * options_.every,
+                              kLongestSnapshotPause);
+  failed_snapshot_ = {.error = taken.error(), .pause = pause, .next_ms = unix_ms() + pause.count()};
+  return taken;
+}
+
+Result<void> BackupKeeper::copy_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile) {
   std::error_code ignored;
   fs::remove(snapshot_file_, ignored);
   std::promise<Result<Position>> promise;
@@ -278,12 +324,13 @@ Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop) {
       [&promise](Result<Position> position) { promise.set_value(std::move(position)); });
   if (const Result<Position> position = copied.get(); !position) return fail(position);
   BackupSnapshot snapshot{.time_ms = unix_ms()};
-  Result<void> taken = put_snapshot(snapshot, stop);
+  Result<void> taken = put_snapshot(snapshot, stop, meanwhile);
   fs::remove(snapshot_file_, ignored);
-  if (taken) taken = store_->put(path_of(name_of(snapshot)), "");
+  if (taken)
+    taken = store_->put(path_of(name_of(snapshot)), store_->key ? store_->key->fingerprint() : "");
   if (!taken) {
-    for (std::uint64_t part = 1; part <= snapshot.parts; ++part) [[maybe_unused]]
-      const auto removed = store_->remove(path_of(name_of_part(snapshot, part)));
+    // What stays is removed later, as strays.
+    [[maybe_unused]] const auto removed = remove_snapshot(snapshot);
     return taken;
   }
   catalog_->snapshots.push_back(snapshot);
@@ -292,57 +339,70 @@ Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop) {
   return {};
 }
 
-Result<void> BackupKeeper::put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop) {
+Result<void> BackupKeeper::put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop,
+                                        const Meanwhile& meanwhile) {
   const Result<ClusterMeta> meta = read_snapshot_meta(snapshot_file_);
   if (!meta) return fail(meta);
   snapshot.index = meta->applied.index;
   snapshot.digest = meta->digest;
   std::ifstream input(snapshot_file_, std::ios::binary);
-  std::string part(kPartBytes, '\0');
+  std::string part(kBackupFileBytes, '\0');
+  auto turn_at = std::chrono::steady_clock::now() + options_.every;
   while (input.read(part.data(), static_cast<std::streamsize>(part.size())), input.gcount() != 0) {
     if (stop.stop_requested())
       return fail(ErrorCode::shutting_down, "The server stops during a snapshot.");
     const std::string_view bytes(part.data(), static_cast<std::size_t>(input.gcount()));
-    const std::string name = path_of(name_of_part(snapshot, ++snapshot.parts));
-    if (auto written = store_->put(name, pack(bytes)); !written) return written;
+    const std::string name = name_of_part(snapshot, ++snapshot.parts);
+    if (auto written = write_file(*store_, *catalog_, name, bytes); !written) return written;
+    if (!meanwhile || std::chrono::steady_clock::now() < turn_at) continue;
+    if (auto done = meanwhile(); !done) return done;
+    turn_at = std::chrono::steady_clock::now() + options_.every;
   }
   if (!input.eof()) return fail(ErrorCode::io_error, "The snapshot that was made cannot be read.");
   return {};
 }
 
+Result<void> BackupKeeper::remove_snapshot(const BackupSnapshot& snapshot) {
+  // Without this file, the others do not count.
+  if (auto removed = store_->remove(path_of(name_of(snapshot))); !removed) return removed;
+  for (std::uint64_t part = 1; part <= snapshot.parts; ++part) {
+    const std::string name = path_of(name_of_part(snapshot, part));
+    if (auto removed = store_->remove(name); !removed) return removed;
+  }
+  return {};
+}
+
 Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& status,
                                     std::int64_t now_ms) {
-  if (status.applied_index <= log_end_) return {};
-  LogOffset place = log_place_;
-  Result<std::vector<Entry>> entries =
-      read_decided(node.log, log_end_, status.applied_index, place);
-  if (!entries) return fail(entries);
-  const std::size_t all = entries->size();
-  // The rest of a transaction in several entries follows. It changes nothing before its end.
-  while (!entries->empty() && entries->back().kind == EntryKind::batch) {
-    const auto batch = decode_batch(*entries->back().payload);
-    if (!batch) return fail(batch);
-    if (batch->is_last) break;
-    entries->pop_back();
-  }
-  if (entries->empty()) return {};
+  if (status.applied_index <= log_.end()) return {};
   if (auto there = check_files(); !there) return there;
-  if (entries->size() == all) log_place_ = place;
-  const BackupLog log{.first = log_end_ + 1,
-                      .last = entries->back().index,
-                      .time_ms = now_ms,
-                      .digest = parse_digest(status.digest)};
-  const Result<bool> is_same = content_.leads_to(log.digest, *entries);
-  if (!is_same) return fail(is_same);
-  needs_snapshot_ |= content_.was_replaced();
-  if (!*is_same)
-    return fail(ErrorCode::identity_mismatch, "The cluster has another history than the backup.");
-  LogFrame frame;
-  frame.entries = std::move(*entries);
-  if (auto written = store_->put(path_of(name_of(log)), pack(encode(frame))); !written)
-    return written;
-  catalog_->logs.push_back(log);
-  log_end_ = log.last;
+  const auto write = [this](const BackupLog& log, std::vector<Entry> entries) -> Result<void> {
+    const std::string bytes = encode(LogFrame{.entries = std::move(entries)});
+    if (auto written = write_file(*store_, *catalog_, name_of(log), bytes); !written)
+      return written;
+    catalog_->logs.push_back(log);
+    return {};
+  };
+  const Result<void> cut = log_.cut({.log_directory = node.log,
+                                     .index = status.applied_index,
+                                     .digest = parse_digest(status.digest),
+                                     .now_ms = now_ms},
+                                    write);
+  needs_snapshot_ |= log_.take_replacement();
+  return cut;
+}
+
+// A large snapshot takes long, and the latest writes should not wait for it.
+Result<void> BackupKeeper::keep_log_meanwhile(const NodeConfig& node) {
+  const std::int64_t now_ms = unix_ms();
+  const ClusterStatus status = cluster_.database().known_status();
+  const auto own = std::ranges::find(status.nodes, node.id, &NodeStatus::id);
+  if (status.source != node.id || status.leader != node.id || own == status.nodes.end()) return {};
+  if (auto kept = keep_log(node, *own, now_ms); !kept)
+    return kept.error().code == ErrorCode::node_unavailable ? Result<void>() : kept;
+  backed_up_to() = log_.closed_end();
+  health_.note_index(log_.closed_end());
+  if (!needs_snapshot_) health_.note_complete(now_ms);
   return {};
 }
 
@@ -350,20 +410,26 @@ Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& st
 Result<void> BackupKeeper::remove_old(std::int64_t now_ms) {
   std::vector<BackupSnapshot>& snapshots = catalog_->snapshots;
   while (snapshots.size() > 1 && now_ms - snapshots[1].time_ms > options_.keep.count()) {
-    const BackupSnapshot old = snapshots.front();
-    // Without this file, the others do not count.
-    if (auto removed = store_->remove(path_of(name_of(old))); !removed) return removed;
-    for (std::uint64_t part = 1; part <= old.parts; ++part) {
-      if (auto removed = store_->remove(path_of(name_of_part(old, part))); !removed) return removed;
-    }
+    if (auto removed = remove_snapshot(snapshots.front()); !removed) return removed;
     snapshots.erase(snapshots.begin());
-    while (!catalog_->logs.empty() && catalog_->logs.front().last <= snapshots.front().index) {
-      const std::string name = path_of(name_of(catalog_->logs.front()));
-      if (auto removed = store_->remove(name); !removed) return removed;
-      catalog_->logs.erase(catalog_->logs.begin());
-    }
   }
-  return {};
+  // Removes the first files of a list for as long as they are needless.
+  const auto remove_first = [this](auto& files, const auto& is_needless) -> Result<void> {
+    for (; !files.empty() && is_needless(files.front()); files.erase(files.begin())) {
+      if (auto removed = store_->remove(path_of(name_of(files.front()))); !removed) return removed;
+    }
+    return {};
+  };
+  Result<void> removed = remove_first(catalog_->logs, [&](const BackupLog& log) {
+    return !snapshots.empty() && log.last <= snapshots.front().index &&
+           now_ms - snapshots.front().time_ms > options_.keep.count();
+  });
+  if (removed)
+    removed = remove_first(catalog_->checks, [&](auto&) { return catalog_->checks.size() > 1; });
+  if (!removed) return removed;
+  return remove_first(catalog_->strays, [&](const StrayPart& stray) {
+    return now_ms - stray.time_ms > kStrayTime.count();
+  });
 }
 
 }  // namespace quorate

@@ -3,7 +3,6 @@
 // stopped.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <functional>
@@ -14,9 +13,10 @@
 #include <thread>
 
 #include "config/serve_config.hpp"
-#include "core/storage/log_segments.hpp"
+#include "server/backup/backup_health.hpp"
 #include "server/backup/backup_watch.hpp"
-#include "server/backup/content_chain.hpp"
+#include "server/backup/log_cutter.hpp"
+#include "server/backup/restore_check.hpp"
 #include "server/cluster/running_cluster.hpp"
 
 namespace quorate {
@@ -31,16 +31,15 @@ class BackupKeeper {
   // Adds what was written last, before the server stops. Blocks for a few seconds at most.
   void finish();
 
-  // For metrics: the last entry that is kept, and since when everything is that was decided then.
-  // 0: this process has kept nothing yet.
-  std::atomic<Index> index = 0;
-  std::atomic<std::int64_t> complete_since_ms = 0;
-  std::atomic<std::uint64_t> failures = 0;
+  // Any thread. The rest of its state is in backup_report().
+  const BackupHealth& health() const { return health_; }
 
  private:
   void run(const std::stop_token& stop);
   Result<void> keep_up(const std::stop_token& stop);
-  void log_failure(const Error& error);
+  Result<void> keep_as_leader(const ClusterStatus& status, const NodeConfig& node,
+                              std::int64_t now_ms, const std::stop_token& stop);
+  void check_restore();
   void attempt(const std::function<Result<void>()>& work);
   Result<void> keep_rest(const ClusterStatus& status);
   Result<void> keep_last_writes();
@@ -50,9 +49,15 @@ class BackupKeeper {
   void go_on_from(Index end, const Digest& digest);
   Result<void> check_files() const;
   Result<void> look_for_damage();
-  Result<void> take_snapshot(const std::stop_token& stop);
-  Result<void> put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop);
+  // Called between the parts of a snapshot.
+  using Meanwhile = std::function<Result<void>()>;
+  Result<void> take_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile = {});
+  Result<void> copy_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile);
+  Result<void> put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop,
+                            const Meanwhile& meanwhile);
+  Result<void> remove_snapshot(const BackupSnapshot& snapshot);
   Result<void> keep_log(const NodeConfig& node, const NodeStatus& status, std::int64_t now_ms);
+  Result<void> keep_log_meanwhile(const NodeConfig& node);
   Result<void> remove_old(std::int64_t now_ms);
   std::string path_of(const std::string& name) const { return catalog_->cluster_id + "/" + name; }
 
@@ -62,28 +67,24 @@ class BackupKeeper {
   const std::string snapshot_file_;
   // nullopt while another process keeps the backups.
   std::optional<BackupCatalog> catalog_;
-  // The last entry that is kept, and where the next ones are in the leader's log.
-  Index log_end_ = 0;
-  LogOffset log_place_ = 0;
-  ContentChain content_;
+  bool leads_ = false;
+  LogCutter log_;
+  BackupHealth health_;
+  RestoreCheck check_;
   BackupWatch watch_;
   // The latest snapshot is damaged, or may lack a part of a file that has replaced the content.
   bool needs_snapshot_ = false;
-  // Not before that.
-  std::int64_t next_snapshot_ms_ = 0;
+  // The last snapshot failed. The next one waits, twice as long each time.
+  struct FailedSnapshot {
+    Error error;
+    std::chrono::milliseconds pause;
+    std::int64_t next_ms = 0;
+  };
+  std::optional<FailedSnapshot> failed_snapshot_;
   // Since when the cluster has had less than the backup. 0: it has not.
   std::int64_t behind_since_ms_ = 0;
   // Since when the log's end could not be read. 0: it can.
   std::int64_t unfinished_since_ms_ = 0;
-  // What the log says about the attempts that have failed since the last success.
-  struct Failure {
-    std::string message;
-    // Another message is not logged before that. The pause doubles each time, because a message may
-    // name another file at each attempt.
-    std::chrono::steady_clock::time_point quiet_until;
-    std::chrono::seconds pause{1};
-  };
-  std::optional<Failure> failure_;
   // This process has seen files of the backup.
   bool has_begun_ = false;
   // Guards the two flags below.

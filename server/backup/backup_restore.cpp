@@ -13,6 +13,7 @@
 #include "core/util/random_number.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/registry.hpp"
+#include "server/backup/log_cutter.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/recovery.hpp"
@@ -39,15 +40,9 @@ bool is_within(const BackupSnapshot& snapshot, const BackupMoment& moment) {
 Result<bool> is_later(const Entry& entry, const BackupMoment& moment) {
   if (moment.index && entry.index > *moment.index) return true;
   if (!moment.time_ms) return false;
-  Result<std::int64_t> clock_us = 0;
-  if (entry.kind == EntryKind::restore) clock_us = clock_of_restore(*entry.payload);
-  if (entry.kind == EntryKind::batch) {
-    const auto batch = decode_batch(*entry.payload);
-    if (!batch) return fail(batch);
-    clock_us = batch->clock_us;
-  }
-  if (!clock_us) return fail(clock_us);
-  return *clock_us / 1'000 > *moment.time_ms;
+  const Result<std::int64_t> time_ms = time_ms_of(entry);
+  if (!time_ms) return fail(time_ms);
+  return *time_ms > *moment.time_ms;
 }
 
 // Whether the entry continues a file whose beginning came before the snapshot.
@@ -64,38 +59,39 @@ class Restoring {
       : store_(store), catalog_(catalog), on_read_(on_read) {}
 
   Result<RestoredNode> run(const BackupMoment& moment, const NodeConfig& node) {
-    LocalCopy copy{.node = node, .id = node.id};
     RestoredNode restored{.cluster_id = to_text(random_number())};
-    if (auto read = read_moment(moment, copy, restored); !read) {
-      if (restored.damage.empty() || read.error().code != ErrorCode::not_found) return fail(read);
-      return fail(ErrorCode::corrupt,
-                  restored.damage + " No older snapshot can take its place." + kGetSnapshot);
-    }
-    if (auto read = read_meta(copy); !read) return fail(read);
-    if (auto begun = begin_recovery(copy, restored.cluster_id, false); !begun) return fail(begun);
-    const std::vector<LocalCopy> none;
-    if (auto finished = finish_recovery(copy, none); !finished) return fail(finished);
-    return restored;
+    const Result<void> read = read_moment(moment, node, restored);
+    if (read) return restored;
+    if (restored.damage.empty() || read.error().code != ErrorCode::not_found) return fail(read);
+    return fail(ErrorCode::corrupt,
+                restored.damage + " No older snapshot can take its place." + kGetSnapshot);
   }
 
  private:
   // Begins with the latest snapshot that can be used.
-  Result<void> read_moment(const BackupMoment& moment, LocalCopy& copy, RestoredNode& restored) {
+  Result<void> read_moment(const BackupMoment& moment, const NodeConfig& node,
+                           RestoredNode& restored) {
     for (const BackupSnapshot& snapshot : std::views::reverse(catalog_.snapshots)) {
       if (!is_within(snapshot, moment)) continue;
       const std::vector<BackupLog> logs = catalog_.logs_after(snapshot);
+      // The names show many a gap, before anything is downloaded.
+      restored.index = logs.empty() ? snapshot.index : logs.back().last;
+      if (!moment.time_ms) {
+        if (auto known = check_end(moment, snapshot, logs, restored); !known) return known;
+      }
       total_ = done_ + snapshot.parts + logs.size();
+      if (auto content = put_content(snapshot, node); !content) {
+        if (!is_lost(content.error())) return content;
+        if (restored.damage.empty()) restored.damage = content.error().message;
+        continue;
+      }
+      if (auto begun = begin_cluster(node, restored.cluster_id); !begun) return begun;
       restored.index = snapshot.index;
       restored.digest = snapshot.digest;
-      copy.log = {};
-      const Result<bool> is_whole = read_log(logs, moment, copy.log, restored);
+      const Result<bool> is_whole = put_log(logs, moment, node, restored);
       if (!is_whole) return fail(is_whole);
-      // This one was made while a client replaced the content.
-      if (!*is_whole) continue;
-      if (auto known = check_end(moment, snapshot, logs, restored); !known) return known;
-      const Result<void> content = put_content(snapshot, copy.node);
-      if (content || !is_lost(content.error())) return content;
-      if (restored.damage.empty()) restored.damage = content.error().message;
+      // Otherwise this one was made while a client replaced the content.
+      if (*is_whole) return check_end(moment, snapshot, logs, restored);
     }
     return fail(too_early());
   }
@@ -112,14 +108,21 @@ class Restoring {
   // Finds the digest of what is restored, and whether the backup reaches the moment.
   Result<void> check_end(const BackupMoment& moment, const BackupSnapshot& snapshot,
                          const std::vector<BackupLog>& logs, RestoredNode& restored) const {
-    const auto known = std::ranges::find(catalog_.logs, restored.index, &BackupLog::last);
+    const auto known = std::ranges::find_if(catalog_.logs, [&](const BackupLog& log) {
+      return log.last == restored.index && log.digest;
+    });
     if (known != catalog_.logs.end()) restored.digest = known->digest;
     if (restored.index != snapshot.index && known == catalog_.logs.end()) restored.digest.reset();
     const std::int64_t end_ms = logs.empty() ? snapshot.time_ms : logs.back().time_ms;
     const Index end = logs.empty() ? snapshot.index : logs.back().last;
-    const bool wants_more = moment.index ? *moment.index > end : restored.index == end;
+    // Times are listed in whole seconds, and the last one that is listed must come back.
+    const bool is_listed = moment.time_ms && *moment.time_ms / 1'000 <= end_ms / 1'000;
+    const bool wants_more =
+        moment.index ? *moment.index > end : restored.index == end && !is_listed;
     const bool has_later = catalog_.snapshots.back().index > end ||
-                           (!catalog_.logs.empty() && catalog_.logs.back().last > end);
+                           std::ranges::any_of(catalog_.logs, [end](const BackupLog& log) {
+                             return log.last > end && log.digest;
+                           });
     if (wants_more && has_later) {
       return fail(ErrorCode::not_found, "The backup has a gap after " + place_text(end, end_ms) +
                                             ". --to " + std::to_string(end) +
@@ -137,6 +140,10 @@ class Restoring {
   }
 
   Result<void> put_content(const BackupSnapshot& snapshot, const NodeConfig& node) {
+    // The node has a directory of its own, with what a later snapshot has left.
+    std::error_code ignored;
+    for (const auto& left : fs::directory_iterator(directory_of(node.database), ignored))
+      fs::remove_all(left.path(), ignored);
     const fs::path file = node.database + ".snapshot";
     {
       auto output = system_disk().open(file, Disk::Access::start_over);
@@ -156,17 +163,20 @@ class Restoring {
     const ClusterMeta own{.cluster_id = catalog_.cluster_id, .node_id = node.id, .role = "master"};
     if (auto written = (*engine)->write_meta(own); !written) return written;
     const Result<void> restored = (*engine)->restore(file);
-    std::error_code ignored;
     fs::remove(file, ignored);
     return restored;
   }
 
-  // Returns false if the snapshot lacks a part of what the log needs.
-  Result<bool> read_log(const std::vector<BackupLog>& logs, const BackupMoment& moment,
-                        RescuedLog& log, RestoredNode& restored) {
+  // Writes the entries to the node's log, file by file. Returns false if the snapshot lacks a part
+  // of what they need.
+  Result<bool> put_log(const std::vector<BackupLog>& logs, const BackupMoment& moment,
+                       const NodeConfig& node, RestoredNode& restored) {
+    const auto target = FileLogStore::open(node.log);
+    if (!target) return fail(target);
     bool has_beginning = false;
+    bool is_reached = false;
     for (const BackupLog& part : logs) {
-      if (moment.index == restored.index) break;
+      if (is_reached || moment.index == restored.index) break;
       Result<std::string> bytes = read(name_of(part));
       if (!bytes && is_lost(bytes.error()))
         bytes.error().message += " --to " + std::to_string(restored.index) +
@@ -174,22 +184,35 @@ class Restoring {
       if (!bytes) return fail(bytes);
       Result<LogFrame> frame = decode_log_frame(0, *bytes);
       if (!frame) return fail(frame);
+      RescuedLog log;
       for (Entry& entry : frame->entries) {
         if (entry.index <= restored.index) continue;
         const Result<bool> later = is_later(entry, moment);
         if (!later) return fail(later);
-        if (*later) return true;
+        is_reached = *later;
+        if (is_reached) break;
         const Result<bool> is_cut = continues_file(entry, has_beginning);
         if (!is_cut) return fail(is_cut);
         if (*is_cut) return false;
         has_beginning = has_beginning || entry.kind == EntryKind::restore;
         restored.index = entry.index;
         log.last = entry.position();
-        log.hard_state.term = entry.term;
         log.entries.push_back(std::move(entry));
       }
+      if (log.entries.empty()) continue;
+      if (auto copied = copy_entries(log, **target); !copied) return fail(copied);
     }
     return true;
+  }
+
+  // Gives the content an empty log, as the only node of a new cluster.
+  static Result<void> begin_cluster(const NodeConfig& node, const std::string& cluster_id) {
+    LocalCopy copy{.node = node, .id = node.id};
+    if (auto read = read_meta(copy); !read) return read;
+    if (auto begun = begin_recovery(copy, cluster_id, false); !begun) return begun;
+    const std::vector<LocalCopy> none;
+    const Result<Recovered> finished = finish_recovery(copy, none);
+    return finished ? Result<void>() : fail(finished);
   }
 
   static Result<void> read_meta(LocalCopy& copy) {
@@ -199,10 +222,7 @@ class Restoring {
     if (!meta) return fail(meta);
     if (!*meta) return fail(ErrorCode::corrupt, "The snapshot belongs to no cluster.");
     copy.meta = std::move(**meta);
-    if (copy.log.last.index == 0) {
-      copy.log.last = copy.meta.applied;
-      copy.log.hard_state.term = copy.meta.applied.term;
-    }
+    copy.log.last = copy.meta.applied;
     return {};
   }
 

@@ -4,8 +4,9 @@
 #include "server/backup/s3_store.hpp"
 
 namespace quorate {
+namespace {
 
-Result<std::unique_ptr<BackupStore>> BackupStore::open(const std::string& where) {
+Result<std::unique_ptr<BackupStore>> open_place(const std::string& where) {
   constexpr std::string_view kS3 = "s3://";
   if (where.starts_with(kS3)) return S3Store::open(where.substr(kS3.size()));
   if (where.contains("://")) {
@@ -14,6 +15,18 @@ Result<std::unique_ptr<BackupStore>> BackupStore::open(const std::string& where)
                     where.substr(0, where.find("://")) + "://.");
   }
   return std::make_unique<DirectoryStore>(where);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<BackupStore>> BackupStore::open(const std::string& where,
+                                                       const std::string& key_file) {
+  Result<std::unique_ptr<BackupStore>> store = open_place(where);
+  if (!store || key_file.empty()) return store;
+  Result<BackupKey> read = BackupKey::read(key_file);
+  if (!read) return fail(read);
+  (*store)->key = std::move(*read);
+  return store;
 }
 
 }  // namespace quorate

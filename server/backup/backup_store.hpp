@@ -4,11 +4,13 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/util/error.hpp"
+#include "server/backup/backup_key.hpp"
 
 namespace quorate {
 
@@ -18,11 +20,14 @@ class BackupStore {
 
   // Any thread: once this is true, what is under way fails soon.
   std::atomic<bool> is_cancelled = false;
+  // What the files of the backup are encrypted with; see write_file() and read_file().
+  std::optional<BackupKey> key;
 
   // `where` is a path, or s3://BUCKET/PREFIX. The keys for S3, the region and the address of
   // another service than Amazon's come from the environment, under the names that Amazon's tools
-  // use. Error: malformed_request.
-  static Result<std::unique_ptr<BackupStore>> open(const std::string& where);
+  // use. `key_file` may be empty. Errors: malformed_request, io_error.
+  static Result<std::unique_ptr<BackupStore>> open(const std::string& where,
+                                                   const std::string& key_file);
 
   // Creates or replaces a file as a whole. Durable on return. Errors: io_error, disk_full.
   virtual Result<void> put(const std::string& name, std::string_view bytes) = 0;

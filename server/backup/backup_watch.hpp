@@ -13,6 +13,8 @@ class BackupWatch {
   // and not_found, if a new snapshot is needed; io_error.
   Result<void> look(BackupStore& store, const BackupCatalog& known, Index end);
   void note_written(const BackupSnapshot& snapshot);
+  // Has the latest snapshot and the log after it read once more.
+  void distrust() { snapshot_.clear(); }
 
  private:
   std::string snapshot_;

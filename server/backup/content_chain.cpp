@@ -11,11 +11,7 @@ void ContentChain::begin_at(const Digest& digest) {
   forget_changes();
 }
 
-Result<bool> ContentChain::leads_to(const Digest& digest, const std::vector<Entry>& entries) {
-  was_replaced_ = false;
-  for (const Entry& entry : entries) {
-    if (auto taken = take(entry); !taken) return fail(taken);
-  }
+bool ContentChain::arrive_at(const Digest& digest) {
   const std::optional<Digest> reached = std::exchange(digest_, digest);
   return !reached || *reached == digest;
 }

@@ -4,7 +4,7 @@
 
 #include <optional>
 #include <string>
-#include <vector>
+#include <utility>
 
 #include "core/consensus/types.hpp"
 #include "core/util/digest.hpp"
@@ -18,13 +18,17 @@ class ContentChain {
   // Begins where the content has this digest.
   void begin_at(const Digest& digest);
 
-  // Takes the next entries. Returns false if they do not lead to this digest.
-  Result<bool> leads_to(const Digest& digest, const std::vector<Entry>& entries);
-  // Whether the content was replaced by a base, after which a backup needs a new snapshot.
-  bool was_replaced() const { return was_replaced_; }
+  // Takes the next entry. Error: corrupt.
+  Result<void> take(const Entry& entry);
+  // Returns the digest after the last whole transaction; nullopt if it cannot be known.
+  const std::optional<Digest>& digest() const { return digest_; }
+  // Continues with this digest. Returns false if the entries have led to another one.
+  bool arrive_at(const Digest& digest);
+  // Returns whether the content was replaced by a base since the last call, after which a backup
+  // needs a new snapshot.
+  bool take_replacement() { return std::exchange(was_replaced_, false); }
 
  private:
-  Result<void> take(const Entry& entry);
   void forget_changes();
 
   // nullopt if it cannot be known.

@@ -1,122 +1,204 @@
 #include "server/backup/s3_store.hpp"
 
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
-#include <cstdlib>
+#include <openssl/evp.h>
+#include <sodium.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/url/pct_string_view.hpp>
+#include <charconv>
+#include <thread>
+
+#include "core/util/random_number.hpp"
+#include "server/backup/aws/s3_errors.hpp"
+#include "server/backup/aws/xml_texts.hpp"
+#include "server/json/base64.hpp"
 
 namespace quorate {
 namespace {
 
 constexpr std::chrono::seconds kTime{300};
 constexpr std::chrono::seconds kSilence{20};
-constexpr std::size_t kMostObjectBytes = 1024UL * 1024 * 1024;
+constexpr std::chrono::seconds kFirstSilence{10};
+// No attempt begins later than this after the first.
+constexpr std::chrono::seconds kAttemptsTime{120};
+constexpr std::chrono::seconds kFirstAttemptsTime{15};
+constexpr std::chrono::milliseconds kFirstPause{100};
+constexpr std::chrono::milliseconds kLongestPause{20'000};
+constexpr std::chrono::milliseconds kCancelTime{10};
+constexpr int kUsualAttempts = 8;
+constexpr int kMostAttempts = 30;
+// The most that one PUT can store. Release 0.2 put a backlog of any size into one object.
+constexpr std::size_t kMostObjectBytes = 5UL << 30;
+constexpr std::size_t kMostPageBytes = 16UL * 1024 * 1024;
+// Of 1,000 names each.
+constexpr int kMostPages = 10'000;
 
-std::string variable(const char* name, const std::string& otherwise = {}) {
-  const char* const value = std::getenv(name);
-  return value == nullptr ? otherwise : value;
+std::string hash_of(std::string_view bytes, const EVP_MD* kind) {
+  std::array<unsigned char, EVP_MAX_MD_SIZE> hash{};
+  unsigned size = 0;
+  EVP_Digest(bytes.data(), bytes.size(), hash.data(), &size, kind, nullptr);
+  return {hash.begin(), hash.begin() + size};
 }
 
-std::string encoded(const std::string& text) {
-  return boost::urls::encode(text, boost::urls::unreserved_chars);
+// libcurl adds it only from version 8 on.
+std::string content_hash_header(std::string_view body) {
+  const std::string hash = hash_of(body, EVP_sha256());
+  std::array<char, 2 * EVP_MAX_MD_SIZE + 1> digits{};
+  sodium_bin2hex(digits.data(), digits.size(), reinterpret_cast<const unsigned char*>(hash.data()),
+                 hash.size());
+  return std::string("x-amz-content-sha256: ") + digits.data();
 }
 
-std::string encoded_path(const std::string& name) {
-  return boost::urls::encode(name, boost::urls::unreserved_chars + '/');
-}
-
-// Returns what is in the next element of this name, from `at` on, and moves `at` behind it. Names
-// of backups need no escaping, so a parser for XML would find the same.
-std::optional<std::string> next_element(const std::string& xml, const std::string& name,
-                                        std::size_t& at) {
-  const std::string open = "<" + name + ">";
-  const std::size_t begin = xml.find(open, at);
-  if (begin == std::string::npos) return std::nullopt;
-  const std::size_t end = xml.find("</" + name + ">", begin);
-  if (end == std::string::npos) return std::nullopt;
-  at = end;
-  return xml.substr(begin + open.size(), end - begin - open.size());
+// Adds the names below `prefix`, without it. Returns the token of the next page; "" after the last.
+Result<std::string> read_listing(const std::string& body, const std::string& prefix,
+                                 std::vector<std::string>& names) {
+  const std::optional<XmlTexts> xml = XmlTexts::parse(body);
+  const bool is_truncated = xml && xml->first("IsTruncated") == "true";
+  // Amazon warns that even status 200 may come with invalid XML.
+  if (!xml || !xml->has("ListBucketResult") ||
+      (is_truncated && xml->first("NextContinuationToken").empty()))
+    return fail(ErrorCode::node_unavailable, "The response is no complete listing of a bucket.");
+  const bool is_encoded = xml->first("EncodingType") == "url";
+  for (std::string key : xml->all("Contents/Key")) {
+    if (is_encoded) {
+      std::ranges::replace(key, '+', ' ');
+      if (const auto encoded = boost::urls::make_pct_string_view(key)) key = encoded->decode();
+    }
+    if (key.starts_with(prefix)) names.push_back(key.substr(prefix.size()));
+  }
+  return is_truncated ? xml->first("NextContinuationToken") : "";
 }
 
 }  // namespace
 
 Result<std::unique_ptr<BackupStore>> S3Store::open(const std::string& place) {
-  std::unique_ptr<S3Store> store(new S3Store);
-  store->login_ = {.key = variable("AWS_ACCESS_KEY_ID"),
-                   .secret = variable("AWS_SECRET_ACCESS_KEY"),
-                   .session = variable("AWS_SESSION_TOKEN"),
-                   .region = variable("AWS_REGION", variable("AWS_DEFAULT_REGION", "us-east-1"))};
-  if (store->login_.key.empty() || store->login_.secret.empty()) {
-    return fail(ErrorCode::malformed_request,
-                "Backups to s3:// need AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the "
-                "environment.");
-  }
-  const std::size_t slash = place.find('/');
-  const std::string bucket = place.substr(0, slash);
-  if (bucket.empty())
-    return fail(ErrorCode::malformed_request, "s3:// needs the name of a bucket.");
-  if (slash != std::string::npos && slash + 1 < place.size()) {
-    store->prefix_ = place.substr(slash + 1);
-    if (!store->prefix_.ends_with('/')) store->prefix_ += '/';
-  }
-  std::string host = variable("AWS_ENDPOINT_URL_S3", variable("AWS_ENDPOINT_URL"));
-  if (host.empty()) host = "https://s3." + store->login_.region + ".amazonaws.com";
-  while (host.ends_with('/')) host.pop_back();
-  store->url_ = host + "/" + bucket;
-  return store;
+  const Result<AwsProfile> profile = AwsProfile::read();
+  if (!profile) return fail(profile);
+  Result<AwsCredentials> credentials = AwsCredentials::find(*profile);
+  if (!credentials) return fail(credentials);
+  Result<S3Address> address = find_s3_address(place, *profile);
+  if (!address) return fail(address);
+  const std::string text = profile->setting("AWS_MAX_ATTEMPTS", "max_attempts");
+  int attempts = kUsualAttempts;
+  const char* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, attempts).ptr != end || attempts < 1)
+    return fail(ErrorCode::malformed_request, "AWS_MAX_ATTEMPTS must be a number above 0.");
+  return std::make_unique<S3Store>(std::move(*address), std::move(*credentials),
+                                   std::min(attempts, kMostAttempts));
 }
 
-Result<std::string> S3Store::send(const std::string& method, const std::string& name,
-                                  const std::string& query, std::string_view body) {
-  const std::string path = name.empty() ? "" : "/" + encoded_path(prefix_ + name);
-  const auto response = fetch({.url = url_ + path + (query.empty() ? "" : "?" + query),
-                               .method = method,
-                               .body = std::string(body),
-                               .uses_proxy = true,
-                               .time = kTime,
-                               .silence = kSilence,
-                               .max_bytes = kMostObjectBytes,
-                               .is_repeatable = true,
-                               .is_cancelled = &is_cancelled,
-                               .aws = &login_});
-  if (!response) return fail(ErrorCode::io_error, url_ + ": " + response.error().message);
+std::string S3Store::url_of(const std::string& name) const {
+  return address_.url + "/" + aws_encoded_path(address_.prefix + name);
+}
+
+Result<void> S3Store::send(FetchRequest request, const TakeBody& take) {
+  request.headers.push_back(content_hash_header(request.body));
+  request.authorities = address_.authorities;
+  request.uses_proxy = true;
+  request.time = kTime;
+  request.is_repeatable = true;
+  request.is_cancelled = &is_cancelled;
+  const auto began = std::chrono::steady_clock::now();
+  for (int attempt = 1;; ++attempt) {
+    Result<std::string> body = send_once(request);
+    Result<void> done = !body ? fail(body) : take ? take(std::move(*body)) : Result<void>();
+    if (done || done.error().code != ErrorCode::node_unavailable) return done;
+    const auto spent = std::chrono::steady_clock::now() - began;
+    if (attempt >= attempts_ || spent > (has_responded_ ? kAttemptsTime : kFirstAttemptsTime) ||
+        !pause_after(attempt))
+      return fail(ErrorCode::io_error, done.error().message);
+  }
+}
+
+Result<std::string> S3Store::send_once(FetchRequest& request) {
+  const Result<AwsKeys> keys = credentials_.get(is_cancelled);
+  if (!keys) return fail(keys);
+  const AwsLogin login{
+      .key = keys->id, .secret = keys->secret, .session = keys->session, .region = address_.region};
+  request.silence = has_responded_ ? kSilence : kFirstSilence;
+  request.aws = &login;
+  Result<FetchedResponse> response = fetch(request);
+  request.aws = nullptr;
+  if (!response) return fail(unanswered(address_.url, response.error()));
+  has_responded_ = true;
   if (response->status / 100 == 2) return std::move(response->body);
-  if (response->status == 404) return fail(ErrorCode::not_found, "There is no " + url_ + path);
-  std::size_t at = 0;
-  const auto message = next_element(response->body, "Message", at);
-  return fail(ErrorCode::io_error, url_ + path + " answered with status " +
-                                       std::to_string(response->status) +
-                                       (message ? ": " + *message : "."));
+  const AwsRefusal refusal = read_refusal(*response);
+  Error error = explain_refusal(refusal, request.url.substr(0, request.url.find('?')), address_,
+                                credentials_.source());
+  if (refusal.concerns_keys()) {
+    credentials_.renew();
+    const Result<AwsKeys> renewed = credentials_.get(is_cancelled);
+    // A role has new keys each time, which help only if the former ones have expired.
+    if (renewed && (renewed->id != keys->id || renewed->session != keys->session) &&
+        refusal.code != "AccessDenied")
+      error.code = ErrorCode::node_unavailable;
+  }
+  return fail(std::move(error));
+}
+
+bool S3Store::pause_after(int attempt) const {
+  const auto longest = std::min(kFirstPause * (1L << (attempt - 1)), kLongestPause);
+  const auto share = static_cast<long>(random_number() % 501);
+  const auto until = std::chrono::steady_clock::now() + longest * (500 + share) / 1'000;
+  while (!is_cancelled && std::chrono::steady_clock::now() < until)
+    std::this_thread::sleep_for(kCancelTime);
+  return !is_cancelled;
 }
 
 Result<void> S3Store::put(const std::string& name, std::string_view bytes) {
-  const auto done = send("PUT", name, "", bytes);
-  return done ? Result<void>() : fail(done);
+  // A bucket with Object Lock requires it.
+  std::string checksum = "Content-MD5: ";
+  append_base64(checksum, hash_of(bytes, EVP_md5()));
+  Result<void> done = send(
+      {.url = url_of(name), .method = "PUT", .headers = {checksum}, .body = std::string(bytes)},
+      {});
+  if (!done) done.error().code = ErrorCode::io_error;
+  return done;
 }
 
 Result<std::string> S3Store::get(const std::string& name) {
-  return send("GET", name, "", "");
+  std::string bytes;
+  const auto take = [&bytes](std::string body) {
+    bytes = std::move(body);
+    return Result<void>();
+  };
+  if (auto done = send({.url = url_of(name), .max_bytes = kMostObjectBytes}, take); !done)
+    return fail(done);
+  return bytes;
 }
 
 Result<std::vector<std::string>> S3Store::list(const std::string& prefix) {
   std::vector<std::string> names;
-  std::optional<std::string> next = "";
-  while (next) {
-    const std::string from = next->empty() ? "" : "continuation-token=" + encoded(*next) + "&";
-    const auto page = send("GET", "", from + "list-type=2&prefix=" + encoded(prefix_ + prefix), "");
-    if (!page) return fail(page);
-    std::size_t at = 0;
-    while (const auto key = next_element(*page, "Key", at))
-      names.push_back(key->substr(prefix_.size()));
-    at = 0;
-    next = next_element(*page, "NextContinuationToken", at);
+  std::string token;
+  const auto take = [&](const std::string& body) -> Result<void> {
+    const Result<std::string> next = read_listing(body, address_.prefix, names);
+    if (!next) return fail(next.error().code, address_.url + ": " + next.error().message);
+    if (!token.empty() && *next == token)
+      return fail(ErrorCode::io_error, address_.url + " lists the same page again and again.");
+    token = *next;
+    return {};
+  };
+  for (int page = 0; page < kMostPages; ++page) {
+    // The signature needs the parameters in alphabetical order.
+    const std::string query =
+        (token.empty() ? "" : "continuation-token=" + aws_encoded(token) + "&") +
+        "encoding-type=url&list-type=2&prefix=" + aws_encoded(address_.prefix + prefix);
+    if (auto done = send({.url = address_.url + "/?" + query, .max_bytes = kMostPageBytes}, take);
+        !done)
+      return fail(ErrorCode::io_error, done.error().message);
+    if (!token.empty()) continue;
+    // Not every service lists in order.
+    std::ranges::sort(names);
+    return names;
   }
-  return names;
+  return fail(ErrorCode::io_error,
+              address_.url + " has too many objects to list. Give the backup a prefix of its own.");
 }
 
 Result<void> S3Store::remove(const std::string& name) {
-  const auto done = send("DELETE", name, "", "");
-  if (done || done.error().code == ErrorCode::not_found) return {};
-  return fail(done);
+  Result<void> done = send({.url = url_of(name), .method = "DELETE"}, {});
+  return done || done.error().code == ErrorCode::not_found ? Result<void>() : done;
 }
 
 }  // namespace quorate

@@ -1,6 +1,11 @@
-// Backups in a bucket of an S3-compatible service.
+// Backups in a bucket of an S3-compatible service. A request that fails for a transient reason is
+// retried after a random pause that doubles, up to AWS_MAX_ATTEMPTS attempts in all.
 #pragma once
 
+#include <functional>
+
+#include "server/backup/aws/aws_credentials.hpp"
+#include "server/backup/aws/s3_address.hpp"
 #include "server/backup/backup_store.hpp"
 #include "server/http/http_fetch.hpp"
 
@@ -8,8 +13,11 @@ namespace quorate {
 
 class S3Store final : public BackupStore {
  public:
-  // `place` is BUCKET or BUCKET/PREFIX. Error: malformed_request (no keys in the environment).
+  // `place` is BUCKET or BUCKET/PREFIX. Sends no request. Errors: malformed_request, io_error.
   static Result<std::unique_ptr<BackupStore>> open(const std::string& place);
+
+  S3Store(S3Address address, AwsCredentials credentials, int attempts)
+      : address_(std::move(address)), credentials_(std::move(credentials)), attempts_(attempts) {}
 
   Result<void> put(const std::string& name, std::string_view bytes) override;
   Result<std::string> get(const std::string& name) override;
@@ -17,16 +25,20 @@ class S3Store final : public BackupStore {
   Result<void> remove(const std::string& name) override;
 
  private:
-  S3Store() = default;
-  // `query` has its parameters in alphabetical order, as the signature needs them.
-  Result<std::string> send(const std::string& method, const std::string& name,
-                           const std::string& query, std::string_view body);
+  // Takes the body of a successful response. It may ask for a retry, with node_unavailable.
+  using TakeBody = std::function<Result<void>(std::string body)>;
 
-  // https://HOST/BUCKET
-  std::string url_;
-  // Empty, or ends with a slash.
-  std::string prefix_;
-  AwsLogin login_;
+  std::string url_of(const std::string& name) const;
+  Result<void> send(FetchRequest request, const TakeBody& take);
+  Result<std::string> send_once(FetchRequest& request);
+  // Returns false if the store is cancelled.
+  bool pause_after(int attempt) const;
+
+  const S3Address address_;
+  AwsCredentials credentials_;
+  const int attempts_;
+  // Until the service has responded once, its address may be wrong, and that is reported sooner.
+  bool has_responded_ = false;
 };
 
 }  // namespace quorate

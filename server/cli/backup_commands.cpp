@@ -14,6 +14,7 @@
 #include <sstream>
 
 #include "server/backup/backup_restore.hpp"
+#include "server/backup/restore_check.hpp"
 #include "server/cli/backup_history.hpp"
 #include "server/shell/progress.hpp"
 
@@ -34,12 +35,14 @@ std::string temporary_directory() {
 
 struct BackupFlags {
   std::string from;
+  std::string key_file;
   std::string cluster_id;
   std::string to;
   std::string since;
   std::string table;
   std::string database;
   std::string directory = temporary_directory();
+  bool is_for_server = false;
 };
 
 int fail_with(const std::string& message) {
@@ -99,7 +102,7 @@ Result<Source> open_source(const BackupFlags& flags) {
   ::umask(0077);
   const Result<BackupMoment> moment = parse_moment(flags.to);
   if (!moment) return fail(moment);
-  auto store = BackupStore::open(flags.from);
+  auto store = BackupStore::open(flags.from, flags.key_file);
   if (!store) return fail(store);
   auto catalogs = read_catalogs(**store);
   if (!catalogs) return fail(catalogs);
@@ -112,18 +115,24 @@ Result<Source> open_source(const BackupFlags& flags) {
     return fail(ErrorCode::malformed_request,
                 "There are backups of several clusters. Choose one with --cluster-id:" + ids);
   }
+  if (auto fits = check_key(**store, catalogs->front()); !fits) return fail(fits);
   return Source{
       .store = std::move(*store), .catalog = std::move(catalogs->front()), .moment = *moment};
 }
 
 int list_backups(const BackupFlags& flags) {
-  auto store = BackupStore::open(flags.from);
+  auto store = BackupStore::open(flags.from, flags.key_file);
   if (!store) return fail_with(store.error().message);
   const auto catalogs = read_catalogs(**store);
   if (!catalogs) return fail_with(catalogs.error().message);
   if (catalogs->empty()) return fail_with(no_backup(flags));
+  int status = EXIT_SUCCESS;
   for (const BackupCatalog& catalog : *catalogs) {
-    std::cout << "cluster " << catalog.cluster_id << "\n";
+    const auto fingerprint = read_fingerprint(**store, catalog);
+    if (!fingerprint) return fail_with(fingerprint.error().message);
+    const std::string key = fingerprint->value_or("");
+    std::cout << "cluster " << catalog.cluster_id
+              << (key.empty() ? "" : ", encrypted with the key ") << key << "\n";
     for (const BackupSnapshot& snapshot : catalog.snapshots) {
       const auto logs = catalog.logs_after(snapshot);
       std::cout << "  snapshot of " << time_text(snapshot.time_ms) << ", index " << snapshot.index;
@@ -134,8 +143,15 @@ int list_backups(const BackupFlags& flags) {
                   << logs.back().last;
       std::cout << "\n";
     }
+    if (!catalog.checks.empty()) {
+      std::cout << "  restore check passed at " << time_text(catalog.checks.back().time_ms)
+                << ", index " << catalog.checks.back().index << "\n";
+    }
+    // The names need no key.
+    if (!(*store)->key) continue;
+    if (auto fits = check_key(**store, catalog); !fits) status = fail_with(fits.error().message);
   }
-  return EXIT_SUCCESS;
+  return status;
 }
 
 int show_history(const BackupFlags& flags) {
@@ -178,6 +194,8 @@ Result<RestoredNode> show_progress(const char* what, const Work& work) {
 }
 
 int verify(const BackupFlags& flags) {
+  const std::jthread guard =
+      flags.is_for_server ? run_as_restore_check(flags.directory) : std::jthread();
   spdlog::set_level(spdlog::level::off);
   const Result<Source> source = open_source(flags);
   if (!source) return fail_with(source.error().message);
@@ -235,6 +253,12 @@ CLI::App& add_command(CLI::App& parent, const std::string& name, const std::stri
       ->envname("QUORATE_BACKUP_TO")
       ->type_name("DIR|URL")
       ->required();
+  command
+      .add_option("--backup-key-file", flags->key_file,
+                  "The file with the key, if the backup is encrypted. By default, "
+                  "QUORATE_BACKUP_KEY_FILE.")
+      ->envname("QUORATE_BACKUP_KEY_FILE")
+      ->type_name("FILE");
   command.callback([&chosen, run, flags] { chosen = [run, flags] { return run(*flags); }; });
   return command;
 }
@@ -277,6 +301,7 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
   check.add_option("--directory", verified->directory, "Where to restore it; removed afterwards.")
       ->type_name("DIR")
       ->default_str(verified->directory);
+  check.add_flag("--for-server", verified->is_for_server)->group("");
   const auto restored = std::make_shared<BackupFlags>();
   CLI::App& command =
       add_command(app, "restore", "Write a database file as of any moment that a backup covers",

@@ -94,7 +94,9 @@ void check_files(const LoadedConfig& loaded, ConfigErrors& mistakes) {
     if (config.cluster.engine == "sqlite" && !node.witness)
       passes("--db", check_database(node.database));
   }
-  if (!config.backup.to.empty()) passes("--backup-to", BackupStore::open(config.backup.to));
+  if (!config.backup.to.empty()) passes("--backup-to", BackupStore::open(config.backup.to, ""));
+  if (!config.backup.key_file.empty())
+    passes("--backup-key-file", BackupKey::read(config.backup.key_file));
   if (const TlsOptions& own = config.http.tls; !own.certificate.empty() && !own.key.empty()) {
     const auto opened = TlsContext::open(
         {.certificate = own.certificate, .key = own.key, .authorities = own.client_authorities},

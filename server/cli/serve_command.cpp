@@ -261,7 +261,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
   services.certificates.erase("");
   if (!config.backup.to.empty()) {
-    auto store = BackupStore::open(config.backup.to);
+    auto store = BackupStore::open(config.backup.to, config.backup.key_file);
     if (!store) return report(store.error());
     services.backup_keeper =
         std::make_unique<BackupKeeper>(**cluster, std::move(*store), config.backup);

@@ -70,27 +70,6 @@ Member only_member(const LocalCopy& copy, Instance instance) {
       .id = before->id, .instance = instance, .preferred = before->preferred, .peer = before->peer};
 }
 
-Result<void> copy_entries(const RescuedLog& from, FileLogStore& to) {
-  LogWrite next{.hard_state = HardState{.term = std::max(from.hard_state.term, from.last.term),
-                                        .voted_for = {}},
-                .truncate_from = {},
-                .append = {}};
-  std::size_t bytes = 0;
-  for (Entry entry : from.entries) {
-    // Memberships of the former cluster do not apply to the new one.
-    if (entry.kind == EntryKind::membership) {
-      entry.kind = EntryKind::noop;
-      entry.payload = std::make_shared<const std::string>();
-    }
-    bytes += entry.bytes();
-    next.append.push_back(std::move(entry));
-    if (bytes < kWriteBytes) continue;
-    if (auto written = to.write(std::exchange(next, {})); !written) return written;
-    bytes = 0;
-  }
-  return next.empty() ? Result<void>() : to.write(next);
-}
-
 // Moves those of the files that exist into the directory.
 Result<void> set_aside(const fs::path& directory, const std::vector<fs::path>& files) {
   std::error_code error;
@@ -179,6 +158,27 @@ Result<void> check_none_is_being_recovered(const std::vector<NodeConfig>& nodes)
               "`quorate recover` was interrupted while it made " + found->database +
                   " the copy to continue with. Finish it: run it again with --keep " +
                   found->database + ".");
+}
+
+Result<void> copy_entries(const RescuedLog& from, FileLogStore& to) {
+  LogWrite next{.hard_state = HardState{.term = std::max(from.hard_state.term, from.last.term),
+                                        .voted_for = {}},
+                .truncate_from = {},
+                .append = {}};
+  std::size_t bytes = 0;
+  for (Entry entry : from.entries) {
+    // Memberships of the former cluster do not apply to the new one.
+    if (entry.kind == EntryKind::membership) {
+      entry.kind = EntryKind::noop;
+      entry.payload = std::make_shared<const std::string>();
+    }
+    bytes += entry.bytes();
+    next.append.push_back(std::move(entry));
+    if (bytes < kWriteBytes) continue;
+    if (auto written = to.write(std::exchange(next, {})); !written) return written;
+    bytes = 0;
+  }
+  return next.empty() ? Result<void>() : to.write(next);
 }
 
 Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id,

@@ -25,6 +25,9 @@ Result<void> check_none_is_being_recovered(const std::vector<NodeConfig>& nodes)
 // is set. On failure, everything is as before. Errors: io_error, disk_full, corrupt.
 Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id, bool without_log);
 
+// Appends entries of the former cluster to the log of the new one. Errors: io_error, disk_full.
+Result<void> copy_entries(const RescuedLog& from, FileLogStore& to);
+
 // Applies the entries that were carried over, and takes the resulting content for right. Returns
 // how many entries it has dropped, because they do not fit a copy that another program or the disk
 // has changed. Comes between the other two steps, and may be repeated. Errors: io_error, disk_full,

@@ -1,7 +1,8 @@
 # The files of the web console become a part of the binary, compressed, and so do the libraries that it uses.
 set(SOURCES index.html console.css tables.css app.js api.js values.js ui.js overview.js accounts.js backup.js
             tables.js schema.js filters.js row_grid.js cell_editor.js row_editor.js fields.js field_values.js
-            structure.js new_table.js csv_import.js csv_upload.js sql.js sql_editor.js sql_language.js plan.js)
+            structure.js new_table.js csv_import.js csv_upload.js sql.js sql_editor.js sql_language.js plan.js
+            backup_state.js)
 list(TRANSFORM SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${SOURCES})
 

@@ -1,6 +1,7 @@
 // The nodes and their health, and what an admin can change about them.
 import { useEffect, useState } from "./preact_hooks.js";
 import { get, request, send } from "./api.js";
+import { BackupState } from "./backup_state.js";
 import { FormDialog, html, Loading, Note, plural, ProblemBox } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -171,6 +172,7 @@ export function Overview({ session }) {
         <${Fact} name="Log entries per second">
           ${writes === null ? "…" : Math.max(0, Math.round(writes)).toLocaleString("en")}<//>`}
     </dl>
+    ${cluster.backup && html`<${BackupState} backup=${cluster.backup} />`}
     <ul class="nodes">
       ${cluster.nodes.map((node) => html`
         <${NodeCard} key=${node.id} node=${node} logBytes=${logBytes[node.id]} canChange=${canChange}

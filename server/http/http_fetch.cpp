@@ -74,7 +74,8 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
   set(CURLOPT_HTTPHEADER, headers.get());
-  if (!request.body.empty()) {
+  // An empty PUT needs its Content-Length, too.
+  if (!request.body.empty() || (request.method == "PUT" && !request.give_body)) {
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
     set(CURLOPT_POSTFIELDS, request.body.data());
   }

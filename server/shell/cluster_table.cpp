@@ -44,8 +44,33 @@ void remove_empty_columns(TextTable& table) {
   }
 }
 
+// The table has the reason why a backup fails, as the leader's detail.
+std::string backup_lines(const JsonTree& backup) {
+  std::string state = backup.value("state", "");
+  std::ranges::replace(state, '_', ' ');
+  std::string out = "Backup: " + on_one_line(state);
+  if (backup.contains("complete_at")) {
+    out += "; has everything up to " + on_one_line(backup.value("complete_at", "")) + ", index " +
+           std::to_string(backup.value("index", std::uint64_t{0}));
+  }
+  const JsonTree check = backup.value("restore_check", JsonTree::object());
+  out += "\nRestore check: ";
+  if (check.contains("detail"))
+    return out + "failed. " + on_one_line(check.value("detail", "")) + "\n";
+  if (!check.contains("passed_at")) return out + "none yet\n";
+  return out + "passed at " + on_one_line(check.value("passed_at", "")) + ", index " +
+         std::to_string(check.value("index", std::uint64_t{0})) + "\n";
+}
+
+bool has_sound_backup(const JsonTree& cluster) {
+  const JsonTree backup = cluster.value("backup", JsonTree::object());
+  const std::string state = backup.value("state", "");
+  return state != "failing" && state != "late" &&
+         backup.value("restore_check", JsonTree::object()).value("state", "") != "failed";
+}
+
 bool is_healthy(const JsonTree& cluster) {
-  return cluster["leader"].is_string() &&
+  return cluster["leader"].is_string() && has_sound_backup(cluster) &&
          std::ranges::all_of(cluster["nodes"], [](const JsonTree& node) {
            return node.value("state", "") == "running";
          });
@@ -94,7 +119,8 @@ std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
          text("detail")});
   }
   remove_empty_columns(table);
-  return out + draw(table, width);
+  out += draw(table, width);
+  return cluster.contains("backup") ? out + backup_lines(cluster["backup"]) : out;
 }
 
 void add_status_command(CLI::App& app, std::function<int()>& chosen) {

@@ -137,6 +137,7 @@ tests:
       - {series: 'up{job="quorate", instance="c"}', values: 0x60}
       - {series: 'quorate_backup_complete_timestamp_seconds{job="quorate", instance="a"}', values: 0+60x10 600x50}
       - {series: 'quorate_backup_failures_total{job="quorate", instance="a"}', values: 0+6x60}
+      - {series: 'quorate_backup_check_failed{job="quorate", instance="a"}', values: 1x60}
       - {series: 'quorate_certificate_expiry_timestamp_seconds{job="quorate", instance="a"}', values: 86400x60}
       - {series: 'quorate_certificate_expiry_timestamp_seconds{job="quorate", instance="b"}', values: 8640000x60}
     promql_expr_test:
@@ -146,6 +147,7 @@ tests:
           - {labels: '{alertname="QuorateSlowLogSync", job="quorate", instance="a"}', value: 1}
           - {labels: '{alertname="QuorateOverloaded", job="quorate"}', value: 1}
           - {labels: '{alertname="QuorateBackupLate", job="quorate"}', value: 1}
+          - {labels: '{alertname="QuorateBackupNotRestorable", job="quorate"}', value: 1}
           - {labels: '{alertname="QuorateBackupFails", job="quorate"}', value: 1}
           - {labels: '{alertname="QuorateCertificateExpires", job="quorate", instance="a"}', value: 1}
           - {labels: '{alertname="QuorateFileDescriptors", job="quorate", instance="a"}', value: 1}

@@ -1,6 +1,8 @@
 """What the tests of --backup-to share."""
 
+import contextlib
 import os
+import sqlite3
 import subprocess
 import time
 
@@ -12,9 +14,10 @@ PATIENCE_S = 60
 EVERY = ("--backup-every-ms", 50)
 
 
-def run(*arguments):
+def run(*arguments, environment=None):
     return subprocess.run([str(BINARY), *map(str, arguments)], capture_output=True, text=True, timeout=PATIENCE_S,
-                          env={key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")})
+                          env={key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")}
+                          | (environment or {}))
 
 
 def metric(server, name):
@@ -30,3 +33,27 @@ def wait_for_backup(server):
         assert time.monotonic() < deadline, server.log()
         time.sleep(0.02)
     return index
+
+
+def wait_until(server, condition):
+    """Returns the condition's value."""
+    deadline = time.monotonic() + PATIENCE_S
+    while not (value := condition()):
+        assert time.monotonic() < deadline, server.log()
+        time.sleep(0.02)
+    return value
+
+
+def report(server):
+    return server.get("/v1/cluster").json().get("backup", {})
+
+
+def wait_for_failure(server, text):
+    return wait_until(server, lambda: text in (backup := report(server)).get("detail", "") and backup)
+
+
+def restored_rows(place, database, sql, *options, environment=None):
+    restored = run("restore", "--from", place, "--db", database, *options, environment=environment)
+    assert restored.returncode == 0, restored.stderr
+    with contextlib.closing(sqlite3.connect(database)) as content:
+        return [list(row) for row in content.execute(sql)]

@@ -10,7 +10,6 @@ import subprocess
 import time
 
 import pytest
-import requests
 
 from backups import EVERY, PATIENCE_S, metric, run, wait_for_backup
 from conftest import BINARY, Server
@@ -272,21 +271,6 @@ def test_directories_of_others_are_skipped(make_server, tmp_path):
     listed = subprocess.run(["setpriv", f"--bounding-set={capabilities}", f"--inh-caps={capabilities}", BINARY, "backup", "list",
                              "--from", tmp_path / "backups"], capture_output=True, text=True, timeout=PATIENCE_S)
     assert listed.returncode == 0 and "snapshot of" in listed.stdout, listed.stderr
-
-
-@pytest.mark.skipif("QUORATE_TEST_S3" not in os.environ, reason="QUORATE_TEST_S3 names no service")
-def test_backups_in_a_bucket(make_server, tmp_path):
-    keys = {"AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_ENDPOINT_URL_S3": os.environ["QUORATE_TEST_S3"]}
-    with contextlib.suppress(requests.RequestException):
-        requests.put(os.environ["QUORATE_TEST_S3"] + "/quorate", timeout=PATIENCE_S)
-    place = f"s3://quorate/{time.time_ns()}"
-    server = make_server("--backup-to", place, *EVERY, environment=keys)
-    for sql in ("CREATE TABLE t (a, b)", "INSERT INTO t VALUES (1, 'x')"):
-        server.must_write(sql)
-        wait_for_backup(server)
-    verified = subprocess.run([BINARY, "backup", "verify", "--from", place], capture_output=True, text=True,
-                              timeout=PATIENCE_S, env={**os.environ, **keys})
-    assert verified.returncode == 0 and "equal" in verified.stdout, verified.stderr
 
 
 def wait_for_snapshots(target, count):

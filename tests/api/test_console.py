@@ -228,6 +228,16 @@ def test_restoring_names_what_is_replaced(make_server, open_page, tmp_path):
     assert [table["name"] for table in server.get("/v1/tables").json()["tables"]] == ["fresh"]
 
 
+def test_the_overview_shows_the_backup_and_its_check(make_server, open_page, tmp_path):
+    (tmp_path / "scratch").write_text("")
+    server = make_server("--backup-to", tmp_path / "backups", "--backup-every-ms", 50, "--backup-check-every-ms", 200,
+                         "--backup-check-dir", tmp_path / "scratch")
+    page = open_page(server)
+    page.wait_text("The backup could not be restored: Cannot create")
+    (tmp_path / "scratch").unlink()
+    page.wait_text("passed, ")
+
+
 def test_the_files_are_cached_and_name_their_licences(server):
     page = server.get("/console")
     assert "default-src 'none'" in page.headers["Content-Security-Policy"]

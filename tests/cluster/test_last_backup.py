@@ -41,3 +41,14 @@ def test_the_backup_has_every_acknowledged_write(make_cluster, tmp_path, leader_
     subprocess.run([BINARY, "restore", "--from", target, "--db", tmp_path / "r.db"], check=True, timeout=PATIENCE_S)
     with contextlib.closing(sqlite3.connect(tmp_path / "r.db")) as restored:
         assert acknowledged and not acknowledged - {row for row, in restored.execute("SELECT id FROM t")}
+
+
+def test_every_node_shows_the_leaders_backup_and_its_check(make_cluster, tmp_path):
+    cluster = make_cluster(flags=["--backup-to", str(tmp_path / "backups"), "--backup-every-ms", "50",
+                                  "--backup-check-every-ms", "200"])
+
+    def has_passed(node):
+        view = node.request("GET", "/v1/cluster").json()
+        return view.get("backup", {}).get("restore_check", {}).get("state") == "passed"
+
+    assert wait_until(lambda: all(map(has_passed, cluster)), PATIENCE_S), cluster.log_tails()

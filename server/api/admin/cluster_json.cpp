@@ -1,5 +1,8 @@
 #include "server/api/admin/cluster_json.hpp"
 
+#include "core/util/unix_time.hpp"
+#include "server/backup/backup_catalog.hpp"
+
 namespace quorate {
 
 namespace {
@@ -35,6 +38,31 @@ JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
   return json;
 }
 
+const char* state_of(const BackupReport& backup) {
+  if (!backup.failure.empty()) return "failing";
+  if (unix_ms() > backup.due_ms) return "late";
+  return backup.complete_ms == 0 ? "starting" : "up_to_date";
+}
+
+JsonTree to_json(const BackupReport& backup) {
+  JsonTree json{{"state", state_of(backup)}};
+  if (!backup.failure.empty()) json["detail"] = backup.failure;
+  if (backup.complete_ms != 0) {
+    json["index"] = backup.index;
+    json["complete_at"] = time_text(backup.complete_ms);
+  }
+  JsonTree& check = json["restore_check"];
+  check["state"] = !backup.check_failure.empty() ? "failed"
+                   : backup.checked_ms == 0      ? "none"
+                                                 : "passed";
+  if (!backup.check_failure.empty()) check["detail"] = backup.check_failure;
+  if (backup.checked_ms != 0) {
+    check["index"] = backup.checked_index;
+    check["passed_at"] = time_text(backup.checked_ms);
+  }
+  return json;
+}
+
 JsonTree to_json(const VerifyReport::Node& node) {
   if (node.error) return {{"id", node.id}, {"not_compared", node.error->message}};
   JsonTree tables = JsonTree::object();
@@ -51,13 +79,15 @@ JsonTree to_json(const VerifyReport::Node& node) {
 JsonTree to_json(const ClusterStatus& status, bool legacy_roles) {
   JsonTree nodes = JsonTree::array();
   for (const NodeStatus& node : status.nodes) nodes.push_back(to_json(node, legacy_roles));
-  return {{"cluster_id", status.cluster_id},
-          {"mode", to_string(status.mode)},
-          {"term", status.term},
-          {"commit_index", status.commit_index},
-          {"leader", status.leader.empty() ? JsonTree() : JsonTree(status.leader)},
-          {"source", status.source},
-          {"nodes", std::move(nodes)}};
+  JsonTree json{{"cluster_id", status.cluster_id},
+                {"mode", to_string(status.mode)},
+                {"term", status.term},
+                {"commit_index", status.commit_index},
+                {"leader", status.leader.empty() ? JsonTree() : JsonTree(status.leader)},
+                {"source", status.source},
+                {"nodes", std::move(nodes)}};
+  if (status.backup) json["backup"] = to_json(*status.backup);
+  return json;
 }
 
 JsonTree to_json(const VerifyReport& report) {

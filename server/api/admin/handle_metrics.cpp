@@ -11,6 +11,7 @@
 #include <iterator>
 #include <limits>
 
+#include "core/storage/backed_up.hpp"
 #include "core/telemetry/histogram.hpp"
 #include "core/telemetry/statement_times.hpp"
 #include "core/util/version.hpp"
@@ -168,17 +169,25 @@ void append_writes(std::string& out) {
   append_histogram(out, "quorate_batch_transactions", "", writes.batches);
 }
 
-void append_backup(std::string& out, const BackupKeeper& backup) {
+void append_backup(std::string& out, const BackupKeeper& keeper) {
   append_gauge(out, "quorate_backup_failures_total",
                "Attempts to keep the backup up to date that failed.",
-               static_cast<double>(backup.failures));
+               static_cast<double>(keeper.health().failures));
+  const auto backup = backup_report().load();
   // Another process keeps it.
-  if (backup.complete_since_ms == 0) return;
+  if (!backup) return;
+  append_gauge(out, "quorate_backup_check_failed",
+               "1 if the leader's last attempt to restore the backup failed.",
+               backup->check_failure.empty() ? 0 : 1);
+  append_gauge(out, "quorate_backup_check_timestamp_seconds",
+               "When a restore of the backup last passed its check; 0 if none has.",
+               static_cast<double>(backup->checked_ms) / 1e3);
+  if (backup->complete_ms == 0) return;
   append_gauge(out, "quorate_backup_index", "The last log entry in the backup.",
-               static_cast<double>(backup.index));
+               static_cast<double>(backup->index));
   append_gauge(out, "quorate_backup_complete_timestamp_seconds",
                "Everything that was written before this time is in the backup.",
-               static_cast<double>(backup.complete_since_ms) / 1e3);
+               static_cast<double>(backup->complete_ms) / 1e3);
 }
 
 std::string label_text(std::string_view text) {

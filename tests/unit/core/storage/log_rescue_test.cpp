@@ -38,6 +38,16 @@ void damage_entry(const fs::path& directory, Index index) {
   file.put('X');
 }
 
+std::vector<std::string> decided_payloads(const fs::path& directory, Index after, Index last,
+                                          LogOffset& from) {
+  std::vector<std::string> payloads;
+  REQUIRE(read_decided(directory, after, last, from, [&](const Entry& entry) {
+    payloads.push_back(*entry.payload);
+    return Result<void>();
+  }));
+  return payloads;
+}
+
 TEST_CASE("a sound log tells what a database lacks") {
   const TemporaryDirectory directory;
   write_log(directory.path);
@@ -56,9 +66,24 @@ TEST_CASE("a segment that the running node has just removed is passed over") {
   write_log(directory.path);
   fs::create_symlink("removed", directory.path / "ffffffffffff0000.segment");
   LogOffset from = 0;
-  const auto entries = read_decided(directory.path, 7, 10, from);
-  REQUIRE(entries);
-  CHECK(entries->size() == 3);
+  CHECK(decided_payloads(directory.path, 7, 10, from).size() == 3);
+}
+
+TEST_CASE("entries that a later leader has replaced are not taken for decided") {
+  const TemporaryDirectory directory;
+  write_log(directory.path);
+  {
+    auto log = FileLogStore::open(directory.path);
+    REQUIRE(log);
+    const Entry other{.index = 9,
+                      .term = 9,
+                      .kind = EntryKind::batch,
+                      .payload = std::make_shared<const std::string>("another")};
+    REQUIRE((*log)->write({.truncate_from = 9, .append = {other}}));
+  }
+  LogOffset from = 0;
+  CHECK(decided_payloads(directory.path, 7, 9, from) ==
+        std::vector<std::string>{"payload of 8", "another"});
 }
 
 TEST_CASE("damage among entries that are applied loses nothing") {

@@ -191,6 +191,22 @@ TEST_CASE("a call keeps the ids of the request that it is made for") {
   CHECK(round_trip(Call{.id = 1, .body = StatusCall{}}).context.id.empty());
 }
 
+TEST_CASE("the state of the backup is sent only to a process that knows it") {
+  ClusterStatus status = sample_status();
+  status.backup = BackupReport{.index = 7, .failure = "Why.", .check_failure = "Because."};
+  const auto sent_as = [&status](std::uint8_t version) {
+    const CallReply reply{.id = 1, .answer = status};
+    const auto decoded = decode_message(encode({.from = "n1", .to = "n2", .body = reply}, version));
+    REQUIRE(decoded.has_value());
+    return std::get<ClusterStatus>(*std::get<CallReply>(decoded->body).answer).backup;
+  };
+  CHECK_FALSE(sent_as(17).has_value());
+  const BackupReport report = sent_as(18).value_or(BackupReport());
+  CHECK(report.index == 7);
+  CHECK(report.failure == "Why.");
+  CHECK(report.check_failure == "Because.");
+}
+
 TEST_CASE("doubles come back bit by bit, even what is not a number") {
   const double odd = std::bit_cast<double>(0x7FF800000000BEEFULL);
   Call call{

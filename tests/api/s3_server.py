@@ -1,0 +1,77 @@
+"""A real S3 server on the loopback address, which checks signatures: SeaweedFS or versitygw, from ./dev."""
+
+import contextlib
+import hashlib
+import json
+import os
+import pathlib
+import socket
+import subprocess
+import time
+from collections.abc import Iterator
+
+PROGRAMS = pathlib.Path(os.environ.get("QUORATE_TEST_S3_PROGRAMS",
+                                       pathlib.Path(__file__).resolve().parents[2] / "build/tools/s3/bin"))
+KEY, SECRET, BUCKET = "AKIAQUORATE", "s3cr3t/+key", "shop-backups"
+START_TIMEOUT_S = 120
+
+
+def environment_for(endpoint: str, **more: str) -> dict[str, str]:
+    """An empty value counts as none."""
+    inherited = {name: "" for name in os.environ if name.startswith("AWS_")}
+    return inherited | {"AWS_ACCESS_KEY_ID": KEY, "AWS_SECRET_ACCESS_KEY": SECRET, "AWS_ENDPOINT_URL": endpoint,
+                        "AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull,
+                        "no_proxy": "*"} | more
+
+
+def free_ports(count: int) -> list[int]:
+    with contextlib.ExitStack() as stack:
+        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
+
+
+def seaweedfs(folder: pathlib.Path, ports: list[int]) -> list[str]:
+    identity = {"name": "test", "credentials": [{"accessKey": KEY, "secretKey": SECRET}], "actions": ["Admin"]}
+    (folder / "s3.json").write_text(json.dumps({"identities": [identity]}))
+    parts = [f"-{part}.port{kind}" for kind in ("", ".grpc") for part in ("s3", "master", "volume", "filer")]
+    return [str(PROGRAMS / "weed"), "server", "-s3", f"-dir={folder}", f"-s3.config={folder}/s3.json", "-ip=127.0.0.1",
+            "-ip.bind=127.0.0.1", "-master.peers=none", "-master.telemetry=false", "-master.volumeSizeLimitMB=1024",
+            "-volume.max=100", "-s3.port.iceberg=0", f"-s3.localSocket={folder}/s3",
+            f"-filer.localSocket={folder}/filer", *(f"{part}={port}" for part, port in zip(parts, ports, strict=True))]
+
+
+def versitygw(folder: pathlib.Path, ports: list[int]) -> list[str]:
+    for part in ("objects", "attributes"):
+        (folder / part).mkdir()
+    return [str(PROGRAMS / "versitygw"), "--quiet", "--port", f"127.0.0.1:{ports[0]}", "--access", KEY,
+            "--secret", SECRET, "posix", "--sidecar", str(folder / "attributes"), str(folder / "objects")]
+
+
+def put(url: str, body: str = "") -> bool:
+    checksum = f"x-amz-content-sha256: {hashlib.sha256(body.encode()).hexdigest()}"
+    done = subprocess.run(["curl", "--silent", "--fail", "--noproxy", "*", "--max-time", "60", "--request", "PUT",
+                           "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{KEY}:{SECRET}", "--header", checksum,
+                           "--header", "Content-Type: application/octet-stream", "--data-binary", body, url],
+                          capture_output=True, check=False)
+    return done.returncode == 0
+
+
+@contextlib.contextmanager
+def s3_server(folder: pathlib.Path) -> Iterator[str]:
+    """Gives the endpoint, once its bucket takes objects."""
+    if not PROGRAMS.exists():
+        raise FileNotFoundError(f"There is no S3 server in {PROGRAMS}. `./dev test api` installs one.")
+    ports = free_ports(8)
+    command = (seaweedfs if (PROGRAMS / "weed").exists() else versitygw)(folder, ports)
+    endpoint = f"http://127.0.0.1:{ports[0]}"
+    with (folder / "log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log, cwd=folder) as process:
+        try:
+            deadline = time.monotonic() + START_TIMEOUT_S
+            # SeaweedFS takes a tiny object long before it takes others.
+            for name, body in (("", ""), ("/ready", "x" * 10_000)):
+                while not put(f"{endpoint}/{BUCKET}{name}", body):
+                    if process.poll() is not None or time.monotonic() > deadline:
+                        raise RuntimeError(f"The S3 server did not start:\n{(folder / 'log').read_text()}")
+                    time.sleep(0.1)
+            yield endpoint
+        finally:
+            process.kill()
