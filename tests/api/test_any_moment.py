@@ -225,8 +225,8 @@ def test_an_idle_cluster_keeps_its_backup(make_server, tmp_path):
     server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (7)")
     wait_for_backup(server)
     time.sleep(2)
-    moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     assert read_restored(target, tmp_path / "r.db") == "7"
+    moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     assert read_restored(target, tmp_path / "s.db", moment) == "7"
 
 
