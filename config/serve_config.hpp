@@ -34,6 +34,8 @@ struct ServeConfig {
   std::vector<std::string> databases;
   // --backup: the paths of further nodes, which follow those of `databases`.
   std::vector<std::string> further_databases;
+  // How many servers a database that replicates itself has. 0: as many as its URI names.
+  std::size_t database_servers = 0;
   // Directory for the nodes of this process if --db is not given.
   std::string data_directory = "quorate-data";
   std::string log_level = "info";

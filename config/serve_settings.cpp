@@ -54,6 +54,8 @@ Applied apply_further_database(ServeConfig& config, std::string_view given) {
   return {};
 }
 
+constexpr std::uint64_t kMostDatabaseServers = 100;
+
 Applied apply_mode(ServeConfig& config, std::string_view given) {
   const std::optional<ConsistencyMode> mode = parse_mode(given);
   if (!mode) return std::unexpected("must be quorum or dual_write");
@@ -215,9 +217,18 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .value_name = "quorum|dual_write",
        .documentation =
            "What a write needs in a new cluster: a majority of the nodes, or every one. An "
-           "existing cluster keeps its mode; PUT /v1/cluster/mode switches it.",
+           "existing cluster keeps its mode; PUT /v1/cluster/mode switches it. With --engine "
+           "postgres, it counts PostgreSQL's servers; if it is not given, PostgreSQL's own "
+           "settings decide.",
        .default_text = "quorum",
        .apply = apply_mode});
+  Setting servers = count(
+      "db-servers", group, kMostDatabaseServers,
+      [](ServeConfig& c) -> auto& { return c.database_servers; },
+      "With --engine postgres and --mode: how many servers PostgreSQL has, including the leader. "
+      "By default, as many as --db names.");
+  servers.default_text = {};
+  settings.push_back(std::move(servers));
   settings.push_back(text(
       "cluster-id", group, "ID", [](ServeConfig& c) -> auto& { return c.cluster.cluster_id; },
       "The cluster that the databases must belong to. A new cluster gets this id, or a random one "

@@ -14,9 +14,11 @@ add_library(quorate_core STATIC
   coordinator/coordinator_routing.cpp
   coordinator/open_sessions.cpp
   coordinator/shared_database.cpp
+  coordinator/shared_database_commit.cpp
   coordinator/shared_database_reads.cpp
   coordinator/shared_database_steps.cpp
   coordinator/shared_database_work.cpp
+  coordinator/shared_mode.cpp
   coordinator/write_sequences.cpp
   data/changes.cpp
   data/consistency_mode.cpp

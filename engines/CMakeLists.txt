@@ -32,8 +32,11 @@ add_library(quorate_engines STATIC
   postgres/postgres_error.cpp
   postgres/postgres_opening.cpp
   postgres/postgres_reader.cpp
+  postgres/postgres_replication.cpp
+  postgres/postgres_service.cpp
   postgres/postgres_text.cpp
   postgres/postgres_transaction.cpp
+  postgres/postgres_uri.cpp
   postgres/postgres_values.cpp
   sqlite/base/mapping_guard.cpp
   sqlite/base/pragmas.cpp

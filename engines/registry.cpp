@@ -6,6 +6,7 @@
 
 #include "engines/memory/memory_engine.hpp"
 #include "engines/postgres/postgres_engine.hpp"
+#include "engines/postgres/postgres_replication.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/sqlite_engine.hpp"
 
@@ -26,6 +27,7 @@ const std::map<std::string, SharedEngine>& shared_engines() {
   static const std::map<std::string, SharedEngine> map{
       {"postgres",
        {.open = &open_postgres_engine,
+        .open_replication = &open_postgres_replication,
         .own_tools = "Use PostgreSQL's own tools: pg_dump and pg_basebackup for backups, CREATE "
                      "ROLE and GRANT for users, and whatever manages its servers, such as "
                      "Patroni, for the rest."}},

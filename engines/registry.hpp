@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/storage/replicated_engine.hpp"
+#include "core/storage/replication_view.hpp"
 
 namespace quorate {
 
@@ -22,6 +23,9 @@ std::vector<std::string> engine_names();
 struct SharedEngine {
   // Opens a session.
   Result<std::unique_ptr<StorageEngine>> (*open)(const EngineOptions& options);
+  // Null if the engine has no modes.
+  Result<std::unique_ptr<ReplicationView>> (*open_replication)(const EngineOptions& options) =
+      nullptr;
   // Tells users how the database does what Quorate does for those that it replicates.
   std::string own_tools;
 };

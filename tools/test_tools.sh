@@ -3,7 +3,7 @@
 source tools/packages.sh
 
 readonly CHAOS_PACKAGES=(python3 iproute2 iptables)
-readonly PATRONI_PACKAGES=(patroni python3-etcd)
+readonly PATRONI_PACKAGES=(patroni python3-etcd python3-psycopg2)
 readonly LINT_PACKAGES=(clang-format-19 clang-tidy-19 python3 git shellcheck)
 
 # What does not come from Debian, each in one version; it is kept in build/tools.
@@ -59,6 +59,7 @@ unpack() {
 }
 
 get_proxies() { unpack "$1" nginx caddy; }
+get_pgbouncer() { unpack "$1" pgbouncer; }
 get_etcd() { unpack "$1" etcd-server; }
 # Debian 13 has promtool in a package of its own.
 get_prometheus() {
@@ -92,6 +93,14 @@ install_postgres() {
   install_packages postgresql
 }
 
+# Debian's package would start a service, so only its libraries are installed.
+install_pgbouncer() {
+  local libraries=(libcares2 libevent-2.1-7t64)
+  (($(debian_version) > 12)) || libraries=(libc-ares2 libevent-2.1-7)
+  install_packages "${libraries[@]}"
+  install_tool pgbouncer "$(debian_version)" get_pgbouncer
+}
+
 install_patroni() {
   install_postgres
   install_packages "${PATRONI_PACKAGES[@]}"
@@ -108,6 +117,7 @@ install_for_group() {
     api)
       install_postgres
       install_packages chromium e2fsprogs
+      install_pgbouncer
       install_tool proxies "$(debian_version)" get_proxies
       install_tool prometheus "$(debian_version)" get_prometheus
       install_s3_server

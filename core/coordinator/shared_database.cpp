@@ -7,7 +7,6 @@
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/util/guaranteed_callback.hpp"
-#include "core/wire/outcome_codec.hpp"
 
 namespace quorate {
 
@@ -21,13 +20,20 @@ SharedDatabase::SharedDatabase(std::unique_ptr<Impl> impl) : impl_(std::move(imp
 
 Result<std::unique_ptr<SharedDatabase>> SharedDatabase::open(Options options) {
   auto impl = std::make_unique<Impl>(std::move(options));
-  Result<std::unique_ptr<StorageEngine>> first = impl->options.open();
+  const auto try_to_open = [&given = impl->options]() -> Result<std::unique_ptr<StorageEngine>> {
+    Result<std::unique_ptr<StorageEngine>> session = given.open();
+    if (!session || !given.mode) return session;
+    if (auto checked = given.mode->check_setup(); !checked) return fail(checked);
+    return session;
+  };
+  Result<std::unique_ptr<StorageEngine>> first = try_to_open();
   // It may be starting, too.
   const Deadline latest = std::chrono::steady_clock::now() + kStartTime;
-  while (!first && first.error().code == ErrorCode::node_unavailable &&
-         std::chrono::steady_clock::now() < latest) {
+  while (!first && is_retryable(first.error().code) && std::chrono::steady_clock::now() < latest) {
+    if (!impl->options.keeps_waiting(first.error()))
+      return fail(ErrorCode::shutting_down, "Stopped while waiting for the database.");
     std::this_thread::sleep_for(kStartPause);
-    first = impl->options.open();
+    first = try_to_open();
   }
   if (!first) return fail(first);
   impl->note((*first)->get_version());
@@ -63,9 +69,12 @@ void SharedDatabase::write(Transaction transaction, WriteOptions options,
     transaction.id =
         to_string(Digest{.high = impl_->writers.random(), .low = impl_->writers.random()});
   }
-  if (transaction.mode == ConsistencyMode::dual_write)
+  const ConsistencyMode mode = stronger(transaction.mode.value_or(known_mode()), known_mode());
+  if (!impl_->options.mode && mode == ConsistencyMode::dual_write) {
     return done(fail(ErrorCode::malformed_request,
-                     "\"mode\" is for databases that Quorate replicates itself."));
+                     "For this database, \"mode\" needs a server that was started with --mode."));
+  }
+  transaction.mode = impl_->options.mode ? std::optional(mode) : std::nullopt;
   const auto is_repeated = [](const Statement& statement) {
     return statement.repetition.has_value();
   };
@@ -89,17 +98,9 @@ void SharedDatabase::find_key(std::string key, WriteOptions options, Callback<Ke
                        done = GuaranteedCallback<KeyState>(std::move(done))]() mutable {
     auto session = impl_->borrow_session();
     if (!session) return done(fail(session));
-    const auto bytes = (*session)->find_outcome(key);
+    Result<KeyState> state = impl_->state_of_key(**session, key);
     impl_->give_back(std::move(*session));
-    if (!bytes && bytes.error().code == ErrorCode::overloaded)
-      return done(KeyState{.state = KeyState::State::in_doubt});
-    if (!bytes) return done(fail(bytes));
-    if (!*bytes) return done(KeyState{});
-    Result<KeptOutcome> kept = decode_kept_outcome(**bytes);
-    if (!kept) return done(fail(kept));
-    kept->receipt.index = impl_->index;
-    kept->receipt.nodes = WriteNodes{.committed = {impl_->options.name}};
-    done(KeyState{.state = KeyState::State::committed, .receipt = std::move(kept->receipt)});
+    done(std::move(state));
   });
 }
 
@@ -161,9 +162,15 @@ void SharedDatabase::status(WriteOptions, Callback<ClusterStatus> done) {
   });
 }
 
+ConsistencyMode SharedDatabase::known_mode() const {
+  return impl_->options.mode ? impl_->options.mode->mode() : ConsistencyMode::quorum;
+}
+
 ClusterStatus SharedDatabase::known_status() const {
-  ClusterStatus status{
-      .term = impl_->term, .commit_index = impl_->index, .source = impl_->options.name};
+  ClusterStatus status{.mode = known_mode(),
+                       .term = impl_->term,
+                       .commit_index = impl_->index,
+                       .source = impl_->options.name};
   const std::lock_guard lock(impl_->servers_mutex);
   for (const DatabaseServer& server : impl_->servers) {
     if (server.is_leader) status.leader = server.name;
@@ -177,6 +184,15 @@ ClusterStatus SharedDatabase::known_status() const {
                             .match_index = index,
                             .applied_index = index,
                             .lag = std::max(status.commit_index, index) - index});
+  }
+  for (const std::string& name : impl_->missing_servers) {
+    // It is listed already if it catches up.
+    if (std::ranges::find(status.nodes, name, &NodeStatus::id) != status.nodes.end()) continue;
+    status.nodes.push_back({.id = name,
+                            .role = "follower",
+                            .state = "unreachable",
+                            .detail = "It does not follow the leader.",
+                            .engine = impl_->options.name});
   }
   return status;
 }

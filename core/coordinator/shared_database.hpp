@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/coordinator/database.hpp"
+#include "core/coordinator/shared_mode.hpp"
 #include "core/storage/engine.hpp"
 
 namespace quorate {
@@ -24,9 +25,14 @@ class SharedDatabase final : public Database {
     // How the database does what Quorate only does for databases that it replicates itself: one
     // sentence for users.
     std::string own_tools;
+    // Null if the database's own settings say when a write is acknowledged.
+    std::shared_ptr<SharedMode> mode = {};
+    // Is told again and again why open() waits. Returns false to give up.
+    std::function<bool(const Error&)> keeps_waiting = [](const Error&) { return true; };
   };
 
-  // Errors: those of opening a session.
+  // Waits for a while if the database is unavailable. Errors: those of opening a session, and of
+  // SharedMode::check_setup().
   static Result<std::unique_ptr<SharedDatabase>> open(Options options);
   // Calls stop().
   ~SharedDatabase() override;
@@ -54,7 +60,7 @@ class SharedDatabase final : public Database {
   void latest_accounts(Callback<std::shared_ptr<const Accounts>> done) override;
   void status(WriteOptions options, Callback<ClusterStatus> done) override;
   ClusterStatus known_status() const override;
-  ConsistencyMode known_mode() const override { return ConsistencyMode::quorum; }
+  ConsistencyMode known_mode() const override;
   std::shared_ptr<const Accounts> known_accounts() const override;
   CoreCounts counts() const override;
   std::uint64_t applied_index() const override;

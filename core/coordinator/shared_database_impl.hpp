@@ -24,6 +24,16 @@ struct SharedDatabase::Impl {
     Deadline deadline;
     std::shared_ptr<const std::atomic<bool>> is_abandoned;
     Database::Callback<WriteReceipt> done;
+    // Its key had no outcome, nor a running transaction, and it has not run since.
+    bool is_key_free = false;
+    // Why the standbys have not admitted it, if that was the end of the last attempt.
+    std::optional<Error> refusal = {};
+  };
+
+  struct Attempt {
+    Result<WriteReceipt> receipt;
+    // Another attempt would not help, even if the error is one that a client may retry.
+    bool is_final = false;
   };
 
   struct PendingRead {
@@ -75,19 +85,27 @@ struct SharedDatabase::Impl {
   // When its thread is needed for others, because it waits for a lock.
   void run_later(Pending pending);
   void retry_next();
-  Result<void> try_once(StorageEngine& session, Pending& pending);
-  Result<WriteReceipt> commit(StorageEngine& session, const Transaction& transaction,
+  Attempt try_once(StorageEngine& session, Pending& pending, bool looks_up_key);
+  Result<WriteReceipt> commit(StorageEngine& session, const Pending& pending,
                               TransactionResult result);
+  // Returns nullopt if there is none. If that cannot be told now, it is an error that a retry may
+  // overcome.
   std::optional<Result<WriteReceipt>> outcome_under_key(StorageEngine& session,
-                                                        const Transaction& transaction) const;
-  bool answer_from_key(StorageEngine& session, Pending& pending);
+                                                        Pending& pending) const;
+  Result<KeyState> state_of_key(StorageEngine& session, const std::string& key) const;
+  static Outcome outcome_of(const Pending& pending, const Error& error);
+  // Completes the receipt of what the session has committed, once the mode allows.
+  Result<WriteReceipt> acknowledge(const StorageEngine& session, WriteReceipt receipt,
+                                   std::optional<ConsistencyMode> mode, Deadline deadline) const;
+  Result<void> admit(const Transaction& transaction, Deadline since, Deadline latest) const;
   void answer(Pending& pending, Result<WriteReceipt> receipt);
   PrepareLimits limits_for(const Pending& pending) const;
   void sweep();
 
   // --- transactions over several requests ---
   void run_step(Pending pending);
-  std::optional<Result<WriteReceipt>> try_step(OpenSessions::Open& open, const Pending& pending);
+  std::optional<Result<WriteReceipt>> try_step(OpenSessions::Open& open, Pending& pending);
+  Result<WriteReceipt> refuse_step(Pending& pending, Error refusal);
 
   // --- reads ---
   void submit(std::shared_ptr<PendingRead> read);
@@ -161,6 +179,7 @@ struct SharedDatabase::Impl {
   mutable std::mutex servers_mutex;
   // Guarded by servers_mutex, as of the last look.
   std::vector<DatabaseServer> servers;
+  std::vector<std::string> missing_servers;
   Result<void> health;
   std::unique_ptr<QueryStreams> streams;
 

@@ -35,7 +35,7 @@ void SharedDatabase::Impl::run_step(Pending pending) {
 
 // Returns nullopt if the step has changed nothing, and is to be tried again.
 std::optional<Result<WriteReceipt>> SharedDatabase::Impl::try_step(OpenSessions::Open& open,
-                                                                   const Pending& pending) {
+                                                                   Pending& pending) {
   const Transaction& step = pending.transaction;
   if (!open.session) {
     Result<std::unique_ptr<StorageEngine>> borrowed = borrow_session();
@@ -49,8 +49,13 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::try_step(OpenSessions:
   if (!goes_on || !open.progress.may_continue(step)) {
     session.rollback();
     if (gives_up_turn(step)) return WriteReceipt{.transaction_id = step.id, .index = index};
-    if (auto known = outcome_under_key(session, step)) return known;
+    if (auto known = outcome_under_key(session, pending)) return known;
     if (goes_on) return fail(ended);
+  }
+  const bool is_tried = is_only_tried(step);
+  if (!is_tried) {
+    const Result<void> admitted = admit(step, std::chrono::steady_clock::now(), pending.deadline);
+    if (!admitted) return refuse_step(pending, admitted.error());
   }
   Result<BatchOutcome> outcome = session.prepare_step(step, limits_for(pending));
   // It has met a conflict or lost its connection. An opening has seen nothing yet.
@@ -58,17 +63,26 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::try_step(OpenSessions:
   if (!outcome && outcome.error().code == ErrorCode::overloaded) return std::nullopt;
   if (!outcome) return fail(outcome);
   Result<TransactionResult>& result = outcome->transactions.front();
-  const bool is_tried = is_only_tried(step);
   if (!result && is_tried && must_task_end() && result.error().code == ErrorCode::overloaded)
     return std::nullopt;
   open.progress.note(step, result, writers.now_us());
   if (!result) return fail(result);
   if (is_tried)
     return WriteReceipt{.transaction_id = step.id, .index = index, .result = std::move(*result)};
-  Result<WriteReceipt> receipt = commit(session, step, std::move(*result));
+  Result<WriteReceipt> receipt = commit(session, pending, std::move(*result));
   if (receipt || receipt.error().outcome != Outcome::not_applied) return receipt;
-  if (auto known = outcome_under_key(session, step)) return known;
+  if (auto known = outcome_under_key(session, pending)) return known;
   return is_retryable(receipt.error().code) && goes_on ? fail(ended) : receipt;
+}
+
+// The transaction stays open, so that its commit can be retried. Another session looks up its key.
+Result<WriteReceipt> SharedDatabase::Impl::refuse_step(Pending& pending, Error refusal) {
+  pending.is_key_free = false;
+  Result<std::unique_ptr<StorageEngine>> other = borrow_session();
+  if (!other) return fail(std::move(refusal));
+  std::optional<Result<WriteReceipt>> known = outcome_under_key(**other, pending);
+  give_back(std::move(*other));
+  return known ? std::move(*known) : fail(std::move(refusal));
 }
 
 }  // namespace quorate

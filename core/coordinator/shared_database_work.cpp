@@ -3,9 +3,7 @@
 #include <utility>
 
 #include "core/coordinator/shared_database_impl.hpp"
-#include "core/coordinator/stored_key.hpp"
 #include "core/runtime/task_end.hpp"
-#include "core/wire/outcome_codec.hpp"
 
 namespace quorate {
 namespace {
@@ -100,7 +98,10 @@ void SharedDatabase::Impl::submit(Pending pending) {
       queue.push_back(std::move(pending));
     }
   }
-  if (refusal) return pending.done(fail(std::move(*refusal)));
+  if (refusal) {
+    refusal->outcome = outcome_of(pending, *refusal);
+    return pending.done(fail(std::move(*refusal)));
+  }
   writers.post([this] { write_next(); });
 }
 
@@ -116,6 +117,7 @@ void SharedDatabase::Impl::write_next() {
 }
 
 void SharedDatabase::Impl::answer(Pending& pending, Result<WriteReceipt> receipt) {
+  if (!receipt) receipt.error().outcome = outcome_of(pending, receipt.error());
   ++(receipt ? decided : refused[static_cast<std::size_t>(receipt.error().code)]);
   std::exchange(pending.done, nullptr)(std::move(receipt));
   const std::lock_guard lock(queue_mutex);
@@ -131,22 +133,18 @@ void SharedDatabase::Impl::run(Pending pending) {
   bool looks_up_key = has_many_rows(pending.transaction);
   while (true) {
     Result<std::unique_ptr<StorageEngine>> session = borrow_session();
-    bool is_answered =
-        session && std::exchange(looks_up_key, true) && answer_from_key(**session, pending);
-    Result<void> done = session ? Result<void>() : fail(session);
-    if (session && !is_answered) done = try_once(**session, pending);
+    pending.is_key_free = false;
+    pending.refusal.reset();
+    auto [receipt, is_final] =
+        session ? try_once(**session, pending, looks_up_key) : Attempt{.receipt = fail(session)};
+    looks_up_key = true;
     if (session) give_back(std::move(*session));
-    if (!pending.done) return;
     // If it may have been committed, it must not run again.
-    const bool may_run_again = done.error().outcome == Outcome::not_applied &&
-                               is_retryable(done.error().code) &&
+    const bool may_run_again = !receipt && !is_final &&
+                               receipt.error().outcome == Outcome::not_applied &&
+                               is_retryable(receipt.error().code) &&
                                pending.deadline > std::chrono::steady_clock::now() + pause;
-    if (!may_run_again) {
-      // An earlier request with the same key may have been applied.
-      if (pending.transaction.key && is_retryable(done.error().code))
-        done.error().outcome = Outcome::unknown;
-      return answer(pending, fail(done));
-    }
+    if (!may_run_again) return answer(pending, std::move(receipt));
     if (must_task_end()) return run_later(std::move(pending));
     std::this_thread::sleep_for(pause);
     pause = std::min(2 * pause, kLongestPause);
@@ -191,72 +189,6 @@ PrepareLimits SharedDatabase::Impl::limits_for(const Pending& pending) const {
           .stop = stop};
 }
 
-std::optional<Result<WriteReceipt>> SharedDatabase::Impl::outcome_under_key(
-    StorageEngine& session, const Transaction& transaction) const {
-  if (!transaction.key) return std::nullopt;
-  const IdempotencyKey& key = *transaction.key;
-  const auto bytes = session.find_outcome(key.key);
-  if (!bytes || !*bytes) return std::nullopt;
-  Result<KeptOutcome> kept = decode_kept_outcome(**bytes);
-  if (kept && kept->request != key.request) {
-    kept = fail(ErrorCode::idempotency_key_reused,
-                "The Idempotency-Key \"" + sent_key(key.key) + "\" was used for another request.");
-  }
-  if (kept) {
-    kept->receipt.index = std::max<std::uint64_t>(index, session.get_version().index);
-    kept->receipt.nodes = WriteNodes{.committed = {options.name}};
-  }
-  return kept ? Result<WriteReceipt>(std::move(kept->receipt)) : fail(kept);
-}
-
-// Answers the transaction if its key has an outcome already.
-bool SharedDatabase::Impl::answer_from_key(StorageEngine& session, Pending& pending) {
-  std::optional<Result<WriteReceipt>> known = outcome_under_key(session, pending.transaction);
-  if (known) answer(pending, std::move(*known));
-  return known.has_value();
-}
-
-// Answers it, unless nothing was committed and it may run again.
-Result<void> SharedDatabase::Impl::try_once(StorageEngine& session, Pending& pending) {
-  Batch batch;
-  batch.push_back(std::move(pending.transaction));
-  Result<BatchOutcome> outcome = session.prepare(batch, limits_for(pending));
-  Transaction& transaction = pending.transaction = std::move(batch.front());
-  if (!outcome) return fail(outcome);
-  Result<TransactionResult>& result = outcome->transactions.front();
-  if (!result) {
-    session.rollback();
-    if (must_task_end() && result.error().code == ErrorCode::overloaded) return fail(result);
-    // Another request with the same key may have been first, and the reason for the failure.
-    if (!answer_from_key(session, pending)) answer(pending, fail(result));
-    return {};
-  }
-  Result<WriteReceipt> receipt = commit(session, transaction, std::move(*result));
-  if (!receipt) return fail(receipt);
-  answer(pending, std::move(receipt));
-  return {};
-}
-
-Result<WriteReceipt> SharedDatabase::Impl::commit(StorageEngine& session,
-                                                  const Transaction& transaction,
-                                                  TransactionResult result) {
-  std::vector<KeyedOutcome> kept;
-  if (transaction.key) {
-    const KeptOutcome what{.request = transaction.key->request,
-                           .receipt = {.transaction_id = transaction.id, .result = result}};
-    kept.push_back(
-        {.key = transaction.key->key, .keep_us = transaction.key->keep_us, .bytes = encode(what)});
-  }
-  if (auto committed = session.commit(kept); !committed) return fail(committed);
-  const Position position = session.get_version();
-  note(position);
-  return WriteReceipt{.transaction_id = transaction.id,
-                      .index = position.index,
-                      .term = position.term,
-                      .result = std::move(result),
-                      .nodes = WriteNodes{.committed = {options.name}}};
-}
-
 // All sessions may be waiting for a server.
 void SharedDatabase::Impl::sweep() {
   const Deadline now = std::chrono::steady_clock::now();
@@ -270,7 +202,7 @@ void SharedDatabase::Impl::sweep() {
       std::erase_if(*waiting, [](const Pending& pending) { return !pending.done; });
     }
   }
-  for (Pending& pending : expired) answer(pending, fail(late()));
+  for (Pending& pending : expired) answer(pending, fail(pending.refusal.value_or(late())));
   pass_on_late_reads(now);
   end_expired_reads(now);
   streams->end_expired(to_us(now));
@@ -289,7 +221,9 @@ void SharedDatabase::Impl::look_at_servers() {
   const std::lock_guard looking(look_mutex);
   auto found = streaming->list_servers();
   note(streaming->get_version());
+  auto missing = found && options.mode ? options.mode->find_missing() : std::vector<std::string>();
   const std::lock_guard lock(servers_mutex);
+  missing_servers = std::move(missing);
   health = found ? Result<void>() : fail(found);
   if (found) servers = std::move(*found);
   if (!found) std::erase_if(servers, [](const DatabaseServer& server) { return server.is_leader; });

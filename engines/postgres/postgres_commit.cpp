@@ -13,6 +13,8 @@ namespace {
 // How long to look for the outcome of a commit whose connection was lost.
 constexpr std::chrono::seconds kPatience{30};
 constexpr std::chrono::milliseconds kRetryTime{200};
+// How long a commit that is no client's waits for standbys.
+constexpr std::chrono::seconds kOwnCommitPatience{1};
 // Commits between two removals of rows that nobody needs any more.
 constexpr std::int64_t kCommitsPerRemoval = 1'000;
 
@@ -20,11 +22,14 @@ const std::string kForget = "DELETE FROM _cluster_keys WHERE key = $1 AND expire
 const std::string kKeep =
     "INSERT INTO _cluster_keys (key, expires, outcome) "
     "VALUES ($1, now() + $2::bigint * interval '1 microsecond', $3)";
-// Also sees to it that the commit is on disk when it is acknowledged, whatever the settings are.
+// Sees to it that the commit is on disk when it is acknowledged, whatever the settings are. $3 is
+// what a mode needs, or NULL.
+const std::string kDurably =
+    "FROM set_config('synchronous_commit', CASE current_setting('synchronous_commit') "
+    "WHEN 'remote_apply' THEN 'remote_apply' "
+    "ELSE coalesce($3, nullif(current_setting('synchronous_commit'), 'off'), 'on') END, true)";
 const std::string kMark =
-    "INSERT INTO _cluster_commits (session, number) SELECT $1::bigint, $2::bigint FROM "
-    "set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'off' THEN "
-    "'on' ELSE current_setting('synchronous_commit') END, true)";
+    "INSERT INTO _cluster_commits (session, number) SELECT $1::bigint, $2::bigint " + kDurably;
 const std::string kFind = "SELECT outcome FROM _cluster_keys WHERE key = $1 AND expires > now()";
 // See kAnnounce.
 const std::string kIsRunning =
@@ -33,20 +38,19 @@ const std::string kIsRunning =
     "AND classid = (hashtext('_cluster_keys')::bigint & 4294967295)::oid "
     "AND objid = (hashtext($1)::bigint & 4294967295)::oid";
 const std::string kSettle =
-    "INSERT INTO _cluster_commits (session, number, is_void) VALUES ($1, $2, true) "
-    "ON CONFLICT (session, number) DO UPDATE SET written = now() RETURNING is_void";
+    "INSERT INTO _cluster_commits (session, number, is_void) SELECT $1::bigint, $2::bigint, true " +
+    kDurably + " ON CONFLICT (session, number) DO UPDATE SET written = now() RETURNING is_void";
 const std::string kRemoveExpired =
     "DELETE FROM _cluster_keys WHERE key IN (SELECT key FROM _cluster_keys WHERE expires < now() "
     "LIMIT 10000 FOR UPDATE SKIP LOCKED)";
 // The void ones stay, for a transaction may still be on its way to the server.
 const std::string kRemoveMarks =
     "DELETE FROM _cluster_commits WHERE session = $1 AND number <= $2 AND NOT is_void";
-// The position, and what clients' code has changed in the session, also by way of triggers and
-// views.
-const std::string kCommitPosition =
-    "SELECT (pg_current_wal_flush_lsn() - '0/0'::pg_lsn)::bigint, "
-    "('x' || substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8))::bit(32)::int, "
-    "ROW(session_user, current_user, pg_my_temp_schema()), pg_advisory_unlock_all()";
+
+Value synchronous_commit_for(std::optional<ConsistencyMode> mode) {
+  if (!mode) return Null{};
+  return std::string(*mode == ConsistencyMode::dual_write ? "remote_apply" : "on");
+}
 
 }  // namespace
 
@@ -103,14 +107,29 @@ Result<void> PostgresEngine::commit(const std::vector<KeyedOutcome>& outcomes) {
     return outcomes.empty() ? Result<void>()
                             : fail(ErrorCode::internal, "What failed has no outcome to keep.");
   }
+  if (auto late = must_stop_commit()) {
+    rollback();
+    return fail(std::move(*late));
+  }
+  // If its wait for the standbys were cancelled, readers would see a commit that can still be lost.
+  const auto stop = [this] {
+    std::optional<Error> late = must_stop_commit();
+    if (late) connection_->abandon();
+    return late;
+  };
   Result<void> done = send_commit(outcomes);
   if (done) done = connection_->sync();
-  if (done) done = connection_->read_rest({}, [this](auto* row) { note(row); });
-  const Result<void> finished = connection_->finish();
+  if (done) done = connection_->read_rest(stop, [this](auto* row) { note(row); });
+  const Result<void> finished = connection_->finish(stop);
   done = end_commit(done ? finished : done);
   if (!done) rollback();
   is_holding_ = false;
+  note_mode({}, {});
   return done;
+}
+
+std::optional<Error> PostgresEngine::must_stop_commit() const {
+  return commit_stop_ ? commit_stop_(0, {}) : std::nullopt;
 }
 
 // Sends all that ends the transaction, and makes the session ready for the next client.
@@ -124,11 +143,13 @@ Result<void> PostgresEngine::send_commit(const std::vector<KeyedOutcome>& outcom
   }
   const Value session = session_;
   const Value number = commits_;
+  const Value level = synchronous_commit_for(mode_);
   connection_->take_warning();
-  if (auto sent = connection_->send_own(own(kMark), {&session, &number}); !sent) return sent;
+  if (auto sent = connection_->send_own(own(kMark), {&session, &number, &level}); !sent)
+    return sent;
   if (auto sent = connection_->send_command("COMMIT"); !sent) return sent;
-  if (auto sent = connection_->send_command("RESET ALL"); !sent) return sent;
-  return connection_->send_own(kCommitPosition);
+  if (auto sent = connection_->send_reset(); !sent) return sent;
+  return connection_->send_own(position_sql());
 }
 
 // `done`: what has become of the statements that were sent with the commit.
@@ -146,16 +167,20 @@ Result<void> PostgresEngine::end_commit(Result<void> done) {
     return done ? fail(ErrorCode::sql_error,
                        "PostgreSQL did not commit the transaction, so it was undone.")
                 : done;
-  } else if (!done && connection_->settle()) {
-    // Only what was sent after the COMMIT has failed.
-    [[maybe_unused]] const Result<void> known = read_position();
+  } else if (!done && !(connection_->settle() && read_position()) && mode_) {
+    // Only what was sent after the COMMIT has failed, but a mode depends on the position.
+    const Result<bool> happened = was_committed();
+    if (!happened || !*happened)
+      return fail(ErrorCode::node_unavailable, done.error().message, Outcome::unknown);
   }
   if (session_state_ != new_session_) connection_->clean();
   if (commits_ % kCommitsPerRemoval == 0 && connect()) {
     const Value session = session_;
     const Value number = commits_;
-    [[maybe_unused]] Result<void> removed = connection_->run(own(kRemoveExpired));
-    removed = connection_->run(own(kRemoveMarks), {&session, &number});
+    [[maybe_unused]] Result<void> removed = connection_->run(
+        own(kRemoveExpired), {}, PostgresConnection::cancel_after(kOwnCommitPatience));
+    removed = connection_->run(own(kRemoveMarks), {&session, &number},
+                               PostgresConnection::cancel_after(kOwnCommitPatience));
   }
   return {};
 }
@@ -167,21 +192,29 @@ Result<bool> PostgresEngine::was_committed() {
   const Clock::time_point latest = Clock::now() + kPatience;
   const Value session = session_;
   const Value number = commits_;
-  const auto stop = [latest]() -> std::optional<Error> {
-    if (Clock::now() < latest) return std::nullopt;
+  const Value level = synchronous_commit_for(mode_);
+  const auto stop = [this, latest]() -> std::optional<Error> {
+    if (Clock::now() < latest && !must_stop_commit()) return std::nullopt;
     return Error{.code = ErrorCode::node_unavailable, .message = "It is not known yet."};
   };
-  while (Clock::now() < latest) {
+  while (!stop()) {
     std::optional<bool> is_void;
     const auto note = [&is_void](const PGresult* row) {
       is_void = std::get<std::int64_t>(value_of(row, 0, 0)) != 0;
     };
     if (connect()) {
       connection_->take_warning();
-      const Result<void> written = connection_->run(own(kSettle), {&session, &number}, stop, note);
-      if (written && is_void && !connection_->take_warning()) return !*is_void;
+      const Result<void> written =
+          connection_->run(own(kSettle), {&session, &number, &level}, stop, note);
+      if (written && is_void && !connection_->take_warning() && read_position()) return !*is_void;
     }
     std::this_thread::sleep_for(kRetryTime);
+  }
+  if (must_stop_commit()) {
+    connection_.reset();
+    return fail(ErrorCode::node_unavailable,
+                "The deadline passed before PostgreSQL and its standbys confirmed the commit.",
+                Outcome::unknown);
   }
   return fail(
       ErrorCode::node_unavailable,
@@ -198,7 +231,7 @@ Result<std::optional<std::string>> PostgresEngine::find_outcome(const std::strin
     found = std::get<Blob>(value_of(row, 0, 0)).bytes;
   };
   if (auto read = connection_->run(own(kFind), {&name}, {}, note); !read) return fail(read);
-  if (!found) {
+  if (!found && service_.has_advisory_locks) {
     bool is_running = false;
     const auto note_lock = [&is_running](const PGresult*) { is_running = true; };
     Result<void> read = connection_->run(kIsRunning, {&name}, {}, note_lock);
@@ -212,22 +245,31 @@ Result<std::optional<std::string>> PostgresEngine::find_outcome(const std::strin
   // relies on it. This commit waits for them.
   const Value session = session_;
   const Value number = ++commits_;
+  const Value level = Null{};
   connection_->take_warning();
-  if (auto sent = connection_->send_own(own(kMark), {&session, &number}); !sent) return fail(sent);
-  if (auto known = read_position(); !known) return fail(known);
+  const auto stop = PostgresConnection::cancel_after(kOwnCommitPatience);
+  if (auto marked = connection_->run(own(kMark), {&session, &number, &level}, stop); !marked)
+    return fail(marked);
   if (connection_->take_warning())
     return fail(ErrorCode::node_unavailable, "No standby has confirmed the transaction yet.");
+  if (auto known = read_position(); !known) return fail(known);
   return found;
 }
 
+// Also what clients' code has changed in the session, even by way of triggers and views.
+std::string PostgresEngine::position_sql() const {
+  return "SELECT " + service_.index_sql() + ", " + service_.timeline_sql() +
+         ", ROW(session_user, current_user, pg_my_temp_schema()), " +
+         (service_.has_advisory_locks ? "pg_advisory_unlock_all()" : "NULL");
+}
+
 Result<void> PostgresEngine::read_position() {
-  return connection_->run(kCommitPosition, {}, {}, [this](auto* row) { note(row); });
+  return connection_->run(position_sql(), {}, {}, [this](auto* row) { note(row); });
 }
 
 void PostgresEngine::note(const PGresult* position) {
   if (PQnfields(position) != 4) return;
-  position_.index = static_cast<std::uint64_t>(std::get<std::int64_t>(value_of(position, 0, 0)));
-  position_.term = static_cast<std::uint64_t>(std::get<std::int64_t>(value_of(position, 0, 1)));
+  position_ = {.index = number_at(position, 0), .term = number_at(position, 1)};
   session_state_ = PQgetvalue(position, 0, 2);
   if (new_session_.empty()) new_session_ = session_state_;
 }

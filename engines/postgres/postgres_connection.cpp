@@ -22,10 +22,6 @@ constexpr std::size_t kLargeRow = 16UL * 1024 * 1024;
 // How long the server may take to stop a statement.
 constexpr std::chrono::seconds kCancelTime{5};
 
-const std::string kPosition =
-    "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() "
-    "ELSE pg_current_wal_flush_lsn() END - '0/0'::pg_lsn)::bigint";
-
 }  // namespace
 
 Result<void> PostgresConnection::check_sent(int sent) {
@@ -52,6 +48,10 @@ Result<void> PostgresConnection::send(const std::string& sql,
 
 Result<void> PostgresConnection::send_own(const std::string& sql,
                                           const std::vector<const Value*>& values) {
+  if (is_pooled_) {
+    const Result<void> begun = sent_.empty() && is_idle() ? send_preamble() : Result<void>();
+    return begun ? send(sql, values) : begun;
+  }
   const Result<std::string> name = prepare(sql);
   return name ? send_as(*name, sql, values) : fail(name);
 }
@@ -97,6 +97,47 @@ Result<void> PostgresConnection::send_command(const std::string& sql,
   return {};
 }
 
+Result<void> PostgresConnection::send_preamble() {
+  if (preamble_.empty()) return {};
+  std::vector<const Value*> values;
+  for (const Value& value : preamble_values_) values.push_back(&value);
+  if (auto sent = send(preamble_, values); !sent) return sent;
+  sent_.back().kind = Sent::Kind::preamble;
+  return {};
+}
+
+Result<void> PostgresConnection::send_begin(const std::string& sql) {
+  if (auto sent = send_command(sql); !sent || !is_pooled_) return sent;
+  if (auto sent = send_preamble(); !sent) return sent;
+  // The process id is needed while a later statement waits for a lock.
+  return check_sent(PQsendFlushRequest(connection_.get()));
+}
+
+Result<void> PostgresConnection::send_rollback() {
+  if (auto sent = send_command("ROLLBACK"); !sent || !is_pooled_) return sent;
+  return send_unlock();
+}
+
+Result<void> PostgresConnection::send_reset() {
+  if (!is_pooled_) return send_command("RESET ALL");
+  if (auto sent = send_cleanup(); !sent) return sent;
+  // The pooler has set it for this client, and would take the reset for the client's wish.
+  return send_command("SET client_encoding = 'UTF8'");
+}
+
+Result<void> PostgresConnection::send_cleanup() {
+  for (const char* const command :
+       {"RESET SESSION AUTHORIZATION", "RESET ROLE", "RESET ALL", "DISCARD TEMP"}) {
+    if (auto sent = send_command(command); !sent) return sent;
+  }
+  return {};
+}
+
+Result<void> PostgresConnection::send_unlock() {
+  if (!service_.has_advisory_locks) return {};
+  return send_command("SELECT pg_advisory_unlock_all()");
+}
+
 Result<void> PostgresConnection::sync() {
   if (auto checked = check_sent(PQpipelineSync(connection_.get())); !checked) return checked;
   sent_.push_back({.kind = Sent::Kind::sync});
@@ -109,6 +150,21 @@ void PostgresConnection::cancel() noexcept {
   std::array<char, 256> ignored{};
   PQcancel(request, ignored.data(), ignored.size());
   PQfreeCancel(request);
+}
+
+PostgresConnection::Stop PostgresConnection::cancel_after(std::chrono::milliseconds time) {
+  return [latest = std::chrono::steady_clock::now() + time]() -> std::optional<Error> {
+    if (std::chrono::steady_clock::now() < latest) return std::nullopt;
+    return Error{.code = ErrorCode::node_unavailable, .message = "PostgreSQL does not respond."};
+  };
+}
+
+PostgresConnection::Stop PostgresConnection::abandon_after(std::chrono::milliseconds time) {
+  return [this, stop = cancel_after(time)] {
+    std::optional<Error> why = stop();
+    if (why) abandon();
+    return why;
+  };
 }
 
 // Waits until the next result can be taken without blocking.
@@ -129,6 +185,7 @@ Result<void> PostgresConnection::wait(const Stop& stop) {
     if (!stop || stopped_) continue;
     stopped_ = stop();
     if (!stopped_) continue;
+    if (is_lost_) return fail(*stopped_);
     cancel();
     latest = std::chrono::steady_clock::now() + kCancelTime;
   }
@@ -141,6 +198,9 @@ Error PostgresConnection::note_failure(const PGresult* result) {
   if (stopped_ && state == "57014") error = *stopped_;
   // A client's function has removed what was prepared here, so the connection is of no use.
   if (state == "26000") is_lost_ = true;
+  // The pooler has led the transaction to a server that is not the leader.
+  if (state == "22P02" && !sent_.empty() && sent_.front().kind == Sent::Kind::preamble)
+    is_lost_ = true;
   if (!cause_) {
     cause_ = error;
     failure_ = state;
@@ -164,7 +224,7 @@ Result<const PGresult*> PostgresConnection::next_row(const Stop& stop) {
       is_reading_ = false;
       // The server has skipped it because of an earlier failure.
       if (cause_) prepared_.erase(over.prepared);
-      if (over.kind == Sent::Kind::command) continue;
+      if (over.kind != Sent::Kind::statement) continue;
       if (cause_) return fail(*cause_);
       return nullptr;
     }
@@ -174,6 +234,8 @@ Result<const PGresult*> PostgresConnection::next_row(const Stop& stop) {
       is_bloated_ = is_bloated_ || PQresultMemorySize(last_.get()) > kLargeRow;
       return last_.get();
     }
+    if (status == PGRES_TUPLES_OK && sent_.front().kind == Sent::Kind::preamble)
+      process_id_ = static_cast<std::int64_t>(number_at(last_.get(), 0));
     if (status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) note_failure(last_.get());
     // It would wait for data for ever.
     if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH)
@@ -249,13 +311,12 @@ Result<bool> PostgresConnection::has_reached(std::uint64_t index) {
 }
 
 Result<void> PostgresConnection::ask_position() {
-  return send_own(kPosition);
+  return send_own("SELECT " + service_.visible_index_sql());
 }
 
 Result<void> PostgresConnection::read_position() {
   Result<const PGresult*> row = next_row();
-  for (; row && *row != nullptr; row = next_row())
-    position_ = static_cast<std::uint64_t>(std::get<std::int64_t>(value_of(*row, 0, 0)));
+  for (; row && *row != nullptr; row = next_row()) position_ = number_at(*row, 0);
   return row ? Result<void>() : fail(row);
 }
 
@@ -302,19 +363,15 @@ Result<void> PostgresConnection::send_lines(const std::function<std::optional<st
   return check_sent(PQputCopyEnd(connection, is_whole ? nullptr : "given up"));
 }
 
+// Behind a pooler, that was sent with the end of the transaction.
 void PostgresConnection::clean() {
-  constexpr std::array<const char*, 4> kCommands{"RESET SESSION AUTHORIZATION", "RESET ROLE",
-                                                 "RESET ALL", "DISCARD TEMP"};
-  Result<void> sent;
-  for (const char* const command : kCommands) {
-    if (sent) sent = send_command(command);
-  }
-  if (sent) unlock();
+  if (!is_pooled_ && send_cleanup()) unlock();
 }
 
 void PostgresConnection::unlock() {
-  if (send_command("SELECT pg_advisory_unlock_all()")) [[maybe_unused]]
-    const Result<void> synced = sync();
+  if (!is_pooled_ && !send_unlock()) return;
+  // A transaction that has failed would keep one of the pooler's sessions.
+  [[maybe_unused]] const Result<void> done = is_pooled_ ? settle() : sync();
 }
 
 Result<void> PostgresConnection::settle() {
@@ -326,10 +383,16 @@ Result<void> PostgresConnection::settle() {
     if (auto finished = finish(); !finished) return finished;
   }
   if (is_idle()) return {};
-  return run("ROLLBACK");
+  Result<void> done = send_rollback();
+  if (done) done = sync();
+  if (done) done = read_rest();
+  if (is_lost_) return done;
+  const Result<void> finished = finish();
+  return done ? finished : done;
 }
 
 bool PostgresConnection::is_standby() const {
+  if (is_pooled_) return was_standby_;
   const char* const state = PQparameterStatus(connection_.get(), "in_hot_standby");
   return state != nullptr && std::strcmp(state, "on") == 0;
 }

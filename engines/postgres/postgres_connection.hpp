@@ -1,10 +1,15 @@
 // One connection to PostgreSQL, which sends several statements at once (pipeline mode) and reads
 // their results row by row. Used by one thread at a time.
+//
+// Behind a pooler, it has a session of the server only while a transaction is open, or until the
+// next sync(). So it prepares nothing, makes its settings in each transaction, and cleans up before
+// that sync().
 #pragma once
 
 #include <libpq-fe.h>
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -17,6 +22,7 @@
 
 #include "core/data/value.hpp"
 #include "core/util/error.hpp"
+#include "engines/postgres/postgres_service.hpp"
 
 namespace quorate {
 
@@ -48,6 +54,11 @@ class PostgresConnection {
   Result<void> send_own(const std::string& sql, const std::vector<const Value*>& values = {});
   // Sends a statement without results, such as BEGIN.
   Result<void> send_command(const std::string& sql, const std::vector<const Value*>& values = {});
+  // Sends this BEGIN.
+  Result<void> send_begin(const std::string& sql);
+  Result<void> send_rollback();
+  // Sends what makes the session ready for the next client after a COMMIT.
+  Result<void> send_reset();
   // If a statement fails, all that were sent after it fail too, up to here.
   Result<void> sync();
 
@@ -77,8 +88,9 @@ class PostgresConnection {
   // How far the server was when it was last asked.
   std::uint64_t position() const { return position_; }
   bool is_standby() const;
-  // Of the server's process that serves this connection.
-  std::int64_t process_id() const { return PQbackendPID(connection_.get()); }
+  bool is_pooled() const { return is_pooled_; }
+  // Of the server's process that serves this connection, or its open transaction.
+  std::int64_t process_id() const { return process_id_; }
   // Whether no transaction is open.
   bool is_idle() const { return PQtransactionStatus(connection_.get()) == PQTRANS_IDLE; }
   // HOST:PORT of the server.
@@ -116,11 +128,16 @@ class PostgresConnection {
   bool is_bloated() const { return is_bloated_; }
   // Asks the server to stop what runs here. That may be what was sent after it, too.
   void cancel() noexcept;
+  // Gives up the connection, and lets the server go on with what runs. A Stop may call it.
+  void abandon() { is_lost_ = true; }
+  // These stop a statement once the time has passed, with node_unavailable.
+  static Stop cancel_after(std::chrono::milliseconds time);
+  Stop abandon_after(std::chrono::milliseconds time);
 
  private:
   struct Sent {
     // Nobody reads the results of a command.
-    enum class Kind { statement, command, sync };
+    enum class Kind { statement, command, preamble, sync };
     Kind kind = Kind::statement;
     // What the command prepares; empty if it does something else.
     std::string prepared = {};
@@ -132,13 +149,20 @@ class PostgresConnection {
     void operator()(PGresult* result) const { PQclear(result); }
   };
 
-  explicit PostgresConnection(PGconn* connection) : connection_(connection) {}
+  PostgresConnection(PGconn* connection, PostgresService& service)
+      : connection_(connection), service_(service) {}
   bool is_outdated() const { return latest_timeline_ && timeline_ < *latest_timeline_; }
-  static std::size_t hosts_in(const std::string& uri);
   // `place` is that of the only host to try.
   static Result<std::unique_ptr<PostgresConnection>> connect(const std::string& uri, Use use,
                                                              std::optional<std::size_t> place);
-  Result<void> check_leader();
+  // Finds out what has answered. Fails if that is not fit for this use.
+  Result<void> check_server(const std::string& uri, Use use);
+  Result<void> probe_functions(const Stop& stop);
+  Result<void> check_leader(const std::string& uri, const Stop& stop);
+  void write_preamble();
+  Result<void> send_preamble();
+  Result<void> send_cleanup();
+  Result<void> send_unlock();
   static void note_notice(void* connection, const PGresult* notice);
   Result<void> check_sent(int sent);
   // Returns the name under which the server knows the statement.
@@ -154,6 +178,16 @@ class PostgresConnection {
   Error note_failure(const PGresult* result);
 
   std::unique_ptr<PGconn, EndConnection> connection_;
+  PostgresService& service_;
+  // The settings that clients' statements run with, as command-line options.
+  std::string options_;
+  bool is_pooled_ = false;
+  // Behind a pooler, each transaction begins with this statement, which makes those settings.
+  std::string preamble_;
+  std::vector<Value> preamble_values_;
+  // When the connection was opened.
+  bool was_standby_ = false;
+  std::int64_t process_id_ = 0;
   std::deque<Sent> sent_;
   std::unique_ptr<PGresult, FreeResult> last_;
   std::uint64_t position_ = 0;

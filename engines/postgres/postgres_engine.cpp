@@ -11,6 +11,7 @@
 #include "core/runtime/task_end.hpp"
 #include "engines/postgres/postgres_error.hpp"
 #include "engines/postgres/postgres_reader.hpp"
+#include "engines/postgres/postgres_replication.hpp"
 #include "engines/postgres/postgres_transaction.hpp"
 #include "engines/postgres/postgres_values.hpp"
 
@@ -19,6 +20,9 @@ namespace {
 
 // Between two questions whether a transaction waits for a lock.
 constexpr std::chrono::seconds kLookPause{1};
+// For each change to Quorate's own tables. It would wait for ever for a missing standby, and
+// stays committed when that wait is cancelled.
+constexpr std::chrono::seconds kSetUpPatience{3};
 
 // Outcomes of transactions, and the marks of commits.
 constexpr std::array<const char*, 3> kCreate{
@@ -34,11 +38,10 @@ const std::string kFindSchema =
 // Those of processes that have crashed.
 const std::string kRemoveOldMarks =
     "DELETE FROM _cluster_commits WHERE written < now() - interval '1 day'";
-// The leader first.
-const std::string kServers =
-    "SELECT '', '', '', (pg_current_wal_flush_lsn() - '0/0'::pg_lsn)::bigint UNION ALL "
-    "(SELECT CASE application_name WHEN 'walreceiver' THEN host(client_addr) "
-    "ELSE application_name END, state, sync_state, (replay_lsn - '0/0'::pg_lsn)::bigint "
+// These follow a row for the leader.
+const std::string kStandbyRows =
+    " UNION ALL (SELECT " + kStandbyName +
+    ", state, sync_state, (replay_lsn - '0/0'::pg_lsn)::bigint "
     "FROM pg_stat_replication WHERE replay_lsn IS NOT NULL ORDER BY 1)";
 
 // A transaction with a key holds this lock until its end, so that others can see that it runs.
@@ -48,7 +51,7 @@ const std::string kAnnounce =
 // Whether nothing has to be seen before it can be committed: neither how many rows it has found,
 // nor how much it returns.
 bool needs_no_check(const Transaction& transaction) {
-  if (transaction.key || transaction.statements.empty()) return false;
+  if (transaction.key || transaction.mode || transaction.statements.empty()) return false;
   return std::ranges::all_of(transaction.statements, [](const Statement& statement) {
     if (!statement.rows.empty() || statement.expect_rows) return false;
     const Result<PostgresText> text = read_postgres_text(statement.sql);
@@ -79,20 +82,46 @@ Result<void> PostgresEngine::open() {
   if (auto connected = connect(); !connected) return connected;
   server_version_ = connection_->server_version();
   session_ = random_id();
-  const auto note = [this](const PGresult* row) { schema_ = PQgetvalue(row, 0, 0); };
-  if (auto looked = connection_->run(kFindSchema, {}, {}, note); !looked) return looked;
-  for (const char* const sql : kCreate) {
-    if (!schema_.empty()) break;
-    // Several processes may start at once, and then one creation can fail because of another.
-    if (!connection_->run(sql)) {
-      if (auto created = connection_->run(sql); !created) return created;
+  if (connection_->is_pooled()) {
+    Result<void> tried = connection_->send_begin("BEGIN");
+    if (tried) tried = connection_->settle();
+    if (!tried) {
+      return fail(ErrorCode::node_unavailable,
+                  "The pooler has refused a transaction, as it does in statement mode. " +
+                      tried.error().message);
     }
   }
-  if (schema_.empty()) {
-    if (auto looked = connection_->run(kFindSchema, {}, {}, note); !looked) return looked;
-  }
-  if (auto removed = connection_->run(kRemoveOldMarks); !removed) return removed;
+  if (auto created = create_tables(); !created) return created;
+  const auto stop = PostgresConnection::cancel_after(kSetUpPatience);
+  if (auto removed = connection_->run(kRemoveOldMarks, {}, stop); !removed) return removed;
+  if (auto tested = test_index(); !tested) return tested;
   return read_position();
+}
+
+Result<void> PostgresEngine::create_tables() {
+  const auto note = [this](const PGresult* row) { schema_ = PQgetvalue(row, 0, 0); };
+  if (auto looked = connection_->run(kFindSchema, {}, {}, note); !looked) return looked;
+  if (!schema_.empty()) return {};
+  for (const char* const sql : kCreate) {
+    const auto create = [&] {
+      return connection_->run(sql, {}, PostgresConnection::cancel_after(kSetUpPatience));
+    };
+    // Several processes may start at once, and then one creation can fail because of another.
+    if (create()) continue;
+    if (auto created = create(); !created) return created;
+  }
+  return connection_->run(kFindSchema, {}, {}, note);
+}
+
+// Some databases have PostgreSQL's functions for its log, but store their data elsewhere.
+Result<void> PostgresEngine::test_index() {
+  if (service_.is_index_tested || !service_.has_log) return {};
+  const Position before = position_;
+  if (auto touched = touch_log(*connection_); !touched) return touched;
+  if (auto known = read_position(); !known) return known;
+  if (position_ == before) service_.has_log = false;
+  service_.is_index_tested = true;
+  return {};
 }
 
 Result<void> PostgresEngine::execute(const std::string& sql) {
@@ -107,6 +136,7 @@ Result<BatchOutcome> PostgresEngine::prepare(const Batch& batch, const PrepareLi
   if (auto connected = connect(); !connected) return fail(connected);
   is_holding_ = true;
   must_run_again_ = false;
+  if (batch.size() == 1) note_mode(batch.front(), limits);
   if (limits.will_commit && batch.size() == 1 && needs_no_check(batch.front()))
     return run_and_commit(batch.front(), limits);
   BatchOutcome outcome;
@@ -138,6 +168,7 @@ Result<BatchOutcome> PostgresEngine::prepare_step(const Transaction& step,
   Transaction fresh = step;
   if (earlier != 0) fresh.statements.erase(fresh.statements.begin());
   const bool is_tried = is_only_tried(step);
+  if (!is_tried) note_mode(step, limits);
   Result<TransactionResult> done = run(fresh, 0, limits, !is_tried);
   has_open_turn_ = is_tried;
   if (connection_->is_lost() || must_run_again_) {
@@ -155,7 +186,12 @@ Result<BatchOutcome> PostgresEngine::prepare_step(const Transaction& step,
 Result<void> PostgresEngine::begin() {
   if (std::exchange(is_begun_, true)) return {};
   ++commits_;
-  return connection_->send_command("BEGIN ISOLATION LEVEL SERIALIZABLE");
+  return connection_->send_begin("BEGIN ISOLATION LEVEL SERIALIZABLE");
+}
+
+void PostgresEngine::note_mode(const Transaction& transaction, const PrepareLimits& limits) {
+  mode_ = transaction.mode;
+  commit_stop_ = mode_ ? limits.stop : nullptr;
 }
 
 PostgresConnection::Stop PostgresEngine::stop_at(std::size_t place, const PrepareLimits& limits,
@@ -180,11 +216,12 @@ bool PostgresEngine::waits_for_lock() {
   next_look_ = Clock::now() + kLookPause;
   bool waits = false;
   const Value process = connection_->process_id();
-  if (const auto other = PostgresConnection::open(uri_, PostgresConnection::Use::read)) {
-    [[maybe_unused]] const Result<void> asked =
-        (*other)->run("SELECT FROM pg_locks WHERE pid = $1 AND NOT granted", {&process}, {},
-                      [&waits](const PGresult*) { waits = true; });
-  }
+  const auto other = PostgresConnection::open(uri_, PostgresConnection::Use::read);
+  // Those that wait may have taken all sessions of a pooler.
+  if (!other) return connection_->is_pooled();
+  [[maybe_unused]] const Result<void> asked = (*other)->run(
+      "SELECT FROM pg_locks WHERE pid = $1 AND NOT granted", {&process},
+      (*other)->abandon_after(kLookPause), [&waits](const PGresult*) { waits = true; });
   return waits;
 }
 
@@ -193,7 +230,7 @@ Result<TransactionResult> PostgresEngine::run(const Transaction& transaction, st
   const PostgresConnection::Stop stop = stop_at(place, limits, Clock::now());
   if (auto error = stop()) return fail(std::move(*error));
   if (auto begun = begin(); !begun) return fail(begun);
-  if (transaction.key) {
+  if (transaction.key && service_.has_advisory_locks) {
     const Value key = transaction.key->key;
     if (auto sent = connection_->send_command(kAnnounce, {&key}); !sent) return fail(sent);
   }
@@ -212,7 +249,7 @@ Result<TransactionResult> PostgresEngine::run(const Transaction& transaction, st
     if (auto ended = connection_->run("RELEASE SAVEPOINT one"); !ended) return fail(ended);
   } else if (!result) {
     is_begun_ = false;
-    if (auto ended = connection_->run("ROLLBACK"); !ended) return fail(ended);
+    if (auto ended = connection_->settle(); !ended) return fail(ended);
   }
   return result;
 }
@@ -220,6 +257,7 @@ Result<TransactionResult> PostgresEngine::run(const Transaction& transaction, st
 void PostgresEngine::rollback() noexcept {
   const bool was_used = std::exchange(is_holding_, false);
   is_begun_ = is_committed_ = has_open_turn_ = false;
+  note_mode({}, {});
   if (was_used && connection_ && connection_->settle()) connection_->clean();
 }
 
@@ -240,14 +278,15 @@ Result<std::vector<DatabaseServer>> PostgresEngine::list_servers() {
     std::string detail = !is_streaming ? "PostgreSQL says: " + text(1) + '.'
                          : confirms    ? "It confirms commits."
                                        : "";
-    servers.push_back(
-        {.name = is_leader ? connection_->server_address() : text(0),
-         .is_leader = is_leader,
-         .is_running = is_streaming,
-         .detail = std::move(detail),
-         .applied_index = static_cast<std::uint64_t>(std::get<std::int64_t>(value_of(row, 0, 3)))});
+    servers.push_back({.name = is_leader ? connection_->server_address() : text(0),
+                       .is_leader = is_leader,
+                       .is_running = is_streaming,
+                       .detail = std::move(detail),
+                       .applied_index = number_at(row, 3)});
   };
-  if (auto read = connection_->run(kServers, {}, {}, add); !read) return fail(read);
+  const std::string sql =
+      "SELECT '', '', '', " + service_.index_sql() + (service_.has_log ? kStandbyRows : "");
+  if (auto read = connection_->run(sql, {}, {}, add); !read) return fail(read);
   position_.index = servers.front().applied_index;
   *has_standbys_ = servers.size() > 1;
   return servers;

@@ -17,7 +17,8 @@ namespace quorate {
 
 class PostgresEngine final : public StorageEngine {
  public:
-  explicit PostgresEngine(std::string uri) : uri_(std::move(uri)) {}
+  explicit PostgresEngine(std::string uri)
+      : uri_(std::move(uri)), service_(PostgresService::at(uri_)) {}
 
   // Connects, and creates Quorate's own tables if they are missing.
   Result<void> open();
@@ -40,7 +41,13 @@ class PostgresEngine final : public StorageEngine {
   using Clock = std::chrono::steady_clock;
 
   Result<void> connect();
+  Result<void> create_tables();
+  Result<void> test_index();
   Result<void> begin();
+  // Notes what the commit of this transaction has to wait for, and for how long.
+  void note_mode(const Transaction& transaction, const PrepareLimits& limits);
+  // Returns why a commit that has a mode may wait no longer.
+  std::optional<Error> must_stop_commit() const;
   PostgresConnection::Stop stop_at(std::size_t place, const PrepareLimits& limits,
                                    Clock::time_point began);
   // Asks the server, but only now and then; false in between.
@@ -56,10 +63,12 @@ class PostgresEngine final : public StorageEngine {
   // Whether the last commit has happened, whose connection was lost.
   Result<bool> was_committed();
   Result<void> read_position();
+  std::string position_sql() const;
   // The same SQL with the schema of Quorate's own tables. `sql` must be one of the constants.
   const std::string& own(const std::string& sql);
 
   const std::string uri_;
+  PostgresService& service_;
   // As an SQL identifier.
   std::string schema_;
   std::unordered_map<const std::string*, std::string> own_sql_;
@@ -78,6 +87,9 @@ class PostgresEngine final : public StorageEngine {
   Clock::time_point next_look_;
   // Others have changed the same rows, so the batch has to be run again.
   bool must_run_again_ = false;
+  // Of what is held. Both are empty if the database's own settings decide.
+  std::optional<ConsistencyMode> mode_;
+  decltype(PrepareLimits::stop) commit_stop_;
   Position position_;
   // Users and temporary schema of the session, as of now and when it was new.
   std::string session_state_;

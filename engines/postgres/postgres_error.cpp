@@ -38,7 +38,9 @@ constexpr std::array<std::pair<std::string_view, ErrorCode>, 24> kCodes{{
     {"", ErrorCode::sql_error},
 }};
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kConstraints{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kConstraints{{
+    // ON DELETE RESTRICT, since PostgreSQL 18.
+    {"23001", "foreign_key"},
     {"23502", "not_null"},
     {"23503", "foreign_key"},
     {"23505", "unique"},
@@ -78,6 +80,7 @@ std::optional<FailedConstraint> failed_constraint(const PGresult* result) {
 }
 
 std::string one_line(std::string text) {
+  std::erase(text, '\t');
   std::ranges::replace(text, '\n', ' ');
   while (text.ends_with(' ')) text.pop_back();
   return text;
@@ -109,6 +112,10 @@ Error error_of(const PGresult* result) {
     best = prefix.size();
     error.code = code;
   }
+  // A pooler says this whatever has happened to its server. PostgreSQL's own errors name a
+  // function.
+  if (state == "08P01" && PQresultErrorField(result, PG_DIAG_SOURCE_FUNCTION) == nullptr)
+    error.code = ErrorCode::node_unavailable;
   if (is_serialization_failure(state)) {
     error.message = "Others changed the same rows at the same time. Retry.";
     return error;

@@ -71,11 +71,11 @@ Result<void> PostgresCursor::try_to_send(bool is_part) {
   if (!values) return fail(values);
   has_begun_ = true;
   // The functions that it calls cannot write either, and their settings end with the transaction.
-  Result<void> sent = is_part ? Result<void>() : connection_->send_command("BEGIN READ ONLY");
+  Result<void> sent = is_part ? Result<void>() : connection_->send_begin("BEGIN READ ONLY");
   if (sent) sent = connection_->send(text->sql, *values);
   if (sent && has_asked_position_) sent = connection_->ask_position();
   // Also after a refusal, so that those after it can be read.
-  const Result<void> ended = is_part ? Result<void>() : connection_->send_command("ROLLBACK");
+  const Result<void> ended = is_part ? Result<void>() : connection_->send_rollback();
   const Result<void> synced = connection_->sync();
   return !sent ? sent : !ended ? ended : synced;
 }
@@ -140,14 +140,18 @@ Result<ResultChunk> PostgresCursor::next(const ChunkLimits& limits) {
 
 Result<std::shared_ptr<PostgresConnection>> PostgresReader::connect(
     std::optional<std::uint64_t> min_index) {
-  if (min_index) {
+  if (min_index && service_.has_log) {
     if (auto copy = connect(copy_, PostgresConnection::Use::read_anywhere)) {
       if (!(*copy)->is_standby()) leader_ = copy_;
       const Result<bool> is_new = (*copy)->has_reached(*min_index);
       if (is_new && *is_new) return copy;
     }
   }
-  return connect(leader_, PostgresConnection::Use::read);
+  auto leader = connect(leader_, PostgresConnection::Use::read);
+  if (!leader || !min_index || service_.has_log) return leader;
+  // Results carry the position that their connection has seen last.
+  if (auto asked = (*leader)->has_reached(*min_index); !asked) return fail(asked);
+  return leader;
 }
 
 Result<std::shared_ptr<PostgresConnection>> PostgresReader::connect(
@@ -179,6 +183,8 @@ void PostgresReader::query_all(std::span<const Query* const> queries, const OnRe
     min_index =
         min_index && query->min_index ? std::max(min_index, query->min_index) : std::nullopt;
   const auto connection = connect(min_index);
+  // A pooler may give the session away after the first one, while the next is half sent.
+  if (connection && (*connection)->is_pooled()) return Reader::query_all(queries, done);
   std::deque<PostgresCursor> cursors;
   for (const Query* query : queries) {
     if (connection) cursors.emplace_back(*connection, *query).send(must_ask_position(**connection));
@@ -198,7 +204,7 @@ Result<QueryResult> PostgresReader::run_parts(const std::shared_ptr<PostgresConn
                                               const Query& query) const {
   if (query.others.empty()) return run(connection, query);
   constexpr const char* kBegin = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY";
-  if (auto begun = connection->run(kBegin); !begun) return fail(begun);
+  if (auto begun = connection->send_begin(kBegin); !begun) return fail(begun);
   Result<QueryResult> result =
       query_parts(query, [&](const Query& each) { return run(connection, each, true); });
   // Also ends the transaction.

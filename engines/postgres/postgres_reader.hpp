@@ -49,7 +49,9 @@ class PostgresReader final : public Reader {
  public:
   // Without standbys, nobody needs to know the exact position of what was read.
   PostgresReader(std::string uri, std::shared_ptr<const std::atomic<bool>> has_standbys)
-      : uri_(std::move(uri)), has_standbys_(std::move(has_standbys)) {}
+      : uri_(std::move(uri)),
+        service_(PostgresService::at(uri_)),
+        has_standbys_(std::move(has_standbys)) {}
 
   // Returns a connection to the leader or, if that is enough, to any server that has reached this
   // index.
@@ -75,6 +77,7 @@ class PostgresReader final : public Reader {
                                const Query& query) const;
 
   const std::string uri_;
+  const PostgresService& service_;
   const std::shared_ptr<const std::atomic<bool>> has_standbys_;
   std::shared_ptr<PostgresConnection> leader_;
   // To a standby, or to the leader if there is none.

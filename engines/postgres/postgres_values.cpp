@@ -98,6 +98,12 @@ Value value_of(const PGresult* result, int row, int column) {
   return scalar_value(PQftype(result, column), text);
 }
 
+std::uint64_t number_at(const PGresult* row, int column) {
+  const Value value = value_of(row, 0, column);
+  const auto* const number = std::get_if<std::int64_t>(&value);
+  return number == nullptr ? 0 : static_cast<std::uint64_t>(*number);
+}
+
 std::string type_name(Oid type) {
   const auto scalar = std::ranges::find(kTypes, type, &NamedType::type);
   if (scalar != kTypes.end()) return std::string(scalar->name);

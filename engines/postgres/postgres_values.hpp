@@ -14,6 +14,9 @@ namespace quorate {
 // numbers in JSON have 15 digits for most clients.
 Value value_of(const PGresult* result, int row, int column);
 
+// The integer or boolean in the first row; 0 if it is NULL.
+std::uint64_t number_at(const PGresult* row, int column);
+
 // The type of a column in upper case, as in CREATE TABLE; empty for those made by extensions and
 // users.
 std::string type_name(Oid type);

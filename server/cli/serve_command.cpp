@@ -158,9 +158,14 @@ class ShutdownWatchdog {
   std::jthread thread_;
 };
 
-Result<std::unique_ptr<RunningCluster>> open_cluster(const ClusterConfig& config) {
-  if (const auto engine = find_shared_engine(config.engine))
-    return SharedCluster::open(config, *engine);
+Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded) {
+  const ClusterConfig& config = loaded.config.cluster;
+  if (const auto engine = find_shared_engine(config.engine)) {
+    return SharedCluster::open(config, *engine,
+                               {.has_mode = loaded.given.contains("mode"),
+                                .servers = loaded.config.database_servers,
+                                .must_stop = is_ending_signal_pending});
+  }
   if (config.member.id.empty()) return EmbeddedCluster::open(config);
   return ClusterMember::open(config);
 }
@@ -231,7 +236,11 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
     spdlog::info("{}", upgraded.error().message);
     return EXIT_SUCCESS;
   }
-  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(config.cluster);
+  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(loaded);
+  if (!cluster && cluster.error().code == ErrorCode::shutting_down) {
+    spdlog::info("{}", cluster.error().message);
+    return EXIT_SUCCESS;
+  }
   if (!cluster) return report(cluster.error());
   RestoreUpload::remove_leftovers(config.cluster);
   HttpMetrics metrics;

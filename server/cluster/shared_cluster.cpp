@@ -1,17 +1,42 @@
 #include "server/cluster/shared_cluster.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <utility>
 
 namespace quorate {
 
 Result<std::unique_ptr<SharedCluster>> SharedCluster::open(ClusterConfig config,
-                                                           SharedEngine engine) {
-  const EngineOptions options{.uri = config.nodes.front().database};
-  auto database = SharedDatabase::open({.open = [=] { return engine.open(options); },
+                                                           SharedEngine engine,
+                                                           const Options& options) {
+  const EngineOptions target{.uri = config.nodes.front().database};
+  std::shared_ptr<SharedMode> mode;
+  if (options.has_mode) {
+    if (engine.open_replication == nullptr)
+      return fail(ErrorCode::malformed_request, "--engine " + config.engine + " has no --mode.");
+    auto view = engine.open_replication(target);
+    if (!view) return fail(view);
+    mode = std::make_shared<SharedMode>(config.mode, options.servers, std::move(*view));
+  }
+  const auto keeps_waiting = [must_stop = options.must_stop,
+                              told = std::string()](const Error& why) mutable {
+    if (std::exchange(told, why.message) != why.message)
+      spdlog::warn("waiting for the database: {}", why.message);
+    return !must_stop();
+  };
+  auto database = SharedDatabase::open({.open = [=] { return engine.open(target); },
                                         .limits = config.limits,
                                         .name = config.engine,
-                                        .own_tools = engine.own_tools});
+                                        .own_tools = engine.own_tools,
+                                        .mode = mode,
+                                        .keeps_waiting = keeps_waiting});
   if (!database) return fail(database);
+  if (mode) {
+    spdlog::info("mode {}; servers of the database: {}", to_string(config.mode), mode->servers());
+    const auto now = SharedMode::Clock::now();
+    if (const auto admitted = mode->admit(config.mode, now, now); !admitted)
+      spdlog::warn("writes are refused for now: {}", admitted.error().message);
+  }
   return std::unique_ptr<SharedCluster>(new SharedCluster(std::move(config), std::move(*database)));
 }
 

@@ -1,6 +1,7 @@
 // Serves a database that replicates itself. The process keeps nothing of its own.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "core/coordinator/shared_database.hpp"
@@ -11,8 +12,19 @@ namespace quorate {
 
 class SharedCluster final : public RunningCluster {
  public:
-  // Errors: node_unavailable, malformed_request (the URI).
-  static Result<std::unique_ptr<SharedCluster>> open(ClusterConfig config, SharedEngine engine);
+  struct Options {
+    // Whether ClusterConfig::mode counts. If not, the database's own settings do.
+    bool has_mode = false;
+    // 0: as many as the URI names.
+    std::size_t servers = 0;
+    // Ends the wait for a database that is unavailable.
+    std::function<bool()> must_stop;
+  };
+
+  // Logs why it waits. Errors: node_unavailable, shutting_down, malformed_request (the URI, or a
+  // mode that the database cannot give).
+  static Result<std::unique_ptr<SharedCluster>> open(ClusterConfig config, SharedEngine engine,
+                                                     const Options& options);
 
   Database& database() override { return *database_; }
   const ClusterConfig& config() const override { return config_; }

@@ -19,7 +19,8 @@ pytestmark = pytest.mark.skipif(POSTGRES is None, reason="QUORATE_TEST_POSTGRES 
 class Machine:
     """A server of PostgreSQL of its own."""
 
-    PROGRAMS = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name), default=None)
+    PROGRAMS = os.environ.get("QUORATE_POSTGRES_PROGRAMS") or max(
+        pathlib.Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name), default=None)
 
     def __init__(self, name):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix=f"quorate-{name}-"))
@@ -29,7 +30,8 @@ class Machine:
 
     def run(self, program, *arguments):
         owner = ["runuser", "-u", "postgres", "--"] if os.geteuid() == 0 else []
-        subprocess.run([*owner, self.PROGRAMS / program, *arguments], check=True, stdout=subprocess.DEVNULL, timeout=60)
+        subprocess.run([*owner, f"{self.PROGRAMS}/{program}", *arguments], check=True, stdout=subprocess.DEVNULL,
+                       timeout=60)
 
     def control(self, action, *arguments):
         self.run("pg_ctl", "-D", self.folder / "data", "-l", self.folder / "log", "-w", action, *arguments)
