@@ -20,6 +20,7 @@ from .hosts import wait_until
 from .load import Load
 from .patroni import TTL_S, PatroniCluster
 from .report import longest_write_gap, print_operations, print_table
+from .standby_probe import StandbyProbe
 from .sweep import sweep
 
 PROCESSES = 2
@@ -32,8 +33,9 @@ POWER_SHARE = 0.2  # of the kills end a whole machine, which takes Patroni TTL_S
 class SharedProcesses(Cluster):
     """Processes that serve one database."""
 
-    def __init__(self, command, folder):
+    def __init__(self, command, folder, mode):
         super().__init__(command, folder, PROCESSES)
+        self._mode_flags = ["--mode", mode] if mode else []
         self._uri = None
 
     def serve(self, uri):
@@ -44,14 +46,14 @@ class SharedProcesses(Cluster):
 
     def arguments(self, host, join=None):
         return [*self.command, "serve", "--listen", f"{host.address}:{host.http_port}", "--engine", "postgres", "--db",
-                self._uri]
+                self._uri, *self._mode_flags]
 
 
 @contextlib.contextmanager
-def served_cluster(binary, folder):
+def served_cluster(binary, folder, mode=None):
     """Yields PostgreSQL's servers and the processes in front of them."""
     folder.chmod(0o755)  # for the user that PostgreSQL runs as
-    processes = SharedProcesses(command_of(binary), folder)
+    processes = SharedProcesses(command_of(binary), folder, mode)
     database = PatroniCluster(folder / "postgres", lambda: processes.network.take_ports("")[0])
     try:
         database.start(START_TIMEOUT_S)
@@ -93,6 +95,7 @@ def without_index(operation):
 def main(arguments=None):
     parser = argparse.ArgumentParser(prog="tests.chaos.postgres", description=__doc__)
     parser.add_argument("--kills", type=int, default=50)
+    parser.add_argument("--mode", choices=("quorum", "dual_write"), help="by default, PostgreSQL's settings decide")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     parser.add_argument("--clients", type=int, default=12)
     parser.add_argument("--rate", type=float, default=150, help="operations a second, of all clients together")
@@ -108,18 +111,25 @@ def main(arguments=None):
     log(f"seed {options.seed}, folder {folder}")
     writer = HistoryWriter(folder / "history.jsonl")
     passed = False
-    with served_cluster(options.binary, folder) as (database, processes):
+    with served_cluster(options.binary, folder, options.mode) as (database, processes):
         load = Load(processes, writer, options.seed, options.clients, options.rate, options.kills * SECONDS_PER_KILL,
                     dialect="postgres", timeouts_ms=TIMEOUTS_MS)
         load.setup()
         load.start()
+        probe = None
+        if options.mode == "dual_write":
+            probe = StandbyProbe(processes.hosts[0], database.servers, TIMEOUTS_MS[0])
+            probe.start()
         kills = kill_leaders(database, options.kills, random.Random(options.seed), log)
         wait_until(database.is_whole, WHOLE_TIMEOUT_S, 0.2)
         load.stop()
+        if probe:
+            probe.stop()
         time.sleep(TIMEOUTS_MS[0] / 1000)
         load.read_final_state()
         writer.close()
         passed = report(read_history(folder / "history.jsonl"), kills)
+        passed = (probe is None or probe.report()) and passed
     if passed:
         shutil.rmtree(folder)
     else:

@@ -13,8 +13,9 @@ from .hosts import wait_until
 pytestmark = pytest.mark.skipif("QUORATE_BINARY" not in os.environ, reason="QUORATE_BINARY names no server")
 
 
-def test_the_leader_of_postgresql_can_die():
-    assert postgres.main(["--kills", "1", "--seed", "6"]) == 0
+@pytest.mark.parametrize("flags", [[], ["--mode", "dual_write"]], ids=["no mode", "dual_write"])
+def test_the_leader_of_postgresql_can_die(flags):
+    assert postgres.main(["--kills", "1", "--seed", "6", *flags]) == 0
 
 
 def test_standbys_are_read_and_shown():
