@@ -60,8 +60,9 @@ info:
     are open to everybody.
 
     **PostgreSQL.** A server that was started with `--engine postgres` serves a PostgreSQL database. SQL, values and
-    `index` are PostgreSQL's then, and what it does itself, such as backups, gets 501. The guide `docs/postgres.md` tells
-    what to know.
+    `index` are PostgreSQL's then, and what it does itself, such as backups, gets 501. If it was started with
+    `--mode`, the modes count PostgreSQL's servers, and receipts name them. Otherwise PostgreSQL's settings decide, and
+    `dual_write` gets 400. The guide `docs/postgres.md` tells what to know.
 
     **Browsers.** Web pages from other origins can use the API if the operator lists their origins (`cors-origins`;
     off by default). Preflight requests (OPTIONS with `Origin` and `Access-Control-Request-Method`) to any path in
@@ -3753,7 +3754,8 @@ components:
       enum: [quorum, dual_write]
       description: |
         `quorum`: a majority of the nodes must have a write, the others catch up. `dual_write`: every node must prepare
-        it, else it happens on none.
+        it, else it happens on none. On PostgreSQL, `dual_write` is acknowledged once every standby has applied it, and
+        refused while one is missing.
     Consistency:
       type: string
       enum: [local, leader, linearizable]
