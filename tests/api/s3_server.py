@@ -66,8 +66,8 @@ def s3_server(folder: pathlib.Path) -> Iterator[str]:
     with (folder / "log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log, cwd=folder) as process:
         try:
             deadline = time.monotonic() + START_TIMEOUT_S
-            # SeaweedFS takes a tiny object long before it takes others.
-            for name, body in (("", ""), ("/ready", "x" * 10_000)):
+            # A new SeaweedFS takes its first object at once, but holds up the next one for 13 s.
+            for name, body in (("", ""), ("/ready/first", "x" * 10_000), ("/ready/second", "x" * 10_000)):
                 while not put(f"{endpoint}/{BUCKET}{name}", body):
                     if process.poll() is not None or time.monotonic() > deadline:
                         raise RuntimeError(f"The S3 server did not start:\n{(folder / 'log').read_text()}")
