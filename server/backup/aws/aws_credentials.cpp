@@ -36,7 +36,7 @@ Result<AwsCredentials> AwsCredentials::find(const AwsProfile& profile) {
                       .session = aws_variable("AWS_SESSION_TOKEN")};
   if (!given.id.empty() && !given.secret.empty()) {
     return AwsCredentials("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
-                          [given](const auto&) { return given; });
+                          [given](const auto&) { return AwsKeys(given); });
   }
   if (!given.id.empty() || !given.secret.empty()) {
     return fail(ErrorCode::malformed_request,

@@ -26,6 +26,11 @@ bool has_expired(const AwsRefusal& refusal) {
   return is_among(refusal.code, {"ExpiredToken", "InvalidToken", "TokenRefreshRequired"});
 }
 
+// The second code is that of versitygw, which sends it with status 404.
+bool has_unknown_key(const AwsRefusal& refusal) {
+  return is_among(refusal.code, {"InvalidAccessKeyId", "XAdminUserNotFound"});
+}
+
 std::string advice_on(const AwsRefusal& refusal, const S3Address& address,
                       const std::string& source) {
   const std::string& code = refusal.code;
@@ -39,7 +44,7 @@ std::string advice_on(const AwsRefusal& refusal, const S3Address& address,
            ". Check AWS_REGION and AWS_ENDPOINT_URL_S3. ";
   }
   if (code == "NoSuchBucket") return "The bucket " + address.bucket + " does not exist. ";
-  if (code == "InvalidAccessKeyId") return "The access key from " + source + " is unknown. ";
+  if (has_unknown_key(refusal)) return "The access key from " + source + " is unknown. ";
   if (code == "SignatureDoesNotMatch") return "The secret key from " + source + " is wrong. ";
   if (has_expired(refusal)) return "The session token from " + source + " is no longer valid. ";
   if (code == "RequestTimeTooSkewed") return "This machine's clock differs from the service's. ";
@@ -59,7 +64,7 @@ bool AwsRefusal::is_transient() const {
 }
 
 bool AwsRefusal::concerns_keys() const {
-  return status == 401 || status == 403 || has_expired(*this);
+  return status == 401 || status == 403 || has_expired(*this) || has_unknown_key(*this);
 }
 
 std::string AwsRefusal::text() const {

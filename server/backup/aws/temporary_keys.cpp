@@ -62,7 +62,7 @@ Result<AwsKeys> keys_in_json(const Result<std::string>& body) {
 
 // Without TLS, keys may come only from this machine or its own link.
 Result<std::string> local_url_in(const char* variable) {
-  const std::string text = aws_variable(variable);
+  std::string text = aws_variable(variable);
   const auto url = boost::urls::parse_absolute_uri(text);
   if (url && !url->has_userinfo()) {
     const std::string host = url->host_address();
