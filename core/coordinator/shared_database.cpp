@@ -184,6 +184,9 @@ ClusterStatus SharedDatabase::known_status() const {
                             .match_index = index,
                             .applied_index = index,
                             .lag = std::max(status.commit_index, index) - index});
+    if (!server.is_leader || impl_->shortfall.empty()) continue;
+    std::string& detail = status.nodes.back().detail;
+    detail += (detail.empty() ? "" : " ") + ("Writes are refused: " + impl_->shortfall);
   }
   for (const std::string& name : impl_->missing_servers) {
     // It is listed already if it catches up.

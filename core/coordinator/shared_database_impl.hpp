@@ -180,6 +180,8 @@ struct SharedDatabase::Impl {
   // Guarded by servers_mutex, as of the last look.
   std::vector<DatabaseServer> servers;
   std::vector<std::string> missing_servers;
+  // Why the mode admits no write; empty if it does.
+  std::string shortfall;
   Result<void> health;
   std::unique_ptr<QueryStreams> streams;
 

@@ -13,6 +13,8 @@ constexpr std::chrono::milliseconds kPause{2};
 constexpr std::chrono::milliseconds kLongestPause{200};
 constexpr std::chrono::milliseconds kSweepTime{50};
 constexpr std::chrono::seconds kLookTime{2};
+// A standby may have to be asked what it has applied.
+constexpr std::chrono::milliseconds kStandbyReportTime{200};
 // Connections that nobody has used for this long are closed.
 constexpr std::chrono::seconds kIdleTime{10};
 
@@ -222,8 +224,14 @@ void SharedDatabase::Impl::look_at_servers() {
   auto found = streaming->list_servers();
   note(streaming->get_version());
   auto missing = found && options.mode ? options.mode->find_missing() : std::vector<std::string>();
+  const Deadline now = std::chrono::steady_clock::now();
+  const Result<void> admitted =
+      found && options.mode
+          ? options.mode->admit(options.mode->mode(), now, now + kStandbyReportTime)
+          : Result<void>();
   const std::lock_guard lock(servers_mutex);
   missing_servers = std::move(missing);
+  shortfall = admitted ? "" : admitted.error().message;
   health = found ? Result<void>() : fail(found);
   if (found) servers = std::move(*found);
   if (!found) std::erase_if(servers, [](const DatabaseServer& server) { return server.is_leader; });

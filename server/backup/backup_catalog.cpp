@@ -113,6 +113,17 @@ std::optional<BackupCatalog::End> BackupCatalog::end() const {
   return end;
 }
 
+std::vector<std::pair<Index, Index>> BackupCatalog::gaps() const {
+  std::vector<std::pair<Index, Index>> gaps;
+  if (snapshots.empty()) return gaps;
+  Index end = snapshots.front().index;
+  for (const BackupLog& log : logs) {
+    if (log.first > end + 1) gaps.emplace_back(end + 1, log.first - 1);
+    end = std::max(end, log.last);
+  }
+  return gaps;
+}
+
 Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store) {
   const auto names = store.list("");
   if (!names) return fail(names);
@@ -126,6 +137,8 @@ Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store) {
   }
   std::vector<BackupCatalog> all;
   for (auto& [id, catalog] : catalogs) {
+    // Some other directory.
+    if (catalog.snapshots.empty() && catalog.logs.empty() && catalog.strays.empty()) continue;
     for (BackupSnapshot& snapshot : catalog.snapshots) {
       for (std::uint64_t part = 1; part <= snapshot.parts && snapshot.has_all_parts; ++part)
         snapshot.has_all_parts =

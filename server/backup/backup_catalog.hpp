@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/consensus/types.hpp"
@@ -76,6 +77,8 @@ struct BackupCatalog {
     Digest digest;
   };
   std::optional<End> end() const;
+  // The first and last index of each range after the first snapshot that the log skips.
+  std::vector<std::pair<Index, Index>> gaps() const;
 };
 
 // Errors: those of BackupStore::list().

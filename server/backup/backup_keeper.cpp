@@ -98,6 +98,7 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
   }
   // What is there may have changed, or only part of it was written.
   if (!done) catalog_.reset();
+  if (!done && done.error().message == vanished().message) health_.note_complete(0);
   if (!done)
     health_.note_failure(done.error());
   else if (failed_snapshot_)
@@ -255,9 +256,9 @@ Result<void> BackupKeeper::open_catalog(const std::string& cluster_id) {
   Result<std::vector<BackupCatalog>> all = read_catalogs(*store_);
   if (!all) return fail(all);
   catalog_ = BackupCatalog{.cluster_id = cluster_id};
-  for (BackupCatalog& each : *all) {
+  for (const BackupCatalog& each : *all) {
     if (each.cluster_id == cluster_id || each.cluster_id.starts_with(cluster_id + "."))
-      catalog_ = std::move(each);
+      catalog_ = each;
   }
   const auto end = catalog_->end();
   if (!end && has_begun_) {
@@ -267,6 +268,11 @@ Result<void> BackupKeeper::open_catalog(const std::string& cluster_id) {
   if (auto fits = check_key(*store_, *catalog_); !fits) {
     catalog_.reset();
     return fits;
+  }
+  // A restored cluster has a new id, and would put the same data there unencrypted.
+  for (const BackupCatalog& other : *all) {
+    if (end || store_->key) break;
+    if (auto fits = check_key(*store_, other); !fits) return fits;
   }
   if (end) go_on_from(end->index, end->digest);
   if (!catalog_->checks.empty() && catalog_->checks.back().time_ms > health_.checked_ms())

@@ -120,6 +120,13 @@ Result<Source> open_source(const BackupFlags& flags) {
       .store = std::move(*store), .catalog = std::move(catalogs->front()), .moment = *moment};
 }
 
+void warn_of_gaps(const BackupCatalog& catalog) {
+  for (const auto& [first, last] : catalog.gaps()) {
+    std::cerr << "quorate: The log of cluster " << catalog.cluster_id << " lacks the indexes "
+              << first << " to " << last << ".\n";
+  }
+}
+
 int list_backups(const BackupFlags& flags) {
   auto store = BackupStore::open(flags.from, flags.key_file);
   if (!store) return fail_with(store.error().message);
@@ -147,6 +154,7 @@ int list_backups(const BackupFlags& flags) {
       std::cout << "  restore check passed at " << time_text(catalog.checks.back().time_ms)
                 << ", index " << catalog.checks.back().index << "\n";
     }
+    warn_of_gaps(catalog);
     // The names need no key.
     if (!(*store)->key) continue;
     if (auto fits = check_key(**store, catalog); !fits) status = fail_with(fits.error().message);
@@ -166,6 +174,7 @@ int show_history(const BackupFlags& flags) {
                     source->moment.time_ms.value_or(std::numeric_limits<std::int64_t>::max()),
                     flags.table, std::cout);
   if (!shown) return fail_with(shown.error().message);
+  warn_of_gaps(source->catalog);
   if (*shown == 0)
     std::cerr << "quorate: No changes found" << (flags.table.empty() ? "" : " in ") << flags.table
               << ".\n";

@@ -72,7 +72,8 @@ bool has_sound_backup(const JsonTree& cluster) {
 bool is_healthy(const JsonTree& cluster) {
   return cluster["leader"].is_string() && has_sound_backup(cluster) &&
          std::ranges::all_of(cluster["nodes"], [](const JsonTree& node) {
-           return node.value("state", "") == "running";
+           return node.value("state", "") == "running" &&
+                  !node.value("detail", "").contains("Writes are refused: ");
          });
 }
 

@@ -5,6 +5,7 @@ import itertools
 
 import pytest
 
+from backups import run
 from conftest import POSTGRES, assert_problem
 from postgres_servers import (
     Pooler,
@@ -193,6 +194,7 @@ def test_a_missing_setting_is_named(three, serve):
     try:
         eventually(lambda: insert(server, next(ids), timeout_ms=300).status_code == 503)
         assert "Set it to 'ANY 1 (*)'" in refusal(server)
+        eventually(lambda: (shown := run("status", "--url", server.url)).returncode == 1 and "ANY 1" in shown.stdout)
         waiting = serve("quorum", start=False)
         with concurrent_start(waiting):
             eventually(lambda: "waiting for the database: --mode needs synchronous_standby_names" in waiting.log())

@@ -84,6 +84,35 @@ def test_a_wrong_encryption_key_is_named_and_changes_nothing(make_server, tmp_pa
     assert restored_rows(target, tmp_path / "r.db", "SELECT a FROM t", *right) == [[7]]
 
 
+def test_a_restored_cluster_without_the_key_stores_nothing_readable(make_server, tmp_path, key):
+    target = tmp_path / "backups"
+    server = make_server("--backup-to", target, *EVERY, *key)
+    wait_for_backup(server)
+    assert server.stop() == 0
+    before = files_in(target)
+    assert run("restore", "--from", target, "--db", tmp_path / "r.db", *key).returncode == 0
+    server = make_server("--db", tmp_path / "r.db", "--backup-to", target, *EVERY)
+    wait_for_failure(server, "Name its file with")
+    assert server.stop() == 0 and files_in(target) == before
+
+
+def test_what_is_missing_is_said(make_server, tmp_path):
+    target = tmp_path / "backups"
+    server = make_server("--backup-to", target, *EVERY)
+    wait_for_backup(server)
+    for table in "abc":
+        index = server.must_write(f"CREATE TABLE {table} (a)")["index"]
+        wait_for_backup(server)
+    target.rename(tmp_path / "moved")
+    server.must_write("CREATE TABLE d (a)")
+    wait_for_failure(server, "vanished")
+    assert "complete_at" not in report(server)
+    assert run("backup", "list", "--from", tmp_path).returncode == 1
+    sorted(tmp_path.glob("moved/*/log-*"))[-2].unlink()
+    for command in ("list", "log"):
+        assert f"indexes {index - 1} to {index - 1}" in run("backup", command, "--from", tmp_path / "moved").stderr
+
+
 @pytest.mark.parametrize("content", [None, "", "a passphrase", "ab" * 31, "ab" * 33])
 def test_a_key_file_without_a_key_is_refused(tmp_path, content):
     if content is not None:
