@@ -128,7 +128,7 @@ class Restoring {
                                             ". --to " + std::to_string(end) +
                                             " restores what came before it.");
     }
-    restored.is_after_end = moment.time_ms && *moment.time_ms > end_ms;
+    restored.is_after_end = moment.time_ms && *moment.time_ms > end_ms && !has_later;
     if (!moment.index || *moment.index <= end) return {};
     return fail(ErrorCode::not_found, "The backup ends earlier, at " + place_text(end, end_ms) +
                                           ". What was written since follows every few seconds.");
