@@ -212,6 +212,8 @@ std::uint64_t SharedDatabase::applied_index() const {
 
 Result<void> SharedDatabase::check_ready() const {
   const std::lock_guard lock(impl_->servers_mutex);
+  if (impl_->health && std::chrono::steady_clock::now() > impl_->look_due)
+    return fail(ErrorCode::node_unavailable, "The database, or its pooler, does not answer.");
   return impl_->health;
 }
 

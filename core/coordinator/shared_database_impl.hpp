@@ -182,6 +182,8 @@ struct SharedDatabase::Impl {
   std::vector<std::string> missing_servers;
   // Why the mode admits no write; empty if it does.
   std::string shortfall;
+  // When the look that is under way counts as unanswered.
+  Deadline look_due = Deadline::max();
   Result<void> health;
   std::unique_ptr<QueryStreams> streams;
 

@@ -13,6 +13,8 @@ constexpr std::chrono::milliseconds kPause{2};
 constexpr std::chrono::milliseconds kLongestPause{200};
 constexpr std::chrono::milliseconds kSweepTime{50};
 constexpr std::chrono::seconds kLookTime{2};
+// A pooler without a server does not refuse a query, but lets it wait for minutes.
+constexpr std::chrono::seconds kLookPatience{4};
 // A standby may have to be asked what it has applied.
 constexpr std::chrono::milliseconds kStandbyReportTime{200};
 // Connections that nobody has used for this long are closed.
@@ -221,6 +223,10 @@ void SharedDatabase::Impl::watch() {
 
 void SharedDatabase::Impl::look_at_servers() {
   const std::lock_guard looking(look_mutex);
+  {
+    const std::lock_guard lock(servers_mutex);
+    look_due = std::chrono::steady_clock::now() + kLookPatience;
+  }
   auto found = streaming->list_servers();
   note(streaming->get_version());
   auto missing = found && options.mode ? options.mode->find_missing() : std::vector<std::string>();
@@ -230,6 +236,7 @@ void SharedDatabase::Impl::look_at_servers() {
           ? options.mode->admit(options.mode->mode(), now, now + kStandbyReportTime)
           : Result<void>();
   const std::lock_guard lock(servers_mutex);
+  look_due = Deadline::max();
   missing_servers = std::move(missing);
   shortfall = admitted ? "" : admitted.error().message;
   health = found ? Result<void>() : fail(found);

@@ -38,11 +38,12 @@ Result<ColumnValues> decode_row(const JsonPointer& root, JsonValue& body,
     // A row may be sent back as it was read.
     if (column != nullptr && column->generated) continue;
     const auto* const document = member.value.as<JsonValue::Object>();
-    // Everywhere, this means bytes.
+    // Everywhere else, this means bytes.
     const bool is_blob =
         document != nullptr && document->size() == 1 && document->front().name == "base64";
-    const bool is_document =
-        (document != nullptr && !is_blob) || member.value.as<JsonValue::Array>();
+    const bool is_document = (document != nullptr && (!is_blob || layout.parses_json)) ||
+                             member.value.as<JsonValue::Array>() ||
+                             (layout.parses_json && member.value.as<bool>() != nullptr);
     const bool takes_documents =
         std::ranges::find(layout.json_columns, member.name) != layout.json_columns.end();
     if (is_document && takes_documents) {

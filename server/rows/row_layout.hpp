@@ -30,6 +30,8 @@ struct RowLayout {
   // Position in `columns` of the version.
   std::optional<std::size_t> version = {};
   VersionKind kind_of_version = {};
+  // The database parses what is stored in `json_columns`, so these hold no bytes.
+  bool parses_json = false;
 };
 
 // Rows of a table without a primary key are identified by their row id, which becomes the first

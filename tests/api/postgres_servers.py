@@ -126,9 +126,10 @@ class Pooler(contextlib.AbstractContextManager):
     def lead_to(self, target):
         """Its clients stay connected."""
         self._write_settings(target)
-        subprocess.run(
-            ["psql", "-q", uri_of(self, database="pgbouncer"), "-c", "RELOAD"], check=True, timeout=TIMEOUT_S
-        )
+        self.admin("RELOAD")
+
+    def admin(self, command):
+        subprocess.run(["psql", "-q", uri_of(self, database="pgbouncer"), "-c", command], check=True, timeout=TIMEOUT_S)
 
     def __exit__(self, *_):
         self._process.kill()

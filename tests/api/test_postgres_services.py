@@ -205,3 +205,21 @@ def test_a_retry_that_fails_waits_for_the_attempt_that_still_runs(machine, datab
     assert retry["outcome"] == "unknown"
     assert keyed(other, "key", *statements).json()["transaction_id"] == first.result().json()["transaction_id"]
     assert server.rows("SELECT a FROM t") == [[1]]
+
+
+def test_a_pooler_that_lets_queries_wait_is_not_ready(machine, database, serve):
+    with Pooler(machine.folder, pool_mode="transaction") as pooler:
+        server = serve(uri_of(pooler, database=database))
+        pooler.admin("PAUSE")
+        try:
+            eventually(lambda: server.get("/readyz").status_code == 503)
+        finally:
+            pooler.admin("RESUME")
+        eventually(lambda: server.get("/readyz").status_code == 200)
+
+
+def test_json_columns_keep_booleans_and_what_looks_like_bytes(machine, database, serve):
+    server = serve(uri_of(machine, database=database))
+    server.must_write("CREATE TABLE j (id INTEGER PRIMARY KEY, a json, b jsonb)")
+    assert server.post("/v1/tables/j/rows", {"id": 1, "a": {"base64": "MTIz"}, "b": True}).status_code == 201
+    assert server.rows("SELECT a->>'base64', jsonb_typeof(b) FROM j") == [["MTIz", "boolean"]]
