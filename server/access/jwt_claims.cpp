@@ -20,13 +20,13 @@ std::unexpected<Error> wrong_claims(std::string message) {
 // Returns null if it is absent. Dots lead into objects, unless they are part of a name, as in
 // Auth0's "https://app.example/roles".
 const JsonTree& claim_at(const JsonTree& claims, const std::string& path) {
-  static const JsonTree kAbsent;
+  static const JsonTree absent;
   if (const auto whole = claims.find(path); whole != claims.end()) return *whole;
   for (std::size_t dot = path.find('.'); dot != std::string::npos; dot = path.find('.', dot + 1)) {
     const auto outer = claims.find(path.substr(0, dot));
     if (outer != claims.end()) return claim_at(*outer, path.substr(dot + 1));
   }
-  return kAbsent;
+  return absent;
 }
 
 // Whether the claim is the value, or a list with it.

@@ -45,8 +45,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.headers["Content-Encoding"] == "gzip":
             body = gzip.decompress(body)
         answer = self.server.answers.pop(0) if self.server.answers else (200, {}, {})
-        self.server.requests.put(types.SimpleNamespace(path=self.path, headers=self.headers, text=body.decode(),
-                                                       at=time.monotonic()))
+        self.server.requests.put(
+            types.SimpleNamespace(path=self.path, headers=self.headers, text=body.decode(), at=time.monotonic())
+        )
         if answer == HANG:
             self.server.is_closing.wait()
         elif answer != HANG_UP:
@@ -73,7 +74,9 @@ def trace(server, name):
     server.get("/v1/cluster", headers={"X-Request-Id": name})
 
 
-@pytest.mark.parametrize("answers", [[(503, {}, {}), HANG_UP, (502, {}, {})], [HANG, (504, {}, {})]], ids=["5xx", "hang"])
+@pytest.mark.parametrize(
+    "answers", [[(503, {}, {}), HANG_UP, (502, {}, {})], [HANG, (504, {}, {})]], ids=["5xx", "hang"]
+)
 def test_transient_failures_are_retried(tmp_path, answers):
     with Collector(*answers) as collector:
         with serving(tmp_path, "--trace-to", collector.url, OTEL_EXPORTER_OTLP_TIMEOUT="1000") as server:
@@ -84,7 +87,10 @@ def test_transient_failures_are_retried(tmp_path, answers):
 
 
 def test_retry_after_is_honoured_while_new_spans_wait(tmp_path):
-    with Collector((429, {"Retry-After": "1"}, {})) as collector, serving(tmp_path, "--trace-to", collector.url) as server:
+    with (
+        Collector((429, {"Retry-After": "1"}, {})) as collector,
+        serving(tmp_path, "--trace-to", collector.url) as server,
+    ):
         trace(server, "first")
         refused = collector.next()
         trace(server, "second")
@@ -107,29 +113,49 @@ def test_other_failures_are_logged_and_not_retried(tmp_path):
 
 
 def test_a_stop_does_not_wait_for_a_retry(tmp_path):
-    with Collector((503, {"Retry-After": "250"}, {})) as collector, serving(tmp_path, "--trace-to", collector.url) as server:
+    with (
+        Collector((503, {"Retry-After": "250"}, {})) as collector,
+        serving(tmp_path, "--trace-to", collector.url) as server,
+    ):
         trace(server, "first")
         collector.next()
 
 
 def test_variables_say_where_and_how(tmp_path):
-    subprocess.run([BINARY, "certs", "--out", tmp_path, "collector=127.0.0.1", "--user", "sender"], check=True,
-                   capture_output=True)
+    subprocess.run(
+        [BINARY, "certs", "--out", tmp_path, "collector=127.0.0.1", "--user", "sender"], check=True, capture_output=True
+    )
     tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tmp_path / "ca.crt")
     tls.load_cert_chain(tmp_path / "collector.crt", tmp_path / "collector.key")
     tls.verify_mode = ssl.CERT_REQUIRED
     with Collector(tls=tls) as collector:
-        options = {"ENDPOINT": collector.url + "/base/", "CERTIFICATE": "ca.crt", "CLIENT_CERTIFICATE": "sender.crt",
-                   "CLIENT_KEY": "sender.key", "COMPRESSION": "gzip", "PROTOCOL": "http/protobuf", "HEADERS": "x-all=1",
-                   "TRACES_HEADERS": "Authorization=Basic%20aGlkZGVu==, x-team = a%2Cb+c"}
-        with serving(tmp_path, "--trace-one-in", "1", OTEL_SERVICE_NAME="orders",
-                     OTEL_RESOURCE_ATTRIBUTES="service.name=other,region=eu",
-                     **{f"OTEL_EXPORTER_OTLP_{name}": value for name, value in options.items()}) as server:
+        options = {
+            "ENDPOINT": collector.url + "/base/",
+            "CERTIFICATE": "ca.crt",
+            "CLIENT_CERTIFICATE": "sender.crt",
+            "CLIENT_KEY": "sender.key",
+            "COMPRESSION": "gzip",
+            "PROTOCOL": "http/protobuf",
+            "HEADERS": "x-all=1",
+            "TRACES_HEADERS": "Authorization=Basic%20aGlkZGVu==, x-team = a%2Cb+c",
+        }
+        with serving(
+            tmp_path,
+            "--trace-one-in",
+            "1",
+            OTEL_SERVICE_NAME="orders",
+            OTEL_RESOURCE_ATTRIBUTES="service.name=other,region=eu",
+            **{f"OTEL_EXPORTER_OTLP_{name}": value for name, value in options.items()},
+        ) as server:
             trace(server, "first")
             request = collector.next()
     assert request.path == "/base/v1/traces"
     assert [request.headers[name] for name in ("Authorization", "x-team", "x-all", "Content-Encoding")] == [
-        "Basic aGlkZGVu==", "a,b+c", None, "gzip"]
+        "Basic aGlkZGVu==",
+        "a,b+c",
+        None,
+        "gzip",
+    ]
     [resource] = json.loads(request.text)["resourceSpans"]
     attributes = {each["key"]: each["value"]["stringValue"] for each in resource["resource"]["attributes"]}
     assert attributes.items() >= {"service.name": "orders", "region": "eu"}.items()
@@ -140,22 +166,43 @@ def test_variables_say_where_and_how(tmp_path):
 def test_the_option_wins_and_then_the_endpoint_for_traces(tmp_path, has_option, path):
     with Collector() as collector:
         flags = ["--trace-to", collector.url] if has_option else []
-        with serving(tmp_path, *flags, OTEL_EXPORTER_OTLP_ENDPOINT=collector.url + "/all",
-                     OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=collector.url + "/own") as server:
+        with serving(
+            tmp_path,
+            *flags,
+            OTEL_EXPORTER_OTLP_ENDPOINT=collector.url + "/all",
+            OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=collector.url + "/own",
+        ) as server:
             trace(server, "first")
             assert collector.next().path == path
 
 
-@pytest.mark.parametrize("name, value, warning", [
-    ("EXPORTER_OTLP_HEADERS", "hidden", "HEADERS has no effect"),
-    ("EXPORTER_OTLP_HEADERS", "a=hidden%0D%0Ab: c", "HEADERS has no effect"),
-    ("EXPORTER_OTLP_HEADERS", "a=hidden%4", "HEADERS has no effect"),
-    ("EXPORTER_OTLP_TRACES_TIMEOUT", "10s", "TRACES_TIMEOUT has no effect"),
-    ("EXPORTER_OTLP_COMPRESSION", "zstd", "gzip or none"), ("EXPORTER_OTLP_PROTOCOL", "grpc", "PROTOCOL is grpc"),
-    ("EXPORTER_OTLP_ENDPOINT", "127.0.0.1:1", "must begin with http"),
-    ("SDK_DISABLED", "TRUE", "--trace-one-in has no effect"), ("TRACES_EXPORTER", "none", "--trace-one-in has no effect")])
+@pytest.mark.parametrize(
+    "name, value, warning",
+    [
+        ("EXPORTER_OTLP_HEADERS", "hidden", "HEADERS has no effect"),
+        ("EXPORTER_OTLP_HEADERS", "a=hidden%0D%0Ab: c", "HEADERS has no effect"),
+        ("EXPORTER_OTLP_HEADERS", "a=hidden%4", "HEADERS has no effect"),
+        ("EXPORTER_OTLP_TRACES_TIMEOUT", "10s", "TRACES_TIMEOUT has no effect"),
+        ("EXPORTER_OTLP_COMPRESSION", "zstd", "gzip or none"),
+        ("EXPORTER_OTLP_PROTOCOL", "grpc", "PROTOCOL is grpc"),
+        ("EXPORTER_OTLP_ENDPOINT", "127.0.0.1:1", "must begin with http"),
+        ("SDK_DISABLED", "TRUE", "--trace-one-in has no effect"),
+        ("TRACES_EXPORTER", "none", "--trace-one-in has no effect"),
+    ],
+)
 def test_a_variable_that_cannot_be_used_is_a_warning(tmp_path, name, value, warning):
-    environment = {"PATH": os.environ["PATH"], "OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:1", f"OTEL_{name}": value}
-    result = subprocess.run([BINARY, "config", "check", "--trace-one-in", "2"], cwd=tmp_path, env=environment,
-                            capture_output=True, text=True, timeout=PATIENCE_S, check=True)
+    environment = {
+        "PATH": os.environ["PATH"],
+        "OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:1",
+        f"OTEL_{name}": value,
+    }
+    result = subprocess.run(
+        [BINARY, "config", "check", "--trace-one-in", "2"],
+        cwd=tmp_path,
+        env=environment,
+        capture_output=True,
+        text=True,
+        timeout=PATIENCE_S,
+        check=True,
+    )
     assert warning in result.stderr and "hidden" not in result.stdout + result.stderr
