@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "core/text/text_file.hpp"
+#include "core/util/hex.hpp"
 
 namespace quorate {
 namespace {
@@ -52,8 +53,7 @@ Result<BackupKey> BackupKey::read(const std::string& file) {
   std::array<unsigned char, crypto_kdf_BYTES_MIN> print{};
   crypto_kdf_derive_from_key(print.data(), print.size(), kFingerprintSubkey, kKeyContext,
                              given.data());
-  std::array<char, kFingerprintDigits + 1> hex{};
-  key.fingerprint_ = sodium_bin2hex(hex.data(), hex.size(), print.data(), kFingerprintDigits / 2);
+  key.fingerprint_ = to_hex({reinterpret_cast<const char*>(print.data()), kFingerprintDigits / 2});
   return key;
 }
 

@@ -1,7 +1,6 @@
 #include "server/backup/s3_store.hpp"
 
 #include <openssl/evp.h>
-#include <sodium.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 #include <charconv>
 #include <thread>
 
+#include "core/util/hex.hpp"
 #include "core/util/random_number.hpp"
 #include "server/backup/aws/s3_errors.hpp"
 #include "server/backup/aws/xml_texts.hpp"
@@ -43,11 +43,7 @@ std::string hash_of(std::string_view bytes, const EVP_MD* kind) {
 
 // libcurl adds it only from version 8 on.
 std::string content_hash_header(std::string_view body) {
-  const std::string hash = hash_of(body, EVP_sha256());
-  std::array<char, 2 * EVP_MAX_MD_SIZE + 1> digits{};
-  sodium_bin2hex(digits.data(), digits.size(), reinterpret_cast<const unsigned char*>(hash.data()),
-                 hash.size());
-  return std::string("x-amz-content-sha256: ") + digits.data();
+  return "x-amz-content-sha256: " + to_hex(hash_of(body, EVP_sha256()));
 }
 
 // Adds the names below `prefix`, without it. Returns the token of the next page; "" after the last.

@@ -19,23 +19,9 @@ std::unexpected<Error> bad_cursor() {
       "The query parameter cursor must be the next_cursor of an earlier page of this table.");
 }
 
-// Base64url (RFC 4648 §5), without padding.
-std::string to_url_base64(std::string_view bytes) {
-  std::string text;
-  append_base64(text, bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  text.erase(text.find_last_not_of('=') + 1);
-  return text;
-}
-
+// No cursor is written with padding.
 std::optional<std::string> from_url_base64(std::string_view text) {
-  if (text.find_first_of("+/=") != std::string_view::npos) return std::nullopt;
-  std::string padded(text);
-  std::ranges::replace(padded, '-', '+');
-  std::ranges::replace(padded, '_', '/');
-  while (padded.size() % 4 != 0) padded += '=';
-  return decode_base64(padded);
+  return text.contains('=') ? std::nullopt : decode_base64url(text);
 }
 
 }  // namespace
@@ -48,7 +34,7 @@ std::string write_cursor(std::string_view table, const Row& last) {
     append_json_value(json, value, IntegerStyle::number);
   }
   json += ']';
-  return to_url_base64(json);
+  return encode_base64url(json);
 }
 
 Result<Row> read_cursor(std::string_view cursor, std::string_view table, std::size_t values) {

@@ -1,6 +1,5 @@
 """Tokens of an identity provider: signed JSON Web Tokens. The provider is openssl and a file or an HTTP server with keys."""
 
-import base64
 import functools
 import hashlib
 import hmac
@@ -13,15 +12,9 @@ import time
 import pytest
 
 from conftest import Server
+from identity_provider import AUDIENCE, ISSUER, encode
 
 PASSWORD = "correct horse battery staple"
-ISSUER, AUDIENCE = "https://id.example", "quorate"
-
-
-def encode(data):
-    if not isinstance(data, bytes):
-        data = json.dumps(data).encode()
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
 
 
 class Provider:
