@@ -6,7 +6,7 @@ import itertools
 import pytest
 
 from backups import run
-from conftest import POSTGRES, assert_problem
+from conftest import assert_problem
 from postgres_servers import (
     Pooler,
     concurrent_start,
@@ -19,7 +19,6 @@ from postgres_servers import (
 )
 from test_interactive import send
 
-pytestmark = pytest.mark.skipif(POSTGRES is None, reason="QUORATE_TEST_POSTGRES names no server")
 PATIENT = {"timeout_ms": 50_000}
 ids = itertools.count(1)
 

@@ -5,11 +5,10 @@ import itertools
 import subprocess
 
 import pytest
-from conftest import BINARY, POSTGRES, assert_problem
+from conftest import BINARY, assert_problem
 from postgres_servers import Pooler, concurrent_start, eventually, failed_start, replicated, uri_of
 from test_interactive import send
 
-pytestmark = pytest.mark.skipif(POSTGRES is None, reason="QUORATE_TEST_POSTGRES names no server")
 PATIENT = {"timeout_ms": 50_000}
 numbers = itertools.count(1)
 
