@@ -109,8 +109,8 @@ class MigrationPlanner {
     return {};
   }
 
-  // A number in the tool's table does not prove that this file ran, if an earlier run adopted
-  // another file by that number, or went past it.
+  // A number in the tool's table does not prove that this file ran, if the history has another
+  // file by that number, or a later one.
   Result<void> check_late_adoption(const Migration& migration, const std::string* checksum) const {
     if (migration.version.empty() || (checksum != nullptr && !checksum->empty())) return {};
     for (const auto& [name, digest] : missing_) {
