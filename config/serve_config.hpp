@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "config/history_options.hpp"
 #include "config/http_options.hpp"
 #include "config/jwt_options.hpp"
 #include "config/trace_options.hpp"
@@ -53,6 +54,7 @@ struct ServeConfig {
   // Empty: the server's own log.
   std::string audit_log;
   BackupOptions backup;
+  HistoryOptions history;
   TraceOptions trace;
 };
 

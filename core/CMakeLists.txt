@@ -29,6 +29,10 @@ add_library(quorate_core STATIC
   data/transaction.cpp
   data/turn_step.cpp
   data/value_bytes.cpp
+  history/history_block.cpp
+  history/history_commands.cpp
+  history/history_query.cpp
+  history/history_settings.cpp
   node/base_sender.cpp
   node/batch_decider.cpp
   node/batch_runner.cpp

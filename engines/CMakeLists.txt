@@ -1,3 +1,4 @@
+include(sqlite/undo/sources.cmake)
 add_library(quorate_engines STATIC
   registry.cpp
   common/statement_reach.cpp
@@ -57,6 +58,11 @@ add_library(quorate_engines STATIC
   sqlite/functions/pattern_match.cpp
   sqlite/functions/regexp.cpp
   sqlite/functions/repeatable.cpp
+  sqlite/history/batch_history.cpp
+  sqlite/history/command_runner.cpp
+  sqlite/history/recorded_tables.cpp
+  sqlite/history/row_recorder.cpp
+  ${UNDO_SOURCES}
   sqlite/import/database_copy.cpp
   sqlite/import/foreign_database.cpp
   sqlite/import/node_database.cpp
@@ -73,6 +79,8 @@ add_library(quorate_engines STATIC
   sqlite/pages/draft.cpp
   sqlite/pages/draft_vfs.cpp
   sqlite/pages/file_watch.cpp
+  sqlite/pages/history_keeper.cpp
+  sqlite/pages/history_store.cpp
   sqlite/pages/own_row.cpp
   sqlite/pages/page_changes.cpp
   sqlite/pages/page_copy.cpp
@@ -84,6 +92,7 @@ add_library(quorate_engines STATIC
   sqlite/pages/write_ahead_log.cpp
   sqlite/read/checked_reader.cpp
   sqlite/read/database_inspection.cpp
+  sqlite/read/history_reader.cpp
   sqlite/read/sqlite_cursor.cpp
   sqlite/read/sqlite_reader.cpp
   sqlite/schema/alter_column.cpp
@@ -124,4 +133,4 @@ target_link_libraries(quorate_engines
 target_compile_definitions(quorate_engines PRIVATE SQLITE_ENABLE_PREUPDATE_HOOK)
 # That file includes xxHash in another way.
 compile_by_directory(quorate_engines ALONE sqlite/pages/page_layout.cpp
-  TOGETHER "common|memory|postgres" "sqlite" "sqlite/pages|sqlite/import|sqlite/read")
+  TOGETHER "common|memory|postgres" "sqlite" "sqlite/pages|sqlite/import|sqlite/read" "sqlite/history|sqlite/undo")

@@ -32,7 +32,12 @@ add_library(quorate_legacy STATIC
 )
 target_link_libraries(quorate_legacy PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH)
 
+foreach(PART changes history shape undo webhooks)
+  include(${PART}/sources.cmake)
+endforeach()
+
 add_library(quorate_server STATIC
+  ${HISTORY_SOURCES}
   access/audit_log.cpp
   access/audit_notes.cpp
   access/authenticator.cpp

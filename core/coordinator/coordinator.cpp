@@ -44,6 +44,7 @@ void MultiDbCoordinator::write(Transaction transaction, WriteOptions options,
   if (transaction.id.empty()) transaction.id = make_id(impl_->options.executor);
   transaction.rights = options.context.rights;
   transaction.login = options.context.login;
+  transaction.user = options.context.user;
   if (transaction.key)
     transaction.key->key = stored_key(options.context.user, std::move(transaction.key->key));
   const std::size_t bytes = size_of(transaction);

@@ -29,6 +29,8 @@ enum class QueryKind : std::uint8_t {
   statement,
   // Describes tables, as rows in the format of core/data/table_description.hpp.
   schema,
+  // Reads the history of rows: see core/history/history_query.hpp.
+  history,
 };
 
 struct Query {

@@ -72,6 +72,10 @@ struct Transaction {
   // Not 0: it is a step of the transaction over several requests that has this random number. See
   // core/data/turn_step.hpp.
   std::uint64_t turn = 0;
+  // Who has sent it, for the history; set by the coordinator. Empty if nobody has to log in.
+  std::string user = {};
+  // Its statements are not SQL: see core/history/history_commands.hpp.
+  bool is_command = false;
 };
 
 // Whether it has a statement that was not answered yet.

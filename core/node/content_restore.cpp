@@ -133,6 +133,10 @@ Result<void> ContentRestore::replace_content(const Entry& entry, const RestoreEn
   ClusterMeta next = **meta;
   next.applied = entry.position();
   if (!end.is_switch) next.digest = chain(next.digest, end.digest);
+  // The history tells when the restore has happened.
+  if (const auto clock_us = clock_of_restore(*entry.payload);
+      clock_us && end.is_base && !end.is_switch)
+    next.clock_us = clock_after(next.clock_us, *clock_us);
   const WriteReceipt receipt{.index = entry.index, .term = entry.term, .mode = node_.mode};
   return node_.options.snapshots->complete_replacement(
       *node_.options.engine, next, outcomes_of(end, receipt),

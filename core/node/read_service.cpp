@@ -33,8 +33,17 @@ Result<void> keep_readable(Reader& reader, SchemaDescription& schema, const Quer
   return fail(ErrorCode::not_permitted, "You may not read the table " + query.sql + ".");
 }
 
+Result<QueryResult> read_history_with(Reader& reader, const Query& query) {
+  const Result<HistoryQuery> asked = history_query_in(query);
+  if (!asked) return fail(asked);
+  Result<HistoryPage> page = reader.read_history(*asked);
+  if (!page) return fail(page);
+  return to_rows(std::move(*page));
+}
+
 Result<QueryResult> read_with(Reader& reader, const Query& query) {
   if (query.kind == QueryKind::statement) return reader.query(query);
+  if (query.kind == QueryKind::history) return read_history_with(reader, query);
   Result<SchemaDescription> schema = reader.describe_tables(query.sql, query.deadline);
   if (!schema) return fail(schema);
   if (auto permitted = keep_readable(reader, *schema, query); !permitted) return fail(permitted);
@@ -43,6 +52,7 @@ Result<QueryResult> read_with(Reader& reader, const Query& query) {
 
 std::optional<Result<QueryResult>> read_at_once_with(Reader& reader, const Query& query) {
   if (query.kind == QueryKind::statement) return reader.try_fast_query(query);
+  if (query.kind == QueryKind::history) return std::nullopt;
   std::optional<SchemaDescription> schema = reader.try_cached_description(query.sql);
   if (!schema || !keep_readable(reader, *schema, query)) return std::nullopt;
   return to_rows(*schema, query);

@@ -22,6 +22,7 @@
 #include "core/data/query.hpp"
 #include "core/data/table_description.hpp"
 #include "core/data/transaction.hpp"
+#include "core/history/history_query.hpp"
 #include "core/storage/prepare_limits.hpp"
 
 namespace quorate {
@@ -48,6 +49,11 @@ class Reader {
   // statement_timeout, io_error.
   virtual Result<SchemaDescription> describe_tables(const std::string& table,
                                                     Deadline deadline) = 0;
+
+  // Reads the history of rows, whether or not the reader is pinned. Errors: io_error, corrupt.
+  virtual Result<HistoryPage> read_history(const HistoryQuery&) {
+    return fail(ErrorCode::not_supported, "This engine keeps no history of rows.");
+  }
 
   // Freezes what this reader sees at the current committed position until unpin(), and returns that
   // position.

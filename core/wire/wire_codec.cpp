@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 18};
+const WireVersions kWireVersions{.oldest = 13, .newest = 19};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -53,12 +53,16 @@ void fields(auto& visit, Like<Transaction> auto& m) {
   visit(m.id, m.statements, m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights,
         m.login);
   if (visit.version() >= 17) visit(m.turn, m.keeps_orphans, m.is_load);
+  if (visit.version() >= 19) visit(m.user, m.is_command);
 }
 void fields(auto& visit, Like<Repetition> auto& m) {
   visit(m.clock_ms, m.seed);
 }
 void fields(auto& visit, Like<Query> auto& m) {
-  visit(m.kind, m.sql, m.parameters, m.max_rows, m.max_bytes, m.rights, m.login, m.others);
+  // An earlier release would take the unknown kind for a damaged message.
+  QueryKind known = QueryKind::statement;
+  visit(visit.version() < 19 && m.kind == QueryKind::history ? known : m.kind);
+  visit(m.sql, m.parameters, m.max_rows, m.max_bytes, m.rights, m.login, m.others);
   if (visit.version() >= 17) visit(m.repetition);
 }
 

@@ -40,7 +40,7 @@ inline constexpr Access kLast<Access> = Access::write;
 template <>
 inline constexpr ErrorCode kLast<ErrorCode> = ErrorCode::internal;
 template <>
-inline constexpr QueryKind kLast<QueryKind> = QueryKind::schema;
+inline constexpr QueryKind kLast<QueryKind> = QueryKind::history;
 template <>
 inline constexpr NodeState kLast<NodeState> = NodeState::removed;
 template <>

@@ -4,6 +4,7 @@
 
 #include <system_error>
 
+#include "core/history/history_block.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -32,6 +33,7 @@ void SqliteEngine::open() {
   replica_ = open_replica(file_->path);
   copy_ = dynamic_cast<PageCopy*>(replica_.get());
   file_->note_inode();
+  file_->stored_index = get_version().index;
   is_open_ = true;
 }
 
@@ -166,6 +168,7 @@ template <typename Change>
 Result<void> SqliteEngine::change_copy(Change change) {
   Result<void> done = guarded(change);
   if (!done) release();
+  file_->stored_index = get_version().index;
   if (writer_ && !writer_->draft().follow_copy()) drop_draft();
   return done;
 }
@@ -261,9 +264,22 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
             .bytes = outcome.bytes});
     }
   };
+  // The history goes on, so that subscribers get what came before the restore, and learn of it.
+  const auto history = [&](const HistorySink& take) {
+    if (copy_ == nullptr) return;
+    throw_if_failed(copy_->check_level());
+    HistoryKeeper& own = copy_->history();
+    own.store().for_each_record(take);
+    const HistoryPlace place{.index = meta.applied.index};
+    if (!own.settings().is_on() || own.store().first_from(place)) return;
+    HistoryBlockWriter block;
+    block.restore();
+    take(record_of(
+        {.place = place, .is_last = true, .time_us = meta.clock_us, .bytes = block.take()}));
+  };
   return guarded([&]() -> Result<void> {
     if (format == ContentFormat::pages) {
-      add_state_to_base(file, meta, all_outcomes);
+      add_state_to_base(file, meta, all_outcomes, history);
     } else if (auto marked = mark_as_row_snapshot(file, meta, outcomes); !marked) {
       return marked;
     }

@@ -6,6 +6,7 @@
 #include <set>
 #include <thread>
 
+#include "config/history_options.hpp"
 #include "config/http_options.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/database.hpp"
@@ -21,6 +22,9 @@
 #include "server/json/json_reader.hpp"
 
 namespace quorate {
+
+class ChangeHub;
+class WebhookSender;
 
 struct Services {
   RunningCluster& cluster;
@@ -42,6 +46,10 @@ struct Services {
   std::set<std::string> certificates = {};
   // Null if no backups are kept.
   std::unique_ptr<BackupKeeper> backup_keeper = {};
+  HistoryOptions history = {};
+  // These two are null if the engine keeps no history.
+  std::shared_ptr<ChangeHub> changes = {};
+  std::shared_ptr<WebhookSender> webhooks = {};
   std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
   // Number of requests in progress that hold a Turn.
   mutable std::atomic<std::size_t> backups = 0;

@@ -6,9 +6,14 @@
 #include "server/api/query/query_handlers.hpp"
 #include "server/api/router.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
+#include "server/changes/change_handlers.hpp"
+#include "server/history/history_handlers.hpp"
 #include "server/libsql/libsql_handlers.hpp"
 #include "server/rows/row_handlers.hpp"
 #include "server/scripts/script_handlers.hpp"
+#include "server/shape/shape_handlers.hpp"
+#include "server/undo/undo_handlers.hpp"
+#include "server/webhooks/webhook_handlers.hpp"
 
 namespace quorate {
 namespace {
@@ -58,6 +63,21 @@ std::span<const Route> api_routes() {
        RouteBody::merge_patch, Permission::user},
       {HttpMethod::del, "/v1/tables/{table}/rows/{id}", with_current_columns<delete_row>,
        RouteBody::none, Permission::user},
+      {HttpMethod::get, "/v1/tables/{table}/rows/{id}/versions", get_row_versions, RouteBody::none,
+       Permission::user},
+      {HttpMethod::get, "/v1/history", get_history, RouteBody::none, Permission::user},
+      {HttpMethod::put, "/v1/history", put_history, RouteBody::json, Permission::admin},
+      {HttpMethod::get, "/v1/history/transactions", get_timeline, RouteBody::none,
+       Permission::user},
+      {HttpMethod::get, "/v1/changes", get_changes, RouteBody::none, Permission::user},
+      {HttpMethod::get, "/v1/live", get_live, RouteBody::none, Permission::user},
+      {HttpMethod::post, "/v1/live", post_live, RouteBody::json, Permission::user},
+      {HttpMethod::get, "/v1/shape", get_shape, RouteBody::none, Permission::user},
+      {HttpMethod::post, "/v1/undo", post_undo, RouteBody::json, Permission::user},
+      {HttpMethod::get, "/v1/webhooks", get_webhooks, RouteBody::none, Permission::admin},
+      {HttpMethod::get, "/v1/webhooks/{name}", get_webhook, RouteBody::none, Permission::admin},
+      {HttpMethod::put, "/v1/webhooks/{name}", put_webhook, RouteBody::json, Permission::admin},
+      {HttpMethod::del, "/v1/webhooks/{name}", delete_webhook, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/", get_libsql_socket, RouteBody::none, Permission::none},
       {HttpMethod::get, "/info", get_libsql_info, RouteBody::none, Permission::none},
       {HttpMethod::post, "/v1/execute", post_libsql_execute, RouteBody::libsql, Permission::user},

@@ -24,6 +24,7 @@
 #include "server/app/api.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
+#include "server/changes/change_handlers.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
@@ -32,6 +33,7 @@
 #include "server/legacy/sql_log_upgrade.hpp"
 #include "server/telemetry/logging.hpp"
 #include "server/telemetry/trace_exporter.hpp"
+#include "server/webhooks/webhook_handlers.hpp"
 
 namespace quorate {
 
@@ -128,6 +130,8 @@ void shut_down(Services& services, HttpServer& server, RunningCluster& cluster,
                std::chrono::milliseconds time_to_finish) {
   services.stopping = true;
   server.begin_stop();
+  stop_change_hub(services);
+  stop_webhooks(services);
   if (!server.wait_for_connections(time_to_finish)) {
     spdlog::warn("some requests were not finished in time");
   }
@@ -275,6 +279,9 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
     services.backup_keeper =
         std::make_unique<BackupKeeper>(**cluster, std::move(*store), config.backup);
   }
+  services.history = config.history;
+  services.changes = start_change_hub(services);
+  services.webhooks = start_webhooks(services);
   const Api api(services);
   Result<std::unique_ptr<HttpServer>> server = HttpServer::start(config.http, api);
   if (!server) return report(server.error());
@@ -292,6 +299,8 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   shut_down(services, **server, **cluster, config.http.timeouts.shutdown);
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();
+  services.webhooks.reset();
+  services.changes.reset();
   // Ended before the server, because late responses still need the server's io_context.
   services.restore_check = {};
   cluster->reset();

@@ -88,12 +88,13 @@ void doubt_if_retryable(Error& error) {
 }
 
 HttpResponse problem_response(HttpProblem problem, std::string_view detail,
-                              std::string_view request_id, Outcome outcome) {
+                              std::string_view request_id, Outcome outcome,
+                              std::string_view members) {
   const bool retryable = problem == HttpProblem::request_timeout ||
                          problem == HttpProblem::too_many_connections ||
                          problem == HttpProblem::too_many_logins;
   const Error error{.message = std::string(detail), .outcome = outcome};
-  return make_response(kind_of(problem), error, retryable, request_id);
+  return make_response(kind_of(problem), error, retryable, request_id, members);
 }
 
 }  // namespace quorate

@@ -43,6 +43,12 @@ enum class HttpProblem {
   header_too_large,
   // 503, whereas ErrorCode::overloaded is 429.
   too_many_connections,
+  // 409
+  history_off,
+  // 410
+  history_gone,
+  // 409
+  undo_conflict,
 };
 
 std::span<const ProblemKind> problem_kinds();
@@ -55,7 +61,8 @@ const ProblemKind& kind_of(HttpProblem problem);
 HttpResponse problem_response(const Error& error, std::string_view request_id,
                               std::string_view members = {});
 HttpResponse problem_response(HttpProblem problem, std::string_view detail,
-                              std::string_view request_id, Outcome outcome = Outcome::not_applied);
+                              std::string_view request_id, Outcome outcome = Outcome::not_applied,
+                              std::string_view members = {});
 
 // Returns what is known about the transaction of a request that is refused before anything is
 // looked up: with an Idempotency-Key, it may have been sent, and applied, before.

@@ -140,11 +140,21 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
     {"header_too_large", 431, "Headers too large", "Send fewer or shorter header fields."},
     {"too_many_connections", 503, "Too many connections",
      "The server has reached its connection limit. Reuse connections, or retry later."},
+    {"history_off", 409, "No history",
+     "Changes are recorded only for the tables that have a history. An admin can switch it on with "
+     "PUT /v1/history or `quorate history`. It begins from then on."},
+    {"history_gone", 410, "History does not reach back that far",
+     "The changes have expired, or were made before the history was switched on, or before the "
+     "table was redefined or restored. `oldest_index` is the oldest position that can be used. To "
+     "follow a table again, begin with its current rows: GET /v1/changes?rows=true."},
+    {"undo_conflict", 409, "Transaction cannot be undone",
+     "Rows have changed since the transaction, or a key that it freed is taken. `conflicts` names "
+     "them. Nothing was changed. To restore the other rows, send \"skip_conflicts\": true."},
 });
 
 constexpr std::size_t kErrorCodes = static_cast<std::size_t>(ErrorCode::internal) + 1;
 static_assert(kKinds.size() ==
-              kErrorCodes + static_cast<std::size_t>(HttpProblem::too_many_connections) + 1);
+              kErrorCodes + static_cast<std::size_t>(HttpProblem::undo_conflict) + 1);
 
 }  // namespace
 

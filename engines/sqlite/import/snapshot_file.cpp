@@ -19,7 +19,8 @@ constexpr std::size_t kBufferBytes = 1024UL * 1024;
 constexpr std::uint64_t kMark = 0x3370'616e'5351;
 constexpr std::size_t kTrailerBytes = 3 * sizeof(std::uint64_t);
 
-// The first record of the state. The others are outcomes.
+// The first record of the state. The outcomes follow, then the history of rows if there is one.
+// Each of the two ends with an empty record.
 struct Head {
   // Without node_id and role.
   ClusterMeta meta;
@@ -51,7 +52,8 @@ class Output {
       throw SQLite::Exception("The disk does not take the copy", SQLITE_IOERR_WRITE);
   }
 
-  void append_state(const Head& head, const std::function<void(const OutcomeSink&)>& outcomes) {
+  void append_state(const Head& head, const std::function<void(const OutcomeSink&)>& outcomes,
+                    const HistorySource& history) {
     const std::uint64_t pages_bytes = at_ + buffer_.size();
     Encoder out;
     for (const std::string& text :
@@ -70,6 +72,9 @@ class Output {
       append_record(record.take());
     });
     append_record({});
+    const std::uint64_t without_history = digest_.size();
+    history([this](std::string_view record) { append_record(record); });
+    if (digest_.size() != without_history) append_record({});
     // No database has an odd size.
     if (digest_.size() % 2 == 0) append(" ");
     Encoder trailer;
@@ -141,10 +146,15 @@ class Input {
   }
 
   // Must follow read_head().
-  void read_outcomes(const OutcomeSink& take) {
+  void read_state(const OutcomeSink& take, const HistorySink& take_history) {
     for (std::string_view record = next_record(); !record.empty(); record = next_record()) {
       Decoder in(record);
       take({.key = in.get_view(), .expires_us = in.get<std::int64_t>(), .bytes = in.get_view()});
+    }
+    // One byte may be padding.
+    if (at_ + 1 + kTrailerBytes < size_) {
+      for (std::string_view record = next_record(); !record.empty(); record = next_record())
+        take_history(record);
     }
     if (digest_.digest().low != checksum_)
       throw_damage("the state in the snapshot does not match its checksum");
@@ -215,13 +225,20 @@ void write_snapshot(PinnedCopy& copy, const fs::path& target) {
             .pages_digest = copy.row().pages_digest,
             .sqlite_version = copy.row().sqlite_version};
   copy.state().load(head.meta);
-  Output(target, copy.layout().file_bytes()).append_state(head, [&](const OutcomeSink& take) {
-    copy.state().for_each_outcome(head.meta.elapsed_us, take);
-  });
+  Output(target, copy.layout().file_bytes())
+      .append_state(
+          head,
+          [&](const OutcomeSink& take) {
+            copy.state().for_each_outcome(head.meta.elapsed_us, take);
+          },
+          [&](const HistorySink& take) {
+            HistoryStore(copy.state().database()).for_each_record(take);
+          });
 }
 
 void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
-                       const std::function<void(const OutcomeSink&)>& outcomes) {
+                       const std::function<void(const OutcomeSink&)>& outcomes,
+                       const HistorySource& history) {
   Head head{.meta = meta};
   {
     SQLite::Database base = open_leniently(file);
@@ -232,13 +249,13 @@ void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
   head.pages_digest = input.checksums(layout).digest();
   head.sqlite_version = input.sqlite_version();
   cut_off(file, layout.file_bytes());
-  Output(file, layout.file_bytes()).append_state(head, outcomes);
+  Output(file, layout.file_bytes()).append_state(head, outcomes, history);
 }
 
 void adopt_snapshot(const fs::path& file, const std::optional<ClusterMeta>& own) {
   Input input(file);
   const Head head = input.read_head();
-  input.read_outcomes([](const StoredOutcome&) {});
+  input.read_state([](const StoredOutcome&) {}, [](std::string_view) {});
   const PageLayout layout = input.layout(head.own_page);
   if (input.checksums(layout).digest() != head.pages_digest)
     throw_damage("the pages in the snapshot do not match their digest");
@@ -272,8 +289,9 @@ void unpack_snapshot(const fs::path& file) {
   {
     CopyState state(state_file_of(file));
     StateDatabase& database = state.database();
-    database.write([&] {
-      input.read_outcomes([&database](const StoredOutcome& outcome) { database.store(outcome); });
+    state.write_history([&](HistoryKeeper& history) {
+      input.read_state([&database](const StoredOutcome& outcome) { database.store(outcome); },
+                       [&history](std::string_view record) { history.load(record); });
     });
     Checksums checksums = input.checksums(layout);
     throw_if_failed(state.reset(

@@ -9,9 +9,12 @@
 #include <functional>
 #include <optional>
 
+#include "engines/sqlite/pages/history_store.hpp"
 #include "engines/sqlite/pages/pinned_copy.hpp"
 
 namespace quorate {
+
+using HistorySource = std::function<void(const HistorySink&)>;
 
 // Whether the file ends with a state. Never opens a node's database: closing it would release
 // the process's locks.
@@ -24,7 +27,8 @@ void write_snapshot(PinnedCopy& copy, const std::filesystem::path& target);
 // Turns a base into a snapshot, which is not durable yet. Can be repeated. `outcomes` passes each
 // of them to its argument.
 void add_state_to_base(const std::filesystem::path& file, const ClusterMeta& meta,
-                       const std::function<void(const OutcomeSink&)>& outcomes);
+                       const std::function<void(const OutcomeSink&)>& outcomes,
+                       const HistorySource& history);
 
 // Checks all of the snapshot, and writes the node's own row into it, with the node_id and role of
 // `own` if there is one. Can be repeated.

@@ -14,10 +14,32 @@ CopyState::CopyState(const std::filesystem::path& file)
       watch_(database_.database(), log_),
       applied_index_(database_.applied_index()) {}
 
-Result<void> CopyState::apply(const Progress& after, const MetaChange& change) {
-  const bool is_affected = change.membership || change.accounts || !change.outcomes.empty();
-  if (!is_affected || after.applied.index <= applied_index_) return {};
-  database_.write([&] { database_.store(after.applied.index, after.elapsed_us, change); });
+HistoryKeeper& CopyState::history() {
+  return history_ ? *history_ : history_.emplace(database_.database());
+}
+
+void CopyState::write_history(const std::function<void(HistoryKeeper&)>& writes) {
+  try {
+    database_.write([&] { writes(history()); });
+  } catch (...) {
+    history_.reset();
+    throw;
+  }
+}
+
+Result<void> CopyState::apply(const Progress& after, const MetaChange& change, HeldHistory* added) {
+  if (after.applied.index <= applied_index_) return {};
+  const bool is_affected = change.membership || change.accounts || !change.outcomes.empty() ||
+                           added != nullptr || history().has_expired(after.clock_us);
+  if (!is_affected) return {};
+  write_history([&](HistoryKeeper& keeper) {
+    database_.store(after.applied.index, after.elapsed_us, change);
+    if (added != nullptr) {
+      added->for_each_part(
+          [&](std::string_view items) { keeper.add(items, after.applied.index, after.clock_us); });
+    }
+    keeper.end_entry(after.clock_us);
+  });
   applied_index_ = after.applied.index;
   return log_.maintain();
 }

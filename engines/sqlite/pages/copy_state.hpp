@@ -6,6 +6,8 @@
 #include <filesystem>
 
 #include "engines/sqlite/pages/file_watch.hpp"
+#include "engines/sqlite/pages/held_history.hpp"
+#include "engines/sqlite/pages/history_keeper.hpp"
 #include "engines/sqlite/pages/state_database.hpp"
 #include "engines/sqlite/pages/write_ahead_log.hpp"
 
@@ -16,11 +18,16 @@ class CopyState {
   explicit CopyState(const std::filesystem::path& file);
 
   StateDatabase& database() { return database_; }
+  // Valid until a write fails.
+  HistoryKeeper& history();
   // The state has this entry and all before it, and perhaps later ones that do not change it.
   std::uint64_t applied_index() const { return applied_index_; }
 
-  // Stores what an entry changes, unless the state has it already. Not durable.
-  Result<void> apply(const Progress& after, const MetaChange& change);
+  // Stores what an entry changes, unless the state has it already. Not durable. `added` may be
+  // null.
+  Result<void> apply(const Progress& after, const MetaChange& change, HeldHistory* added);
+  // Runs writes to the history in one transaction.
+  void write_history(const std::function<void(HistoryKeeper&)>& writes);
   // Stores the checkpoint, and makes everything durable.
   Result<void> save(const Checkpoint& checkpoint, Checksums& checksums);
   // The same, but the state is also declared to be as of the checkpoint, with this change.
@@ -33,6 +40,7 @@ class CopyState {
   StateDatabase database_;
   WriteAheadLog log_;
   FileWatch watch_;
+  std::optional<HistoryKeeper> history_;
   std::uint64_t applied_index_;
 };
 

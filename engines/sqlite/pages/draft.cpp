@@ -145,11 +145,16 @@ void Draft::finish_sealing() {
   if (!sealing_->batch.pages.empty()) batches_.push_back(std::move(sealing_->batch));
 }
 
-ChangesPart Draft::take(std::size_t max_bytes) {
-  while (!open_.empty() && (changes_.size() < max_bytes || changes_.size() == 0)) seal_next_page();
-  ChangesPart part{.is_last = open_.empty()};
+ChangesPart Draft::take(std::size_t max_bytes, std::string_view history, bool has_more_history) {
+  const auto has_room = [&] {
+    const std::size_t size = history.size() + changes_.size();
+    return !has_more_history && (size < max_bytes || size == 0);
+  };
+  while (!open_.empty() && has_room()) seal_next_page();
+  sealing_->has_changes |= !history.empty();
+  ChangesPart part{.is_last = open_.empty() && !has_more_history};
   if (part.is_last) finish_sealing();
-  if (sealing_->has_changes) part.bytes = changes_.take(sealing_->head, sealing_->summary);
+  if (sealing_->has_changes) part.bytes = changes_.take(sealing_->head, sealing_->summary, history);
   if (part.is_last) sealing_.reset();
   return part;
 }

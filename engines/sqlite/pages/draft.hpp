@@ -43,8 +43,9 @@ class Draft {
   // _cluster_meta is now, or 0 if the schema has not changed.
   void begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary);
   bool is_sealing() const { return sealing_.has_value(); }
-  // Returns the next part of its changes. After a failure, the draft can only be destroyed.
-  ChangesPart take(std::size_t max_bytes);
+  // Returns the next part of its changes, which also carries this history. Pages follow the last of
+  // that. After a failure, the draft can only be destroyed.
+  ChangesPart take(std::size_t max_bytes, std::string_view history, bool has_more_history);
 
   // Must be called after each commit of the copy. Returns false if the draft does not build on the
   // copy any more, and must be destroyed.

@@ -13,6 +13,9 @@ namespace {
 // The first byte. Row changes begin with a small number.
 constexpr char kPlain = 'P';
 constexpr char kCompressed = 'Z';
+// Flags in the head.
+constexpr std::uint8_t kIsLastPart = 1;
+constexpr std::uint8_t kHasHistory = 2;
 // Smaller parts are not worth the time.
 constexpr std::size_t kCompressBytes = 1024UL * 1024;
 constexpr std::size_t kMaxPartBytes = 256UL * 1024 * 1024;
@@ -82,7 +85,8 @@ bool PageChangesWriter::add(PageNumber page, std::string_view before, std::strin
   return true;
 }
 
-std::string PageChangesWriter::take(const ChangesHead& head, const BatchSummary& summary) {
+std::string PageChangesWriter::take(const ChangesHead& head, const BatchSummary& summary,
+                                    std::string_view history) {
   Encoder out;
   out.put(kPlain);
   out.put(head.digest_before);
@@ -90,8 +94,10 @@ std::string PageChangesWriter::take(const ChangesHead& head, const BatchSummary&
   out.put(head.pages);
   out.put(head.own_page);
   out.put(head.sqlite_version);
-  out.put(static_cast<std::uint8_t>(head.is_last));
+  out.put(static_cast<std::uint8_t>((head.is_last ? kIsLastPart : 0) |
+                                    (history.empty() ? 0 : kHasHistory)));
   out.put(std::string_view(head.is_last ? encode(summary) : std::string()));
+  if (!history.empty()) out.put(history);
   std::string part = out.take();
   part += pages_;
   pages_.clear();
@@ -115,9 +121,12 @@ PageChangesReader::PageChangesReader(std::string_view part) : rest_(part) {
            .digest_after = rest_.get<std::uint64_t>(),
            .pages = rest_.get<PageNumber>(),
            .own_page = rest_.get<PageNumber>(),
-           .sqlite_version = rest_.get<std::uint32_t>(),
-           .is_last = rest_.get_bool()};
+           .sqlite_version = rest_.get<std::uint32_t>()};
+  const auto flags = rest_.get<std::uint8_t>();
+  if (flags > (kIsLastPart | kHasHistory)) throw_malformed();
+  head_.is_last = (flags & kIsLastPart) != 0;
   summary_ = rest_.get_view();
+  if ((flags & kHasHistory) != 0) history_ = rest_.get_view();
   if (rest_.failed() || head_.own_page < 2 || head_.own_page > head_.pages) throw_malformed();
 }
 

@@ -46,7 +46,8 @@ class PageChangesWriter {
            std::uint64_t& checksum);
   std::size_t size() const { return pages_.size(); }
   // Returns the part, compressed if it is large, and begins the next one.
-  std::string take(const ChangesHead& head, const BatchSummary& summary);
+  std::string take(const ChangesHead& head, const BatchSummary& summary,
+                   std::string_view history = {});
 
  private:
   std::string pages_;
@@ -61,6 +62,8 @@ class PageChangesReader {
 
   const ChangesHead& head() const { return head_; }
   BatchSummary summary() const;
+  // See append_item(). Empty if the part adds nothing to the history of rows.
+  std::string_view history() const { return history_; }
 
   // Moves to the next page. Returns false if there is none.
   bool next();
@@ -75,6 +78,7 @@ class PageChangesReader {
   Decoder rest_;
   ChangesHead head_;
   std::string_view summary_;
+  std::string_view history_;
   PageNumber page_ = 0;
   std::uint64_t checksum_ = 0;
   bool is_new_ = false;

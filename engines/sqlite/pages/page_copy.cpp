@@ -125,6 +125,12 @@ Result<void> PageCopy::trust_content() {
   next.pages_digest = found.digest();
   if (!is_same) next.progress.digest = chain(next.progress.digest, {.low = found.digest()});
   committed_->checksums = std::move(found);
+  // Subscribers may be at the last entry already, so they are told with the next one.
+  if (!is_same && state_) {
+    state_->write_history([&next](HistoryKeeper& history) {
+      history.add_restore(next.progress.applied.index + 1, next.progress.clock_us);
+    });
+  }
   return level(std::move(next), {});
 }
 
@@ -208,6 +214,10 @@ Result<void> PageCopy::apply(std::string_view changes) {
   }
   held_->head = change.head();
   held_digest_.add_blob(changes);
+  if (!change.history().empty()) {
+    if (!held_->history) held_->history = std::make_unique<HeldHistory>(committed_->file);
+    held_->history->add(change.history());
+  }
   while (!is_known && change.next()) {
     held_->checksums.emplace_back(change.page(), change.checksum());
     if (!file_is_ahead()) write_page(change);
@@ -256,11 +266,12 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
     }
     committed_->is_level = false;
     if (!was_ahead || !has_checksums_of_file()) commit_checksums();
+    const std::unique_ptr<HeldHistory> history = held_ ? std::move(held_->history) : nullptr;
     release();
     const bool is_at_file = position.index >= row().progress.applied.index;
     if (is_at_file && (next != row().progress || !has_checksums_of_file()))
       throw_damage("the log does not lead to its content");
-    if (auto stored = state_->apply(next, change); !stored) return stored;
+    if (auto stored = state_->apply(next, change, history.get()); !stored) return stored;
     progress_ = next;
     committed_->is_level = missing_entries().empty();
   }

@@ -58,6 +58,8 @@ class PageCopy final : public Replica {
   const OwnRow& row() const { return committed_->row; }
   const PageLayout& layout() const { return committed_->layout; }
   const Checksums& checksums() const { return committed_->checksums; }
+  // Precondition: check_level() has succeeded. Valid until the next write.
+  HistoryKeeper& history() { return state_->history(); }
   // Errors: quarantined, if nothing may be built on this copy; internal, while entries are missing.
   Result<void> check_level();
   // Reads a page as all nodes have it, whatever is held. Fails with SQLITE_CORRUPT if it does not
@@ -74,6 +76,8 @@ class PageCopy final : public Replica {
     std::string first_page = {};
     // The page that had the row has been given other content.
     bool has_former_own_page = false;
+    // Null if the batch has none.
+    std::unique_ptr<HeldHistory> history = {};
   };
 
   void open_state();

@@ -8,6 +8,7 @@
 #include "core/storage/file.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/pages/history_store.hpp"
 
 namespace quorate {
 namespace {
@@ -213,6 +214,14 @@ void StateDatabase::add_digests(std::int64_t now_us, ContentDigest& content) {
   load(meta);
   if (!meta.accounts.empty())
     content.tables["_cluster_accounts"] = {.digest = digest_of(meta.accounts), .rows = 1};
+  ValueDigest history;
+  std::uint64_t records = 0;
+  HistoryStore(database_).for_each_record([&](std::string_view record) {
+    ++records;
+    history.add_blob(record);
+  });
+  if (records != 0)
+    content.tables["_cluster_history"] = {.digest = history.finish(), .rows = records};
 }
 
 void StateDatabase::write(const std::function<void()>& writes) {

@@ -1,6 +1,6 @@
 // The SQLite file beside a node's database with what is not in its pages: the members, users and
-// tokens, the outcomes of keys, and the checksums of the pages. Each node updates it from the same
-// log entries.
+// tokens, the outcomes of keys, the history of rows, and the checksums of the pages. Each node
+// updates it from the same log entries.
 //
 // Threads: one at a time. Everything here throws SQLite::Exception.
 #pragma once
@@ -60,7 +60,8 @@ class StateDatabase {
   // `now_us` is Progress::elapsed_us. Outcomes that have expired are left out.
   std::optional<std::string> find_outcome(const std::string& key, std::int64_t now_us);
   void for_each_outcome(std::int64_t now_us, const OutcomeSink& take);
-  // Adds "_cluster_keys" and "_cluster_accounts" to the tables, unless they are empty.
+  // Adds "_cluster_keys", "_cluster_accounts" and "_cluster_history" to the tables, unless they
+  // are empty.
   void add_digests(std::int64_t now_us, ContentDigest& content);
 
   // Runs the writes below in one transaction.

@@ -15,6 +15,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
+#include "engines/sqlite/read/history_reader.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/schema/table_descriptions.hpp"
 
@@ -174,6 +175,7 @@ SqliteReader::Session& SqliteReader::session() {
   if (!session_ || (generation != generation_ && !pinned_)) {
     session_.reset();
     small_session_.reset();
+    history_.reset();
     session_ = std::make_unique<Session>(*file_, Connection::Access::read);
     generation_ = generation;
   }
@@ -335,6 +337,20 @@ std::optional<SchemaDescription> SqliteReader::try_cached_description(const std:
     return SchemaDescription{.tables = {found->second}, .index = session_->position().index};
   });
   return schema ? *schema : std::nullopt;
+}
+
+Result<HistoryPage> SqliteReader::read_history(const HistoryQuery& query) {
+  return guarded([&]() -> Result<HistoryPage> {
+    session();
+    const std::uint64_t index = file_->stored_index;
+    if (!history_) {
+      // A database of release 0.2 has no state yet.
+      const std::filesystem::path state = state_file_of(file_->path);
+      if (!std::filesystem::exists(state)) return HistoryPage{.through = index};
+      history_ = std::make_unique<HistoryReader>(state);
+    }
+    return history_->read(query, index);
+  });
 }
 
 Result<Position> SqliteReader::pin() {

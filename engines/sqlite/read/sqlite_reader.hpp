@@ -22,6 +22,8 @@ struct DatabaseFile {
   std::atomic<std::uint64_t> generation{0};
   // Identifies the file that the writer has open.
   std::atomic<std::uint64_t> inode{0};
+  // The database and its state both have the entries up to here.
+  std::atomic<std::uint64_t> stored_index{0};
   // Set to interrupt all readers.
   std::atomic<bool> closing{false};
 
@@ -34,6 +36,8 @@ struct DatabaseFile {
   RequestLimits limits_of(const Query& query) const;
 };
 
+class HistoryReader;
+
 class SqliteReader : public ContentReader {
  public:
   // Throws SQLite::Exception.
@@ -44,6 +48,7 @@ class SqliteReader : public ContentReader {
   std::optional<Result<QueryResult>> try_fast_query(const Query& query) override;
   Result<SchemaDescription> describe_tables(const std::string& table, Deadline deadline) override;
   std::optional<SchemaDescription> try_cached_description(const std::string& table) override;
+  Result<HistoryPage> read_history(const HistoryQuery& query) override;
   Result<Position> pin() override;
   void unpin() override;
   Result<ContentDigest> content_digest() override;
@@ -64,6 +69,8 @@ class SqliteReader : public ContentReader {
   std::unique_ptr<Session> session_;
   // Uses Connection::Access::read_small. Opened when first needed.
   std::unique_ptr<Session> small_session_;
+  // Opened when first needed.
+  std::unique_ptr<HistoryReader> history_;
   // DatabaseFile::generation when session_ was opened.
   std::uint64_t generation_ = 0;
   bool pinned_ = false;

@@ -24,12 +24,15 @@ std::uint64_t status_of(sqlite3* database, int counter, bool resets = false) {
 
 }  // namespace
 
-DraftSession::DraftSession(Draft& draft, const std::filesystem::path& database)
-    : draft_(draft), vfs_(draft, database), most_pages_(kMostPages) {
+DraftSession::DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history)
+    : draft_(draft),
+      history_(history),
+      vfs_(draft, copy.committed()->file),
+      most_pages_(kMostPages) {
   try {
-    connection_.emplace(database, Connection::Access::draft, vfs_.name());
+    connection_.emplace(copy.committed()->file, Connection::Access::draft, vfs_.name());
     vfs_.report_to(connection_->guard());
-    runner_.emplace(*connection_);
+    runner_.emplace(*connection_, copy, history);
     begin_.emplace(connection_->handle(), "BEGIN IMMEDIATE");
     commit_.emplace(connection_->handle(), "COMMIT");
     overwrite_deleted(true);
@@ -92,7 +95,10 @@ void DraftSession::limit_growth(std::uint64_t bytes) {
 // SQLite does not tell how many pages in its cache are changed, so they are written now if they
 // could be too many. Pages that are still in use are written at commit.
 Result<void> DraftSession::check_written(const PrepareLimits& limits) {
-  const auto written = [this] { return draft_.open_pages() * draft_.layout().page_bytes; };
+  // The history takes its size twice: in the state database and in its write-ahead log.
+  const auto written = [this] {
+    return draft_.open_pages() * draft_.layout().page_bytes + 2 * history_.size();
+  };
   const std::uint64_t cached = status_of(connection_->handle(), SQLITE_DBSTATUS_CACHE_USED);
   if (written() + cached <= limits.write_bytes) return {};
   const int code = sqlite3_db_cacheflush(connection_->handle());

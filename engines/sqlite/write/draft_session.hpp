@@ -16,8 +16,9 @@ namespace quorate {
 
 class DraftSession {
  public:
-  // Precondition: no batch is open in the draft, which must outlive the session.
-  DraftSession(Draft& draft, const std::filesystem::path& database);
+  // Precondition: no batch is open in the draft, which must outlive the session, like the
+  // other two.
+  DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history);
 
   SQLite::Database& database() { return connection_->database(); }
   TransactionRunner& runner() { return *runner_; }
@@ -44,6 +45,7 @@ class DraftSession {
   void overwrite_deleted(bool overwrites);
 
   Draft& draft_;
+  BatchHistory& history_;
   DraftVfs vfs_;
   // These are set by the constructor, which has to tell failures of the VFS from others.
   std::optional<Connection> connection_;

@@ -22,11 +22,15 @@ void append_definition(std::string& all, std::string_view sql) {
 
 }  // namespace
 
-RowWatch::RowWatch(SQLite::Database& database) : database_(database) {
+RowWatch::RowWatch(SQLite::Database& database, RowRecorder& recorder)
+    : database_(database), recorder_(recorder) {
   const auto on_change = [](void* self, sqlite3* handle, int operation, const char* schema,
-                            const char* table, sqlite3_int64, sqlite3_int64) {
+                            const char* table, sqlite3_int64 row_id_before,
+                            sqlite3_int64 row_id_after) {
     if (std::string_view(schema) != "main") return;
-    static_cast<RowWatch*>(self)->note(operation, table, sqlite3_preupdate_depth(handle));
+    RowWatch& watch = *static_cast<RowWatch*>(self);
+    watch.note(operation, table, sqlite3_preupdate_depth(handle));
+    watch.recorder_.note_row(operation, table, row_id_before, row_id_after);
   };
   sqlite3_preupdate_hook(database.getHandle(), on_change, this);
 }

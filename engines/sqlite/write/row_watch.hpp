@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engines/sqlite/history/row_recorder.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
 
 namespace quorate {
@@ -22,8 +23,9 @@ namespace quorate {
 class RowWatch {
  public:
   // Takes the connection's pre-update hook. Must be created before any writing statement is
-  // compiled, because SQLite does not report rows that an earlier one deletes.
-  explicit RowWatch(SQLite::Database& database);
+  // compiled, because SQLite does not report rows that an earlier one deletes. Passes each row
+  // on to the recorder.
+  RowWatch(SQLite::Database& database, RowRecorder& recorder);
   ~RowWatch();
   RowWatch(const RowWatch&) = delete;
   RowWatch& operator=(const RowWatch&) = delete;
@@ -57,6 +59,7 @@ class RowWatch {
   void note(int operation, std::string_view name, int depth);
 
   SQLite::Database& database_;
+  RowRecorder& recorder_;
   Tables tables_;
   // Those of the current transaction.
   std::vector<Tables::iterator> written_;

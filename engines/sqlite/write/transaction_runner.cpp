@@ -16,6 +16,7 @@
 #include "engines/common/row_count.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
+#include "engines/sqlite/history/command_runner.hpp"
 #include "engines/sqlite/schema/dumped_virtual_table.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/write/definition_checks.hpp"
@@ -51,9 +52,11 @@ std::chrono::microseconds processor_time() {
 
 }  // namespace
 
-TransactionRunner::TransactionRunner(Connection& connection)
+TransactionRunner::TransactionRunner(Connection& connection, PageCopy& copy, BatchHistory& history)
     : connection_(connection),
-      rows_(connection.database()),
+      copy_(copy),
+      recorder_(connection.database(), history),
+      rows_(connection.database(), recorder_),
       session_(connection),
       savepoint_(connection.database(), "SAVEPOINT _cluster_transaction"),
       release_(connection.database(), "RELEASE _cluster_transaction"),
@@ -68,6 +71,7 @@ TransactionRunner::TransactionRunner(Connection& connection)
 }
 
 void TransactionRunner::note_other_sql() {
+  recorder_.forget_schema();
   are_statements_stale_ = true;
   look_for_virtual_tables();
 }
@@ -85,7 +89,13 @@ void TransactionRunner::begin() {
   sqlite3_set_last_insert_rowid(connection_.handle(), 0);
   context_.changes_before = sqlite3_total_changes64(connection_.handle());
   rows_.begin_transaction();
+  recorder_.begin_transaction();
   inserted_before_undone_.reset();
+}
+
+void TransactionRunner::keep(const Transaction& transaction) {
+  rows_.keep_transaction();
+  recorder_.keep_transaction(transaction);
 }
 
 void TransactionRunner::begin_batch() {
@@ -93,6 +103,7 @@ void TransactionRunner::begin_batch() {
   are_statements_stale_ |= std::exchange(definitions_before_batch_, definitions_) != definitions_;
   has_committed_ = false;
   rows_.take_summary();
+  recorder_.begin_batch();
 }
 
 // Creates a savepoint, which makes virtual tables write what they hold back. That then cannot
@@ -116,7 +127,7 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
   const bool is_changed = session_.is_changed();
   has_committed_ |= is_changed;
   const bool is_kept = result && !is_only_tried(transaction);
-  if (is_kept) rows_.keep_transaction();
+  if (is_kept) keep(transaction);
   if (is_ended()) return result;
   if (is_kept) {
     if (in_savepoint && !is_changed) run_once(release_);
@@ -149,7 +160,7 @@ Result<TransactionResult> TransactionRunner::run_step(const Transaction& step,
   if (!is_tried) {
     Result<TransactionResult> result = run_part({.begin = goes_on ? 1U : 0U, .end = fresh.end});
     if (!result) return end_with(std::move(result));
-    rows_.keep_transaction();
+    keep(step);
     return result;
   }
   if (!goes_on && fresh.begin != 0) {
@@ -184,7 +195,7 @@ Result<TransactionResult> TransactionRunner::run_step(const Transaction& step,
 TransactionRunner::Mark TransactionRunner::set_savepoint() {
   const Deadline time = std::chrono::steady_clock::now();
   run_once(savepoint_);
-  return {.time = time, .cookie = schema_cookie()};
+  return {.time = time, .cookie = schema_cookie(), .history = recorder_.mark()};
 }
 
 // Virtual tables in use do not notice that the schema returns to a savepoint, and later look for
@@ -199,6 +210,7 @@ void TransactionRunner::undo(const Mark& mark, const Result<TransactionResult>& 
                                    !is_large && schema_cookie() == mark.cookie;
   run_once(is_savepoint_enough ? roll_back_to_ : roll_back_);
   if (is_savepoint_enough) run_once(release_);
+  recorder_.go_back_to(mark.history);
 }
 
 // Returns 0 if there are no virtual tables, which alone change the schema without a definition.
@@ -265,7 +277,7 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
     const Statement& statement = transaction.statements[i];
     session_.before_statement();
     errno = 0;
-    Result<StatementResult> done = run_undoable(statement, transaction.rights, limits, budget);
+    Result<StatementResult> done = run_undoable(statement, transaction, limits, budget);
     session_.after_statement();
     if (!done && done.error().code == ErrorCode::corrupt) return fail(done);
     // After OR ROLLBACK and its like, nothing is left of the transaction. It must not go on, even
@@ -310,24 +322,47 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
 // One that has failed before must change nothing this time, either. SQLite itself undoes what one
 // run of a statement has done, but neither several runs nor one with an unexpected number of rows.
 Result<StatementResult> TransactionRunner::run_undoable(const Statement& statement,
-                                                        const SharedValue<Rights>& rights,
+                                                        const Transaction& transaction,
                                                         const PrepareLimits& limits,
                                                         ResultBudget& budget) {
   const RepeatableRun repeatable(statement.repetition);
   const bool is_undone =
       statement.repetition && statement.repetition->has_failed &&
       (inserted_before_undone_ || kind_of(statement.sql) != StatementKind::other);
-  if (!is_undone) return run_statement(statement, rights, limits, budget);
+  if (!is_undone) return run_recorded(statement, transaction, limits, budget);
   if (!inserted_before_undone_) {
     run_once(settle_);
+    history_before_undone_ = recorder_.mark();
     inserted_before_undone_ = sqlite3_last_insert_rowid(connection_.handle());
   }
-  Result<StatementResult> result = run_statement(statement, rights, limits, budget);
+  Result<StatementResult> result = run_recorded(statement, transaction, limits, budget);
   if (result && statement.repetition->is_undone_with_next()) return result;
   sqlite3_set_last_insert_rowid(connection_.handle(), *std::exchange(inserted_before_undone_, {}));
   if (!is_ended()) {
     sqlite3_exec(connection_.handle(), "ROLLBACK TO _cluster_settle", nullptr, nullptr, nullptr);
     run_once(settled_);
+  }
+  recorder_.go_back_to(history_before_undone_);
+  return result;
+}
+
+Result<StatementResult> TransactionRunner::run_recorded(const Statement& statement,
+                                                        const Transaction& transaction,
+                                                        const PrepareLimits& limits,
+                                                        ResultBudget& budget) {
+  const RowRecorder::Mark before = recorder_.begin_statement();
+  const std::uint64_t definitions_before = definitions_;
+  Result<StatementResult> result =
+      transaction.is_command ? run_command(statement, {.connection = connection_,
+                                                       .batch = recorder_.history(),
+                                                       .stored = copy_.history().store(),
+                                                       .rights = transaction.rights,
+                                                       .budget = budget})
+                             : run_statement(statement, transaction.rights, limits, budget);
+  if (result) {
+    recorder_.end_statement(statement.sql, definitions_ != definitions_before);
+  } else {
+    recorder_.go_back_to(before);
   }
   return result;
 }

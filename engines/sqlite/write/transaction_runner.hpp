@@ -8,6 +8,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/functions/functions.hpp"
+#include "engines/sqlite/pages/page_copy.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
 #include "engines/sqlite/write/session_state.hpp"
@@ -17,7 +18,7 @@ namespace quorate {
 class TransactionRunner {
  public:
   // Throws SQLite::Exception.
-  explicit TransactionRunner(Connection& connection);
+  TransactionRunner(Connection& connection, PageCopy& copy, BatchHistory& history);
 
   // `place` is the index of the transaction in the batch that `limits` apply to. If a transaction
   // with `in_savepoint` fails, it leaves no trace, unless SQLite has ended the whole write
@@ -57,6 +58,7 @@ class TransactionRunner {
   struct Mark {
     Deadline time = {};
     std::int64_t cookie = 0;
+    RowRecorder::Mark history = {};
   };
 
   Mark set_savepoint();
@@ -66,8 +68,9 @@ class TransactionRunner {
                                         const PrepareLimits& limits, std::size_t place);
   Result<TransactionResult> run_statements(const Transaction& transaction, Part part,
                                            const PrepareLimits& limits);
-  Result<StatementResult> run_undoable(const Statement& statement,
-                                       const SharedValue<Rights>& rights,
+  Result<StatementResult> run_undoable(const Statement& statement, const Transaction& transaction,
+                                       const PrepareLimits& limits, ResultBudget& budget);
+  Result<StatementResult> run_recorded(const Statement& statement, const Transaction& transaction,
                                        const PrepareLimits& limits, ResultBudget& budget);
   Result<StatementResult> run_statement(const Statement& statement,
                                         const SharedValue<Rights>& rights,
@@ -82,10 +85,13 @@ class TransactionRunner {
   void look_for_virtual_tables();
   std::int64_t schema_cookie();
   void begin();
+  void keep(const Transaction& transaction);
   void settle();
 
   Connection& connection_;
+  PageCopy& copy_;
   TransactionContext context_;
+  RowRecorder recorder_;
   RowWatch rows_;
   SessionState session_;
   // Whether the database has virtual tables, or has had any since it was opened.
@@ -109,6 +115,7 @@ class TransactionRunner {
   bool has_committed_ = false;
   // While statements run that are undone together: the last row id that was inserted before them.
   std::optional<std::int64_t> inserted_before_undone_;
+  RowRecorder::Mark history_before_undone_;
 };
 
 }  // namespace quorate

@@ -52,13 +52,14 @@ void Writer::discard_batch() noexcept {
   if (!std::exchange(is_open_, false)) return;
   if (session_ && !session_->roll_back()) session_.reset();
   draft_.discard_open();
+  history_.discard();
   copy_.end_reading();
 }
 
 void Writer::begin(const PrepareLimits& limits) {
   discard_batch();
   is_open_ = true;
-  if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_.committed()->file);
+  if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_, history_);
   if (limits.growth_bytes == 0) session_->save_space();
   session_->begin();
   if (draft_.sqlite_version() != SQLITE_VERSION_NUMBER) {
@@ -173,11 +174,16 @@ Result<bool> Writer::run_pass(std::span<const Transaction> batch, const PrepareL
   return true;
 }
 
+ChangesPart Writer::take(std::size_t max_bytes) {
+  const std::string history = history_.take(max_bytes);
+  return draft_.take(max_bytes, history, history_.has_more());
+}
+
 Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
   if (!is_open_ && !draft_.is_sealing())
     return fail(ErrorCode::internal, "changes() needs an open batch.");
   return attempt([&]() -> Result<ChangesPart> {
-    if (draft_.is_sealing()) return draft_.take(max_bytes);
+    if (draft_.is_sealing()) return take(max_bytes);
     const Result<void> committed = guarded([this]() -> Result<void> {
       session_->commit();
       return {};
@@ -190,7 +196,7 @@ Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
     draft_.begin_sealing(own_page, SQLITE_VERSION_NUMBER, session->runner().take_summary());
     session_ = std::move(session);
     is_open_ = false;
-    return draft_.take(max_bytes);
+    return take(max_bytes);
   });
 }
 

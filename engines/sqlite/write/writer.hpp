@@ -16,7 +16,8 @@ namespace quorate {
 class Writer {
  public:
   // The copy must outlive the writer.
-  explicit Writer(PageCopy& copy) : copy_(copy), draft_(copy) {}
+  explicit Writer(PageCopy& copy)
+      : copy_(copy), draft_(copy), history_(copy.committed()->file, copy.history().settings()) {}
 
   Draft& draft() { return draft_; }
 
@@ -40,6 +41,7 @@ class Writer {
   template <typename Work>
   auto attempt(Work work) -> decltype(work());
   Result<void> check_closed() const;
+  ChangesPart take(std::size_t max_bytes);
   // Discards what the open batch has done, and begins its write transaction.
   void begin(const PrepareLimits& limits);
   Result<BatchOutcome> run_batch(const Batch& batch, const PrepareLimits& limits);
@@ -51,6 +53,7 @@ class Writer {
 
   PageCopy& copy_;
   Draft draft_;
+  BatchHistory history_;
   // Opened when needed, and closed when what it has cached may be wrong.
   std::unique_ptr<DraftSession> session_;
   // Number of the next batches that are to use savepoints.

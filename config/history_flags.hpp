@@ -1,0 +1,12 @@
+// The settings for feeds and webhooks.
+#pragma once
+
+#include <vector>
+
+#include "config/setting.hpp"
+
+namespace quorate {
+
+void add_history_settings(std::vector<Setting>& settings);
+
+}  // namespace quorate

@@ -1,0 +1,51 @@
+#include "core/history/history_settings.hpp"
+
+#include <utility>
+
+#include "core/data/bytes.hpp"
+
+namespace quorate {
+
+std::optional<std::uint64_t> HistorySettings::since(std::string_view table) const {
+  const auto found = tables.find(table);
+  return found == tables.end() ? all_since : found->second;
+}
+
+HistorySettings HistorySettings::changed_to(HistorySettings wanted, std::uint64_t index) const {
+  if (wanted.all_since) {
+    wanted.all_since = all_since.value_or(index);
+    wanted.tables = tables;
+  }
+  for (auto& [table, first] : wanted.tables) first = since(table).value_or(index);
+  return wanted;
+}
+
+std::string encode(const HistorySettings& settings) {
+  Encoder out;
+  out.put(settings.keep_seconds);
+  out.put(settings.keep_bytes);
+  out.put(settings.all_since.has_value());
+  out.put(settings.all_since.value_or(0));
+  for (const auto& [table, since] : settings.tables) {
+    out.put(std::string_view(table));
+    out.put(since);
+  }
+  return out.take();
+}
+
+std::optional<HistorySettings> decode_history_settings(std::string_view bytes) {
+  Decoder in(bytes);
+  HistorySettings settings{.keep_seconds = in.get<std::int64_t>(),
+                           .keep_bytes = in.get<std::uint64_t>()};
+  const bool has_all = in.get_bool();
+  const auto all_since = in.get<std::uint64_t>();
+  if (has_all) settings.all_since = all_since;
+  while (!in.at_end() && !in.failed()) {
+    std::string table = in.get_string();
+    settings.tables[std::move(table)] = in.get<std::uint64_t>();
+  }
+  if (in.failed()) return std::nullopt;
+  return settings;
+}
+
+}  // namespace quorate

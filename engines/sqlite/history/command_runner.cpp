@@ -1,0 +1,67 @@
+#include "engines/sqlite/history/command_runner.hpp"
+
+#include <utility>
+
+#include "core/history/history_commands.hpp"
+#include "engines/sqlite/history/recorded_tables.hpp"
+
+namespace quorate {
+namespace {
+
+template <typename Type>
+const Type* argument_at(const Statement& command, std::size_t place) {
+  const std::vector<Value>& arguments = command.parameters.positional;
+  return place < arguments.size() ? std::get_if<Type>(&arguments[place]) : nullptr;
+}
+
+std::unexpected<Error> malformed_command(const Statement& command) {
+  return fail(ErrorCode::malformed_request, "The command " + command.sql + " is not known here.");
+}
+
+// Returns the name as the table's definition spells it.
+Result<std::string> name_for_history(Connection& connection, const std::string& name) {
+  const std::optional<ListedTable> table = find_table(connection.handle(), name);
+  if (!table || is_cluster_object(table->name.c_str())) {
+    return fail(ErrorCode::not_found,
+                "There is no table \"" + name + "\". GET /v1/tables lists what there is.");
+  }
+  if (can_have_history(*table)) return table->name;
+  return fail(ErrorCode::not_a_table,
+              name +
+                  " is not an ordinary table. Views, virtual tables and the tables that SQLite "
+                  "keeps for itself have no history.");
+}
+
+Result<StatementResult> set_history(const Statement& command, const CommandContext& context) {
+  const auto* const bytes = argument_at<Blob>(command, 0);
+  auto wanted = bytes == nullptr ? std::nullopt : decode_history_settings(bytes->bytes);
+  if (!wanted) return malformed_command(command);
+  for (const auto& [name, since] : std::exchange(wanted->tables, {})) {
+    // A table that is listed already may be gone for now, in the middle of a migration.
+    const bool is_listed = context.batch.settings().tables.contains(name);
+    const Result<std::string> spelled = name_for_history(context.connection, name);
+    if (!spelled && !is_listed) return fail(spelled);
+    wanted->tables[spelled.value_or(name)] = since;
+  }
+  context.batch.set_settings(std::move(*wanted));
+  return StatementResult{};
+}
+
+Result<StatementResult> set_note(const Statement& command, const CommandContext& context) {
+  const auto* const key = argument_at<std::string>(command, 0);
+  if (key == nullptr) return malformed_command(command);
+  const auto* const value = argument_at<Blob>(command, 1);
+  context.batch.set_note(
+      *key, value == nullptr ? std::nullopt : std::optional<std::string_view>(value->bytes));
+  return StatementResult{};
+}
+
+}  // namespace
+
+Result<StatementResult> run_command(const Statement& command, const CommandContext& context) {
+  if (command.sql == kSetHistoryCommand) return set_history(command, context);
+  if (command.sql == kNoteCommand) return set_note(command, context);
+  return malformed_command(command);
+}
+
+}  // namespace quorate

@@ -1,0 +1,125 @@
+#include "engines/sqlite/history/recorded_tables.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "core/util/ascii.hpp"
+#include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/connection/authorizer.hpp"
+
+namespace quorate {
+namespace {
+
+// https://sqlite.org/datatype3.html#determination_of_column_affinity
+bool has_real_affinity(std::string_view declared) {
+  const std::string type = to_upper(declared);
+  const auto has = [&type](std::string_view part) { return type.contains(part); };
+  return !has("INT") && !has("CHAR") && !has("CLOB") && !has("TEXT") && !has("BLOB") &&
+         (has("REAL") || has("FLOA") || has("DOUB"));
+}
+
+std::string collation_of(SQLite::Database& database, const std::string& table,
+                         const std::string& column) {
+  const char* collation = nullptr;
+  sqlite3_table_column_metadata(database.getHandle(), "main", table.c_str(), column.c_str(),
+                                nullptr, &collation, nullptr, nullptr, nullptr);
+  return collation == nullptr ? "BINARY" : to_upper(collation);
+}
+
+// An INTEGER PRIMARY KEY is the row id itself, and the only kind of key without an index.
+bool is_keyed_by_row_id(SQLite::Database& database, const HistoryTable& table) {
+  if (std::ranges::none_of(table.columns, &HistoryColumn::key_position)) return false;
+  for (auto indexes = pragma(database, "index_list", table.name); indexes.executeStep();) {
+    if (indexes.getColumn("origin").getString() == "pk") return false;
+  }
+  return true;
+}
+
+// If columns have taken all three names, SQL cannot reach the row id, but it still tells rows
+// apart.
+std::string free_row_id_name(const std::set<std::string, TableNameOrder>& taken) {
+  for (const char* name : {"rowid", "_rowid_", "oid"}) {
+    if (!taken.contains(name)) return name;
+  }
+  std::string name = "_rowid_";
+  while (taken.contains(name)) name += '_';
+  return name;
+}
+
+}  // namespace
+
+bool can_have_history(const ListedTable& table) {
+  const char* const name = table.name.c_str();
+  return table.type == "table" && !is_cluster_object(name) && !is_sqlite_object(name);
+}
+
+RecordedTable describe_for_history(SQLite::Database& database, const ListedTable& table) {
+  HistoryTable layout{.name = table.name, .is_strict = table.is_strict};
+  RecordedTable recorded;
+  std::set<std::string, TableNameOrder> names;
+  for (auto columns = pragma(database, "table_xinfo", table.name); columns.executeStep();) {
+    const std::string name = columns.getColumn("name").getString();
+    const int kind = columns.getColumn("hidden").getInt();
+    names.insert(name);
+    if (kind == kVirtualColumn) continue;
+    layout.columns.push_back({.name = name,
+                              .type = columns.getColumn("type").getString(),
+                              .collation = collation_of(database, table.name, name),
+                              .key_position = columns.getColumn("pk").getUInt(),
+                              .is_generated = kind == kStoredColumn});
+    recorded.sources.push_back({.place = columns.getColumn("cid").getInt(),
+                                .is_real = has_real_affinity(layout.columns.back().type)});
+  }
+  if (!table.without_rowid && !is_keyed_by_row_id(database, layout))
+    layout.columns.push_back(
+        {.name = free_row_id_name(names), .type = "INTEGER", .is_row_id = true});
+  recorded.layout = std::make_shared<const HistoryTable>(std::move(layout));
+  return recorded;
+}
+
+std::vector<std::string> RecordedTables::refresh(SQLite::Database& database,
+                                                 const HistorySettings& settings) {
+  std::map<std::string, RecordedTable, std::less<>> found;
+  std::vector<std::string> changed;
+  owners_.clear();
+  if (settings.is_on()) {
+    std::map<std::string, std::string, std::less<>> definitions;
+    RawStatement rows(database.getHandle(),
+                      "SELECT name, sql FROM main.sqlite_schema WHERE type = 'table'");
+    while (rows.step()) {
+      if (settings.since(rows.bytes(0))) definitions.emplace(rows.bytes(0), rows.bytes(1));
+    }
+    for (const ListedTable& table : list_tables(database.getHandle())) {
+      if (!table.owner.empty()) owners_.emplace(table.name, table.owner);
+      const auto sql = definitions.find(table.name);
+      if (sql == definitions.end() || !can_have_history(table)) continue;
+      const RecordedTable* const known = find(table.name);
+      const bool is_same = known != nullptr && known->sql == sql->second;
+      if (!is_same) changed.push_back(table.name);
+      RecordedTable& recorded = found[table.name];
+      recorded = is_same ? *known : describe_for_history(database, table);
+      recorded.sql = std::move(sql->second);
+    }
+  }
+  for (const auto& [name, table] : tables_) {
+    if (!found.contains(name)) changed.insert(changed.begin(), name);
+  }
+  tables_ = std::move(found);
+  return changed;
+}
+
+const RecordedTable* RecordedTables::find(std::string_view table) const {
+  const auto found = tables_.find(table);
+  return found == tables_.end() ? nullptr : &found->second;
+}
+
+std::string_view RecordedTables::owner_of(std::string_view table) const {
+  const auto found = owners_.find(table);
+  return found == owners_.end() ? table : found->second;
+}
+
+}  // namespace quorate

@@ -1,0 +1,81 @@
+// Records what a connection's statements do to the tables that have a history. SQLite reports each
+// row before it writes it, but not that it has rolled it back, so the recorder follows savepoints
+// and failed statements itself.
+//
+// Threads: the connection's. Everything but note_row() may throw SQLite::Exception and ThrownError.
+#pragma once
+
+#include <cstdint>
+#include <exception>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/data/transaction.hpp"
+#include "engines/sqlite/history/batch_history.hpp"
+#include "engines/sqlite/history/recorded_tables.hpp"
+
+namespace quorate {
+
+class RowRecorder {
+ public:
+  // What to go back to when a savepoint is rolled back.
+  struct Mark {
+    std::uint64_t size = 0;
+    std::size_t savepoints = 0;
+  };
+
+  // Both must outlive the recorder.
+  RowRecorder(SQLite::Database& database, BatchHistory& history)
+      : database_(database), history_(history) {}
+
+  BatchHistory& history() { return history_; }
+
+  // Discards what the open batch has recorded.
+  void begin_batch();
+  void begin_transaction();
+  void keep_transaction(const Transaction& transaction);
+
+  // Returns where the statement begins. If it fails, go back there.
+  Mark begin_statement();
+  // For SQLite's pre-update hook, with its arguments.
+  void note_row(int operation, std::string_view table, std::int64_t row_id_before,
+                std::int64_t row_id_after) noexcept;
+  // Must follow a statement that has succeeded. Throws if one of its rows could not be recorded.
+  void end_statement(std::string_view sql, bool is_definition);
+
+  Mark mark() const { return {.size = history_.size(), .savepoints = savepoints_.size()}; }
+  void go_back_to(const Mark& mark);
+  // Must be called when the schema may have been changed by other SQL.
+  void forget_schema() { is_stale_ = true; }
+
+ private:
+  enum class Image : std::uint8_t { before, after };
+
+  void record(const RecordedTable& table, int operation, std::int64_t row_id_before,
+              std::int64_t row_id_after);
+  void encode(const RecordedTable& table, Image image, std::int64_t row_id, std::string& out);
+  void record_definitions();
+  void record_vacuum();
+  void follow_savepoints(std::string_view sql);
+
+  SQLite::Database& database_;
+  BatchHistory& history_;
+  RecordedTables tables_;
+  bool is_on_ = false;
+  // `tables_` may not match the schema or the settings.
+  bool is_stale_ = true;
+  std::uint64_t settings_version_ = 0;
+  // The batch has changed the schema, so any rollback may change it again.
+  bool has_defined_ = false;
+  // Those of the client, in lower case, with the size of the history when each began.
+  std::vector<std::pair<std::string, std::uint64_t>> savepoints_;
+  std::set<std::string, std::less<>> unrecorded_;
+  std::exception_ptr failure_;
+  std::string before_;
+  std::string after_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,59 @@
+// Writes the history of rows into a state database, and removes what has expired. What it keeps
+// follows from the log alone, so it is the same on every node.
+//
+// Threads: the database's. Everything here throws SQLite::Exception. Members that write must run in
+// a write transaction; if that is rolled back, the keeper must be destroyed.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "engines/sqlite/pages/history_store.hpp"
+
+namespace quorate {
+
+class HistoryKeeper {
+ public:
+  // The database must outlive the keeper.
+  explicit HistoryKeeper(SQLite::Database& state);
+
+  HistoryStore& store() { return store_; }
+  const HistorySettings& settings() const { return head_.settings; }
+  // Whether end_entry() has something to remove. Cheap.
+  bool has_expired(std::int64_t now_us) const;
+
+  // Stores what one part of an entry carries: see append_item().
+  void add(std::string_view items, std::uint64_t index, std::int64_t now_us);
+  // Must follow the last part.
+  void end_entry(std::int64_t now_us);
+
+  // Notes that the database has been replaced at this index, if the history is on.
+  void add_restore(std::uint64_t index, std::int64_t now_us);
+
+  // Stores what HistoryStore::for_each_record() has passed on.
+  void load(std::string_view record);
+
+ private:
+  void create_tables();
+  void store_head();
+  void store_note(std::string_view key, std::optional<std::string_view> value);
+  void store_block(HistoryPlace place, std::int64_t time_us, bool is_last, std::string_view bytes);
+  void append_block(std::uint64_t index, std::int64_t now_us, std::string_view bytes);
+  void store_pending(bool is_last);
+  bool is_expired(const StoredBlock& block, std::int64_t now_us, bool has_slack) const;
+  void remove_expired(std::int64_t now_us);
+
+  SQLite::Database& state_;
+  HistoryStore store_;
+  std::optional<RawStatement> insert_;
+  HistoryHead head_;
+  // Nullopt if there are no blocks.
+  std::optional<StoredBlock> first_;
+  std::optional<StoredBlock> last_;
+  // Waits until it is known whether it is the last one of its entry.
+  std::optional<HistoryBlock> pending_;
+  std::uint64_t added_bytes_ = 0;
+};
+
+}  // namespace quorate

@@ -1,0 +1,177 @@
+#include "engines/sqlite/pages/history_store.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "core/data/bytes.hpp"
+#include "engines/sqlite/pages/page_layout.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr unsigned kPartBits = 20;
+constexpr std::uint64_t kLastPart = (1U << kPartBits) - 1;
+constexpr std::uint64_t kLastIndex = std::numeric_limits<std::int64_t>::max() >> kPartBits;
+
+const std::string kHeads = "SELECT place, time_us, bytes_before, length(block) FROM history ";
+const std::string kBlocks = "SELECT place, time_us, is_last, block FROM history ";
+const std::string kForwards = "WHERE place >= ? ORDER BY place";
+const std::string kBackwards = "WHERE place <= ? ORDER BY place DESC";
+
+// Resets a statement that has not run to its end, which would keep its read transaction open.
+class Stepping {
+ public:
+  explicit Stepping(RawStatement& statement) : statement_(statement) {}
+  ~Stepping() { statement_.reset(); }
+  Stepping(const Stepping&) = delete;
+  Stepping& operator=(const Stepping&) = delete;
+
+ private:
+  RawStatement& statement_;
+};
+
+std::int64_t integer_at(const RawStatement& row, int column) {
+  return sqlite3_column_int64(row.handle(), column);
+}
+
+HistoryBlock block_in(const RawStatement& row) {
+  return {.place = place_of_number(integer_at(row, 0)),
+          .is_last = integer_at(row, 2) != 0,
+          .time_us = integer_at(row, 1),
+          .bytes = std::string(row.bytes(3))};
+}
+
+}  // namespace
+
+std::int64_t place_number(HistoryPlace place) {
+  return static_cast<std::int64_t>(std::min(place.index, kLastIndex) << kPartBits |
+                                   std::min<std::uint64_t>(place.part, kLastPart));
+}
+
+HistoryPlace place_of_number(std::int64_t number) {
+  const auto bits = static_cast<std::uint64_t>(number);
+  return {.index = bits >> kPartBits, .part = static_cast<std::uint32_t>(bits & kLastPart)};
+}
+
+std::string record_of(const HistoryBlock& block) {
+  Encoder out;
+  out.put(static_cast<char>(HistoryRecord::block));
+  out.put(place_number(block.place));
+  out.put(block.time_us);
+  out.put(block.is_last);
+  out.put(std::string_view(block.bytes));
+  return out.take();
+}
+
+HistoryStore::Statements::Statements(sqlite3* state)
+    : head(state, "SELECT settings, oldest_index, oldest_us FROM history_head"),
+      forwards(state, kHeads + kForwards),
+      backwards(state, kHeads + kBackwards),
+      blocks_forwards(state, kBlocks + kForwards),
+      blocks_backwards(state, kBlocks + kBackwards) {}
+
+bool HistoryStore::is_used() {
+  if (!statements_ && state_.tableExists("history_head")) statements_.emplace(state_.getHandle());
+  return statements_.has_value();
+}
+
+HistoryHead HistoryStore::head() {
+  if (!is_used()) return {};
+  RawStatement& row = statements_->head;
+  const Stepping stepping(row);
+  auto settings = row.step() ? decode_history_settings(row.bytes(0)) : std::nullopt;
+  if (!settings) throw_damage("the state database has damaged settings for the history");
+  return {.settings = std::move(*settings),
+          .oldest = static_cast<std::uint64_t>(integer_at(row, 1)),
+          .oldest_us = integer_at(row, 2)};
+}
+
+std::optional<StoredBlock> HistoryStore::nearest(RawStatement Statements::* statement,
+                                                 HistoryPlace place) {
+  if (!is_used()) return std::nullopt;
+  RawStatement& row = (*statements_).*statement;
+  const Stepping stepping(row);
+  row.bind(1, place_number(place));
+  if (!row.step()) return std::nullopt;
+  const auto begin = static_cast<std::uint64_t>(integer_at(row, 2));
+  return StoredBlock{.place = place_of_number(integer_at(row, 0)),
+                     .time_us = integer_at(row, 1),
+                     .begin = begin,
+                     .end = begin + static_cast<std::uint64_t>(integer_at(row, 3))};
+}
+
+std::optional<StoredBlock> HistoryStore::first_from(HistoryPlace place) {
+  return nearest(&Statements::forwards, place);
+}
+
+std::optional<StoredBlock> HistoryStore::last_until(HistoryPlace place) {
+  return nearest(&Statements::backwards, place);
+}
+
+HistoryPage HistoryStore::read(const HistoryQuery& query, std::uint64_t through) {
+  const HistoryHead stored = head();
+  HistoryPage page{.settings = stored.settings, .oldest = stored.oldest, .through = through};
+  if (query.time_us) page.index_at_time = index_at(*query.time_us, stored, through);
+  if (!statements_) return page;
+  const auto first = first_from({});
+  const auto last = last_until(HistoryPlace::end_of(through));
+  if (first && last) page.stored_bytes = last->end - first->begin;
+  if (query.max_bytes != 0) read_blocks(query, page);
+  if (!query.wants_notes) return page;
+  RawStatement notes(state_.getHandle(), "SELECT key, value FROM history_notes");
+  while (notes.step()) page.notes.emplace(notes.bytes(0), notes.bytes(1));
+  return page;
+}
+
+void HistoryStore::read_blocks(const HistoryQuery& query, HistoryPage& page) {
+  RawStatement& rows =
+      query.is_backwards ? statements_->blocks_backwards : statements_->blocks_forwards;
+  const Stepping stepping(rows);
+  const HistoryPlace end = HistoryPlace::end_of(page.through);
+  rows.bind(1, place_number(query.is_backwards ? std::min(query.from, end) : query.from));
+  for (std::size_t bytes = 0; rows.step() && place_of_number(integer_at(rows, 0)) <= end;) {
+    page.has_more = bytes >= query.max_bytes;
+    if (page.has_more) return;
+    bytes += sizeof(HistoryBlock) + page.blocks.emplace_back(block_in(rows)).bytes.size();
+  }
+}
+
+// Finds the index before the first entry that is later than this time, by bisection.
+std::uint64_t HistoryStore::index_at(std::int64_t time_us, const HistoryHead& head,
+                                     std::uint64_t through) {
+  if (time_us < head.oldest_us) return 0;
+  std::uint64_t low = 0;
+  for (std::uint64_t high = through; low < high;) {
+    const std::uint64_t middle = low + (high - low + 1) / 2;
+    const auto block = last_until(HistoryPlace::end_of(middle));
+    if (block && block->time_us > time_us) {
+      high = middle - 1;
+    } else {
+      low = middle;
+    }
+  }
+  return low;
+}
+
+void HistoryStore::for_each_record(const HistorySink& take) {
+  if (!is_used()) return;
+  const HistoryHead stored = head();
+  Encoder first;
+  first.put(static_cast<char>(HistoryRecord::head));
+  first.put(std::string_view(encode(stored.settings)));
+  first.put(stored.oldest);
+  first.put(stored.oldest_us);
+  take(first.take());
+  RawStatement notes(state_.getHandle(), "SELECT key, value FROM history_notes ORDER BY key");
+  while (notes.step()) {
+    Encoder note;
+    note.put(static_cast<char>(HistoryRecord::note));
+    note.put(notes.bytes(0));
+    note.put(notes.bytes(1));
+    take(note.take());
+  }
+  RawStatement blocks(state_.getHandle(), kBlocks + "ORDER BY place");
+  while (blocks.step()) take(record_of(block_in(blocks)));
+}
+
+}  // namespace quorate

@@ -1,0 +1,84 @@
+// Reads the history of rows in a state database. Its tables are created when they are first needed,
+// by HistoryKeeper.
+//
+// Threads: the database's. Everything here throws SQLite::Exception.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string_view>
+
+#include "core/history/history_query.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+
+namespace quorate {
+
+// The row id of a block. It has room for 64 GiB of blocks in one entry.
+std::int64_t place_number(HistoryPlace place);
+HistoryPlace place_of_number(std::int64_t number);
+
+// What the history has besides blocks and notes.
+struct HistoryHead {
+  HistorySettings settings = {};
+  // The last entry that has expired, and its time.
+  std::uint64_t oldest = 0;
+  std::int64_t oldest_us = 0;
+};
+
+// A block without its bytes.
+struct StoredBlock {
+  HistoryPlace place;
+  std::int64_t time_us = 0;
+  // Counts the bytes of all blocks that were ever stored: before this one, and with it.
+  std::uint64_t begin = 0;
+  std::uint64_t end = 0;
+};
+
+// Takes a part of the history as snapshots carry it. See HistoryKeeper::load().
+using HistorySink = std::function<void(std::string_view record)>;
+
+class HistoryStore {
+ public:
+  // The database must outlive the store.
+  explicit HistoryStore(SQLite::Database& state) : state_(state) {}
+
+  // Whether the history has ever been switched on, or a note has been stored.
+  bool is_used();
+  HistoryHead head();
+  // Return the nearest block at or after, and at or before, this place.
+  std::optional<StoredBlock> first_from(HistoryPlace place);
+  std::optional<StoredBlock> last_until(HistoryPlace place);
+
+  // Should run in a transaction that sees all entries up to `through`.
+  HistoryPage read(const HistoryQuery& query, std::uint64_t through);
+  // Passes on everything, in an order that is the same on every node.
+  void for_each_record(const HistorySink& take);
+
+ private:
+  struct Statements {
+    explicit Statements(sqlite3* state);
+    RawStatement head;
+    RawStatement forwards;
+    RawStatement backwards;
+    RawStatement blocks_forwards;
+    RawStatement blocks_backwards;
+  };
+
+  std::optional<StoredBlock> nearest(RawStatement Statements::* statement, HistoryPlace place);
+  void read_blocks(const HistoryQuery& query, HistoryPage& page);
+  std::uint64_t index_at(std::int64_t time_us, const HistoryHead& head, std::uint64_t through);
+
+  SQLite::Database& state_;
+  // Set once the tables exist.
+  std::optional<Statements> statements_;
+};
+
+// The first byte of each record for a HistorySink.
+enum class HistoryRecord : char { head = 'h', note = 'n', block = 'b' };
+
+std::string record_of(const HistoryBlock& block);
+
+}  // namespace quorate

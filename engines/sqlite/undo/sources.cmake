@@ -1,0 +1,1 @@
+list(APPEND UNDO_SOURCES)

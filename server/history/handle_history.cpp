@@ -1,0 +1,136 @@
+// GET and PUT /v1/history
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "core/history/history_commands.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/history/history_access.hpp"
+#include "server/history/history_handlers.hpp"
+#include "server/json/json_tree.hpp"
+#include "server/json/request_fields.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::size_t kMaxHistoryTables = 10'000;
+constexpr std::int64_t kMaxKeepSeconds = 100L * 366 * 24 * 3'600;
+constexpr std::int64_t kLeastKeepBytes = 1024;
+
+// The members of a request. Those that it leaves out stay as they are.
+struct SettingsChange {
+  std::optional<std::vector<std::string>> tables;
+  std::optional<bool> all_tables;
+  std::optional<std::int64_t> keep_seconds;
+  std::optional<std::int64_t> keep_bytes;
+};
+
+Result<std::vector<std::string>> expect_tables(const JsonPointer& place, JsonValue& value) {
+  auto* const list = value.as<JsonValue::Array>();
+  if (list == nullptr)
+    return wrong_type(place, value, R"(an array of names (for all, send "all_tables": true))");
+  if (list->size() > kMaxHistoryTables)
+    return too_large(place, "has too many tables", kMaxHistoryTables);
+  std::vector<std::string> names;
+  for (JsonValue& item : *list) {
+    Result<std::string> name = expect_string(place.at(names.size()), item);
+    if (!name) return fail(name);
+    names.push_back(std::move(*name));
+  }
+  return names;
+}
+
+Result<SettingsChange> decode_settings_change(const Services& services, std::string_view text) {
+  Result<JsonValue> body = read_json(text, services.json_limits);
+  if (!body) return fail(body);
+  const JsonPointer root;
+  const Result<JsonValue::Object*> object = expect_object(root, *body);
+  if (!object) return fail(object);
+  SettingsChange change;
+  std::optional<Error> error;
+  for (auto& [name, value] : **object) {
+    const JsonPointer place = root.at(name);
+    if (name == "tables") {
+      store(expect_tables(place, value), change.tables, error);
+    } else if (name == "all_tables") {
+      store(expect_boolean(place, value), change.all_tables, error);
+    } else if (name == "keep_seconds") {
+      store(expect_integer(place, value, 1, kMaxKeepSeconds), change.keep_seconds, error);
+    } else if (name == "keep_bytes") {
+      store(expect_integer(place, value, kLeastKeepBytes, std::numeric_limits<std::int64_t>::max()),
+            change.keep_bytes, error);
+    } else {
+      return unknown_field(root, name, "tables, all_tables, keep_seconds, keep_bytes");
+    }
+    if (error) return fail(std::move(*error));
+  }
+  if (change.all_tables == true && change.tables && !change.tables->empty())
+    return malformed(root.at("tables"), R"(must be empty or left out with "all_tables": true.)");
+  return change;
+}
+
+HistorySettings with_change(HistorySettings settings, const SettingsChange& change) {
+  if (change.all_tables == true) {
+    settings.all_since = 0;
+  } else if (change.tables || (change.all_tables && settings.all_since)) {
+    settings.all_since.reset();
+    settings.tables.clear();
+    for (const std::string& table : change.tables.value_or(std::vector<std::string>()))
+      settings.tables[table] = 0;
+  }
+  settings.keep_seconds = change.keep_seconds.value_or(settings.keep_seconds);
+  if (change.keep_bytes) settings.keep_bytes = static_cast<std::uint64_t>(*change.keep_bytes);
+  return settings;
+}
+
+HttpResponse settings_response(const HistoryPage& page, const SharedValue<Rights>& rights) {
+  const HistorySettings& settings = page.settings;
+  JsonTree tables = JsonTree::array();
+  for (const auto& [table, since] : settings.tables) {
+    if (!settings.all_since && check_may_read(rights, table)) tables.push_back(table);
+  }
+  const std::optional<HistoryGap> gap = find_gap(page, "", 0);
+  const JsonTree body{{"tables", std::move(tables)},
+                      {"all_tables", settings.all_since.has_value()},
+                      {"keep_seconds", settings.keep_seconds},
+                      {"keep_bytes", settings.keep_bytes},
+                      {"stored_bytes", page.stored_bytes},
+                      {"oldest_index", gap ? gap->oldest.value_or(page.through) : 0},
+                      {"index", page.through}};
+  return {.index = page.through, .body = to_text(body)};
+}
+
+}  // namespace
+
+HandlerResult get_history(const Services& services, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
+  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  const ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
+                            .context = request.context};
+  const Result<HistoryPage> page = co_await read_history(services, {}, options);
+  if (!page) co_return fail(page);
+  co_return settings_response(*page, request.context.rights);
+}
+
+HandlerResult put_history(const Services& services, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
+  const Result<SettingsChange> change = decode_settings_change(services, request.body);
+  if (!change) co_return fail(change);
+  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
+                      .context = request.context};
+  const Result<HistoryPage> before = co_await read_history(services, {}, options);
+  if (!before) co_return fail(before);
+  const Result<WriteReceipt> receipt =
+      co_await write_transaction(services, settings_command(with_change(before->settings, *change)),
+                                 {.deadline = options.deadline, .context = request.context});
+  if (!receipt) co_return fail(receipt);
+  options.min_index = receipt->index;
+  Result<HistoryPage> after = co_await read_history(services, {}, options);
+  if (after) co_return settings_response(*after, {});
+  after.error().outcome = Outcome::applied;
+  co_return fail(after);
+}
+
+}  // namespace quorate

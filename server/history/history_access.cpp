@@ -1,0 +1,67 @@
+#include "server/history/history_access.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/http/problem.hpp"
+
+namespace quorate {
+namespace {
+
+std::optional<std::uint64_t> earliest_since(const HistorySettings& settings) {
+  std::optional<std::uint64_t> earliest = settings.all_since;
+  for (const auto& [table, since] : settings.tables)
+    earliest = std::min(earliest.value_or(since), since);
+  return earliest;
+}
+
+}  // namespace
+
+Result<void> check_history_engine(const Services& services) {
+  if (services.dialect == SqlDialect::sqlite) return {};
+  return fail(ErrorCode::not_supported,
+              "Quorate keeps no history of rows for PostgreSQL. Use its logical decoding: a "
+              "publication and a replication slot.");
+}
+
+boost::asio::awaitable<Result<HistoryPage>> read_history(const Services& services,
+                                                         HistoryQuery query, ReadOptions options) {
+  Result<QueryResponse> response =
+      co_await query_database(services, to_query(query), std::move(options));
+  if (!response) co_return fail(response);
+  co_return history_page_in(std::move(response->result));
+}
+
+Result<void> check_may_read(const SharedValue<Rights>& rights, std::string_view table) {
+  if (!rights || rights->on(table) >= Access::read) return {};
+  return fail(ErrorCode::not_permitted, "You may not read the table " + std::string(table) + ".");
+}
+
+std::optional<HistoryGap> find_gap(const HistoryPage& page, std::string_view table,
+                                   std::uint64_t after) {
+  const std::string name(table);
+  const auto since = table.empty() ? earliest_since(page.settings) : page.settings.since(table);
+  if (!since) {
+    return HistoryGap{
+        .detail =
+            (table.empty() ? "No table has a history" : "The table " + name + " has no history") +
+            ". An admin can switch it on with PUT /v1/history or `quorate history`."};
+  }
+  const std::uint64_t oldest = std::max(*since, page.oldest);
+  if (after >= oldest) return std::nullopt;
+  return HistoryGap{
+      .detail = "The history" + (table.empty() ? "" : " of " + name) + " begins after index " +
+                std::to_string(oldest) +
+                (oldest == *since ? ", when it was switched on." : "; older changes have expired."),
+      .oldest = oldest};
+}
+
+HttpResponse gap_response(const HistoryGap& gap, std::string_view request_id) {
+  if (!gap.oldest) return problem_response(HttpProblem::history_off, gap.detail, request_id);
+  return problem_response(HttpProblem::history_gone, gap.detail, request_id, Outcome::not_applied,
+                          ",\"oldest_index\":" + std::to_string(*gap.oldest));
+}
+
+}  // namespace quorate

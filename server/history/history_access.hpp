@@ -1,0 +1,45 @@
+// What the routes that read the history of rows share. The services and all reference arguments
+// must outlive each coroutine.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/coordinator/database.hpp"
+#include "core/history/history_query.hpp"
+#include "server/http/http_message.hpp"
+
+namespace quorate {
+
+struct Services;
+
+// Error: not_supported, which names what to use with an engine that keeps no history.
+Result<void> check_history_engine(const Services& services);
+
+// With ReadOptions::min_index, this is also the way to wait for the next entry. It checks no
+// rights. Errors: those of Database::query().
+boost::asio::awaitable<Result<HistoryPage>> read_history(const Services& services,
+                                                         HistoryQuery query, ReadOptions options);
+
+// Error: not_permitted.
+Result<void> check_may_read(const SharedValue<Rights>& rights, std::string_view table);
+
+// Why the history cannot answer: it is off, or does not reach back far enough.
+struct HistoryGap {
+  std::string detail;
+  // The oldest index that can be read after; nullopt if the history is off.
+  std::optional<std::uint64_t> oldest = {};
+};
+
+// Returns nullopt if the history has every change to the table after this index. An empty name
+// stands for whichever tables have a history.
+std::optional<HistoryGap> find_gap(const HistoryPage& page, std::string_view table,
+                                   std::uint64_t after);
+
+// 409 history_off, or 410 history_gone with the member `oldest_index`.
+HttpResponse gap_response(const HistoryGap& gap, std::string_view request_id);
+
+}  // namespace quorate

@@ -1,0 +1,10 @@
+// The route for the clients of Electric.
+#pragma once
+
+#include "server/api/router.hpp"
+
+namespace quorate {
+
+HandlerResult get_shape(const Services& services, const HttpRequest& request);
+
+}  // namespace quorate

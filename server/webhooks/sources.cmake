@@ -1,0 +1,1 @@
+list(APPEND HISTORY_SOURCES webhooks/stub.cpp)
