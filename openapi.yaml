@@ -25,6 +25,9 @@ info:
 
     **Retries.** With an `Idempotency-Key` header, a write takes effect once, however often you send it.
 
+    **History.** For the tables that an admin has chosen, Quorate keeps the rows before and after each transaction.
+    `GET /v1/changes` follows them from any node, `as_of` reads the past, and `POST /v1/undo` takes a transaction back.
+
     **Values.** NULL is `null`, text a string, integers are exact 64-bit numbers, reals are numbers with a point or an
     exponent, and BLOBs are `{"base64": "..."}`, both in parameters and in results. See the schema `Value` for the rest.
 
@@ -45,7 +48,7 @@ info:
 
     **Errors** are `application/problem+json` (RFC 9457). Programs should look at `code`. `retryable` says whether the
     same request may succeed later, and `outcome` whether the transaction was applied: `not_applied`, `applied` or
-    `unknown`. A response with status 200 never contains an error.
+    `unknown`. A response with status 200 never contains an error, unless it is a stream.
 
     **Later releases** may add fields to any response, so clients must ignore those that they do not know. A request
     with an unknown field is refused.
@@ -125,6 +128,8 @@ tags:
     description: Read and write with SQL
   - name: Tables
     description: Browse tables and change single rows, without SQL
+  - name: History
+    description: Follow changes as they happen, look at the past, and undo transactions
   - name: libSQL
     description: Serve the clients of libSQL and what is built on them, when only their URL changes
   - name: Backup
@@ -1182,6 +1187,7 @@ paths:
         - $ref: '#/components/parameters/TimeoutMs'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/AsOf'
       responses:
         '200':
           description: The page.
@@ -1208,6 +1214,10 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/HistoryOff'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
         '413':
           $ref: '#/components/responses/TooLarge'
         '422':
@@ -1216,6 +1226,8 @@ paths:
           $ref: '#/components/responses/Overloaded'
         '500':
           $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
         '503':
           $ref: '#/components/responses/Unavailable'
         default:
@@ -1385,6 +1397,7 @@ paths:
         - $ref: '#/components/parameters/TimeoutMs'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/AsOf'
       responses:
         '200':
           description: The row.
@@ -1421,6 +1434,10 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/HistoryOff'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
         '413':
           $ref: '#/components/responses/TooLarge'
         '422':
@@ -1429,6 +1446,8 @@ paths:
           $ref: '#/components/responses/Overloaded'
         '500':
           $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
         '503':
           $ref: '#/components/responses/Unavailable'
         default:
@@ -1658,6 +1677,931 @@ paths:
           $ref: '#/components/responses/Overloaded'
         '500':
           $ref: '#/components/responses/ServerError'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/history:
+    get:
+      tags: [History]
+      operationId: getHistory
+      x-permission: user
+      summary: Which tables have a history, and for how long
+      description: |
+        The history of a table has its rows before and after each transaction. The change feed, webhooks, undo and reads of the
+        past need it. It is off until an admin switches it on. `tables` has only those that you may read.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The settings.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/History'
+              example:
+                tables: [account]
+                all_tables: false
+                keep_seconds: 604800
+                keep_bytes: 1073741824
+                stored_bytes: 18250
+                oldest_index: 4100
+                index: 4711
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+    put:
+      tags: [History]
+      operationId: putHistory
+      x-permission: admin
+      summary: Switch the history of tables on or off
+      description: |
+        Members that are left out stay as they are. The history of a table begins when it is switched on.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/HistoryRequest'
+            example: {tables: [account], keep_seconds: 604800}
+      responses:
+        '200':
+          description: The settings, as they are now.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/History'
+              example:
+                tables: [account]
+                all_tables: false
+                keep_seconds: 604800
+                keep_bytes: 1073741824
+                stored_bytes: 18250
+                oldest_index: 4100
+                index: 4711
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/history/transactions:
+    get:
+      tags: [History]
+      operationId: getTimeline
+      x-permission: user
+      summary: The transactions in the history, newest first
+      description: |
+        Tells who changed how many rows of which table, and when. Only tables that you may read appear. To get the next page,
+        send `next_before` as `before`, until it is null.
+      parameters:
+        - $ref: '#/components/parameters/Before'
+        - name: table
+          in: query
+          description: Only the transactions that changed this table.
+          schema:
+            type: string
+          example: account
+        - name: limit
+          in: query
+          description: The most transactions of the page.
+          schema:
+            type: integer
+            minimum: 1
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The page.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Timeline'
+              example:
+                transactions:
+                  - position: '4711'
+                    transaction_id: 7f3c9a52-18
+                    index: 4711
+                    time: '2026-03-01T09:30:00.250Z'
+                    user: shop
+                    tables:
+                      - {table: account, inserted: 0, updated: 2, deleted: 0, redefined: false}
+                next_before: null
+                index: 4711
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/HistoryOff'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/tables/{table}/rows/{id}/versions:
+    get:
+      tags: [History]
+      operationId: getRowVersions
+      x-permission: user
+      summary: The changes of one row, newest first
+      description: |
+        To get the next page, send `next_before` as `before`, until it is null. The row need not exist any more.
+      parameters:
+        - $ref: '#/components/parameters/TableName'
+        - $ref: '#/components/parameters/RowId'
+        - name: limit
+          in: query
+          description: The most versions of the page.
+          schema:
+            type: integer
+            minimum: 1
+        - $ref: '#/components/parameters/Before'
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The page.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RowVersions'
+              example:
+                versions:
+                  - position: '4711'
+                    transaction_id: 7f3c9a52-18
+                    index: 4711
+                    time: '2026-03-01T09:30:00.250Z'
+                    user: shop
+                    table: account
+                    op: update
+                    key: {id: 1}
+                    before: {id: 1, owner: Ada, balance: 100}
+                    after: {id: 1, owner: Ada, balance: 70}
+                next_before: null
+                index: 4711
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/HistoryOff'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '422':
+          $ref: '#/components/responses/RowRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/changes:
+    get:
+      tags: [History]
+      operationId: getChanges
+      x-permission: user
+      summary: Follow the changes of tables
+      description: |
+        Returns the committed transactions after a position, whole and in order. Positions are the same on every node, so you
+        can continue on any other, without a gap or a duplicate. Without `after` and `rows`, the feed begins now.
+
+        As JSON, the response is one page: send its `next` as `after`. With `wait_ms`, it waits until there is an event.
+
+        With `Accept: text/event-stream`, the response is an endless stream of server-sent events. Each message has one
+        `ChangeEvent` as `data`, and its position, if it has one, as `id`. A `progress` event tells that the stream has caught
+        up, and is repeated while nothing happens: if none comes, connect to another node.
+
+        With one table, the filters of `GET /v1/tables/{table}/rows` apply. A row that leaves them is a delete, and one that
+        enters them is an insert.
+      parameters:
+        - name: after
+          in: query
+          description: The position of the last event that you have, or the index of any read or write.
+          schema:
+            type: string
+          example: '4710'
+        - name: tables
+          in: query
+          description: Tables, with commas between them; without it, all that have a history and that you may read.
+          schema:
+            type: string
+          example: account
+        - name: where
+          in: query
+          description: |
+            A filter: a column, a dot and a condition, as in `status.eq.open`. It needs exactly one table.
+          schema:
+            type: array
+            items:
+              type: string
+          example: [balance.gte.50]
+        - name: rows
+          in: query
+          description: With `true`, the current rows come first, and then the changes from exactly that moment on.
+          schema:
+            type: boolean
+        - name: limit
+          in: query
+          description: The most events of a page.
+          schema:
+            type: integer
+            minimum: 1
+        - name: wait_ms
+          in: query
+          description: How long to wait for an event before an empty page is returned. By default 0.
+          schema:
+            type: integer
+            minimum: 0
+        - name: Last-Event-ID
+          in: header
+          description: For a stream, the position to continue after. It wins over `after` and `rows`.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: A page of events, or a stream of them.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ChangePage'
+              example:
+                events:
+                  - type: transaction
+                    position: '4711'
+                    transaction_id: 7f3c9a52-18
+                    index: 4711
+                    time: '2026-03-01T09:30:00.250Z'
+                    user: shop
+                    changes:
+                      - table: account
+                        op: update
+                        key: {id: 1}
+                        before: {id: 1, owner: Ada, balance: 100}
+                        after: {id: 1, owner: Ada, balance: 70}
+                next: '4711'
+                has_more: false
+                index: 4711
+            text/event-stream:
+              schema:
+                type: string
+              x-event-schema:
+                $ref: '#/components/schemas/ChangeEvent'
+              example: |
+                id: 4711
+                data: {"type":"progress","position":"4711","index":4711}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/HistoryOff'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '422':
+          $ref: '#/components/responses/RowRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/live:
+    post:
+      tags: [History]
+      operationId: postLive
+      x-permission: user
+      summary: Run a query, and again whenever its result changes
+      description: |
+        The response is an endless stream of server-sent events, each with one `LiveEvent` as `data`. The first has the result,
+        and another follows whenever the result has changed. Results in between may be left out. The tables need no history.
+        A `progress` event is repeated while nothing happens: if none comes, connect to another node.
+      parameters:
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/QueryRequest'
+            example: {sql: 'SELECT count(*) FROM account WHERE balance > ?', params: [10]}
+      responses:
+        '200':
+          $ref: '#/components/responses/LiveResults'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+    get:
+      tags: [History]
+      operationId: getLive
+      x-permission: user
+      summary: Follow a query, with everything in the URL
+      description: |
+        The same as POST, for a browser's `EventSource`.
+      parameters:
+        - name: sql
+          in: query
+          required: true
+          description: One statement that only reads.
+          schema:
+            type: string
+          example: SELECT id, owner FROM account WHERE balance > ?
+        - name: params
+          in: query
+          description: The parameters as JSON text, an array or an object, as in the body of POST.
+          schema:
+            type: string
+          example: '[10]'
+        - name: consistency
+          in: query
+          description: What the read must see. See `QueryRequest`.
+          schema:
+            $ref: '#/components/schemas/Consistency'
+        - name: min_index
+          in: query
+          description: Wait until this index is applied on the node that is read.
+          schema:
+            type: integer
+            format: int64
+            minimum: 0
+        - name: max_rows
+          in: query
+          description: The most rows to return.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 100000
+        - name: timeout_ms
+          in: query
+          description: The time for the whole request.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 120000
+        - name: shape
+          in: query
+          description: Rows as arrays or as objects by column name.
+          schema:
+            $ref: '#/components/schemas/Shape'
+        - name: node
+          in: query
+          description: The node to read from; only with `consistency=local`.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          $ref: '#/components/responses/LiveResults'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/shape:
+    get:
+      tags: [History]
+      operationId: getShape
+      x-permission: user
+      summary: Follow a table with Electric's clients
+      description: |
+        The HTTP protocol of Electric, for its client libraries. The table needs a history. The guide `docs/electric.md` tells
+        what is supported.
+      parameters:
+        - name: table
+          in: query
+          required: true
+          description: The table.
+          schema:
+            type: string
+          example: account
+        - name: offset
+          in: query
+          required: true
+          description: |
+            Where to continue: `-1` at first, then the header `electric-offset` of the last response.
+          schema:
+            type: string
+          example: '-1'
+        - name: handle
+          in: query
+          description: The header `electric-handle` of the last response.
+          schema:
+            type: string
+        - name: live
+          in: query
+          description: With `true`, the response waits for a change.
+          schema:
+            type: boolean
+        - name: cursor
+          in: query
+          description: The header `electric-cursor` of the last response.
+          schema:
+            type: string
+        - name: where
+          in: query
+          description: A condition in SQL that the rows must meet.
+          schema:
+            type: string
+        - name: columns
+          in: query
+          description: The columns to return, with commas between them.
+          schema:
+            type: string
+        - name: replica
+          in: query
+          description: With `full`, updates and deletes have all columns.
+          schema:
+            type: string
+            enum: [default, full]
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The next messages of the shape.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  $ref: '#/components/schemas/ShapeMessage'
+              example:
+                - headers: {control: up-to-date}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          description: |
+            The shape must be read again from the start (`must-refetch`), or the table has no history (`history_off`).
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  $ref: '#/components/schemas/ShapeMessage'
+              example:
+                - headers: {control: must-refetch}
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/undo:
+    post:
+      tags: [History]
+      operationId: postUndo
+      x-permission: user
+      summary: Undo one transaction
+      description: |
+        Puts the rows that a transaction changed back as they were, in a new transaction, and keeps what has happened since.
+        You need the right to write every table that it changes. If some of the rows have changed again, nothing is changed
+        and the problem names them, unless you send `skip_conflicts`. With `dry_run`, the response tells what would happen.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/UndoRequest'
+            example: {transaction_id: 7f3c9a52-18, dry_run: true}
+      responses:
+        '200':
+          description: What was changed, or would be.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/UndoResult'
+              example:
+                transaction_id: 7f3c9a52-19
+                index: 4712
+                dry_run: false
+                undone: {transaction_id: 7f3c9a52-18, index: 4711, time: '2026-03-01T09:30:00.250Z', user: shop}
+                tables:
+                  - {table: account, inserted: 1, updated: 0, deleted: 0}
+                changes:
+                  - {table: account, op: insert, key: {id: 1}, before: null, after: {id: 1, owner: Ada, balance: 70}}
+                changes_total: 1
+                conflicts: []
+                conflicts_total: 0
+                unrecorded_tables: []
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/UndoRefused'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/webhooks:
+    get:
+      tags: [History]
+      operationId: getWebhooks
+      x-permission: admin
+      summary: The webhooks
+      description: |
+        Each with its position and the state of its deliveries. Secrets are not returned.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: All of them.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Webhooks'
+              example:
+                webhooks:
+                  - name: billing
+                    url: https://billing.example.com/hooks/quorate
+                    tables: [account]
+                    position: '4711'
+                    state: delivering
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/webhooks/{name}:
+    get:
+      tags: [History]
+      operationId: getWebhook
+      x-permission: admin
+      summary: One webhook
+      description: |
+        Its position and the state of its deliveries. The secret is not returned.
+      parameters:
+        - $ref: '#/components/parameters/WebhookName'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The webhook.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Webhook'
+              example:
+                name: billing
+                url: https://billing.example.com/hooks/quorate
+                tables: [account]
+                position: '4711'
+                state: delivering
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+    put:
+      tags: [History]
+      operationId: putWebhook
+      x-permission: admin
+      summary: Create or change a webhook
+      description: |
+        The cluster posts the events of the change feed to the URL: signed, in order and at least once.
+      parameters:
+        - $ref: '#/components/parameters/WebhookName'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/WebhookRequest'
+            example: {url: 'https://billing.example.com/hooks/quorate', tables: [account]}
+      responses:
+        '200':
+          description: The webhook, as it is now.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Webhook'
+              example:
+                name: billing
+                url: https://billing.example.com/hooks/quorate
+                tables: [account]
+                position: '4711'
+                state: delivering
+        '201':
+          description: The new webhook.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Webhook'
+              example:
+                name: billing
+                url: https://billing.example.com/hooks/quorate
+                tables: [account]
+                position: '4711'
+                state: delivering
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/HistoryOff'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+    delete:
+      tags: [History]
+      operationId: deleteWebhook
+      x-permission: admin
+      summary: Remove a webhook
+      description: |
+        A delivery that is under way may still arrive.
+      parameters:
+        - $ref: '#/components/parameters/WebhookName'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          $ref: '#/components/responses/Removed'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
         '503':
           $ref: '#/components/responses/Unavailable'
         '507':
@@ -3326,6 +4270,26 @@ components:
         type: integer
         minimum: 1
         maximum: 120000
+    AsOf:
+      name: as_of
+      in: query
+      description: Read the table as it was at this index, or at this time (RFC 3339). It needs a history that reaches back so far.
+      schema:
+        type: string
+    Before:
+      name: before
+      in: query
+      description: The `next_before` of the page before; without it, the newest.
+      schema:
+        type: string
+    WebhookName:
+      name: name
+      in: path
+      required: true
+      description: The webhook's name.
+      schema:
+        type: string
+      example: billing
     RequestId:
       name: X-Request-Id
       in: header
@@ -3526,6 +4490,59 @@ components:
             outcome: not_applied
             statement: 0
             request_id: 8e4ed8494c507ba0
+    HistoryOff:
+      description: |
+        `history_off`: the table has no history. An admin can switch it on with `PUT /v1/history`.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+    HistoryGone:
+      description: |
+        `history_gone`: the history does not reach back that far. `oldest_index` is the oldest position that can be
+        used.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+    UndoRefused:
+      description: |
+        `undo_conflict`: rows have changed since the transaction, and `conflicts` names them. `history_off`: no table
+        has a history. Nothing was changed.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+    LiveResults:
+      description: A stream of results.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        text/event-stream:
+          schema:
+            type: string
+          x-event-schema:
+            $ref: '#/components/schemas/LiveEvent'
+          example: |
+            data: {"type":"result","columns":["n"],"types":[""],"rows":[[2]],"truncated":false,"index":4711,"node":"n1"}
     VersionDiffers:
       description: |
         `precondition_failed`: the row has another `ETag` than If-Match names, or it is there in spite of `If-None-Match: *`.
@@ -4444,6 +5461,555 @@ components:
         index:
           $ref: '#/components/schemas/Index'
 
+    Position:
+      type: string
+      description: Opaque, and the same on every node. As `after`, it continues exactly after its event.
+      example: '4711'
+    HistoryRequest:
+      type: object
+      description: The settings to change.
+      additionalProperties: false
+      properties:
+        tables:
+          type: array
+          items:
+            type: string
+          description: The tables that have a history; empty with `all_tables`.
+        all_tables:
+          type: boolean
+          description: Whether every table has one, also those created later.
+        keep_seconds:
+          type: integer
+          format: int64
+          minimum: 1
+          description: For how long changes are kept.
+        keep_bytes:
+          type: integer
+          format: int64
+          minimum: 1024
+          description: The most bytes to keep on each node. The oldest changes go first.
+    History:
+      type: object
+      description: The settings of the history, and its size.
+      required: [tables, all_tables, keep_seconds, keep_bytes, stored_bytes, oldest_index, index]
+      properties:
+        tables:
+          type: array
+          items:
+            type: string
+          description: The tables that have a history; empty with `all_tables`.
+        all_tables:
+          type: boolean
+          description: Whether every table has one, also those created later.
+        keep_seconds:
+          type: integer
+          format: int64
+          minimum: 1
+          description: For how long changes are kept.
+        keep_bytes:
+          type: integer
+          format: int64
+          minimum: 1024
+          description: The most bytes to keep on each node. The oldest changes go first.
+        stored_bytes:
+          type: integer
+          format: int64
+          description: The size of the changes that are kept now.
+        oldest_index:
+          type: integer
+          format: int64
+          description: The oldest index after which changes are kept.
+        index:
+          $ref: '#/components/schemas/Index'
+    Change:
+      type: object
+      description: What a transaction did to one row.
+      required: [table, op, key, before, after]
+      properties:
+        table:
+          type: string
+          description: The table's name.
+        op:
+          type: string
+          enum: [insert, update, delete]
+          description: What happened to the row.
+        key:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          description: The row's primary key, by column; `rowid` if the table has none.
+        old_key:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          description: The key before, if an update changed it.
+        before:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          nullable: true
+          description: The row before; null for an insert. Virtual generated columns are left out.
+        after:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          nullable: true
+          description: The row afterwards; null for a delete.
+    KeyedRow:
+      type: object
+      description: A current row with its key.
+      required: [key, row]
+      properties:
+        key:
+          $ref: '#/components/schemas/Row'
+        row:
+          $ref: '#/components/schemas/Row'
+    ChangeEvent:
+      type: object
+      description: |
+        An event of the change feed. Its `type` tells which members it has. Ignore types that you do not know.
+      required: [type]
+      properties:
+        type:
+          type: string
+          description: |
+            `transaction`: the `changes` of one transaction. `definition`: `table` was created, altered or dropped, so
+            read it again. `restore`: the database was replaced, so read everything again. `rows`: some current `rows`
+            of `table`. `progress`: nothing else has happened up to `position`. `error`: the last event of a stream that
+            cannot go on.
+        position:
+          $ref: '#/components/schemas/Position'
+        transaction_id:
+          type: string
+          description: The transaction's id, as in its receipt.
+        index:
+          $ref: '#/components/schemas/Index'
+        time:
+          type: string
+          format: date-time
+          description: When the leader ran it, by the leader's clock.
+        user:
+          type: string
+          nullable: true
+          description: Who sent it, if anybody was logged in.
+        changes:
+          type: array
+          items:
+            $ref: '#/components/schemas/Change'
+          description: Of `transaction`, those that pass the filters and that you may read.
+        table:
+          type: string
+          description: Of `definition` and `rows`, the table's name.
+        sql:
+          type: string
+          nullable: true
+          description: Of `definition`, the table's CREATE statement; null if it was dropped.
+        rows:
+          type: array
+          items:
+            $ref: '#/components/schemas/KeyedRow'
+          description: Of `rows`, some of the rows at `index`.
+        first:
+          type: boolean
+          description: Of `rows`, true if these are the first of the table, so that you forget those that you have.
+        title:
+          type: string
+          description: Of `error`, as in `Problem`.
+        status:
+          type: integer
+          description: Of `error`, as in `Problem`.
+        detail:
+          type: string
+          description: Of `error`, what went wrong, for humans.
+        code:
+          type: string
+          description: Of `error`, one of the codes of `Problem`.
+        retryable:
+          type: boolean
+          description: Of `error`, whether to connect again.
+        outcome:
+          type: string
+          description: Of `error`, as in `Problem`.
+        request_id:
+          type: string
+          description: Of `error`, the header `X-Request-Id` of the response.
+        oldest_index:
+          type: integer
+          format: int64
+          description: Of the error `history_gone`, the oldest position that can be used.
+    ChangePage:
+      type: object
+      description: Some events of the change feed.
+      required: [events, next, has_more, index]
+      properties:
+        events:
+          type: array
+          items:
+            $ref: '#/components/schemas/ChangeEvent'
+          description: In the order of their commits.
+        next:
+          $ref: '#/components/schemas/Position'
+        has_more:
+          type: boolean
+          description: True if there is more after `next` already.
+        index:
+          $ref: '#/components/schemas/Index'
+    LiveEvent:
+      type: object
+      description: An event of a live query. Its `type` tells which members it has. Ignore types that you do not know.
+      required: [type]
+      properties:
+        type:
+          type: string
+          description: |
+            `result`: the members of `QueryAnswer`. `progress`: the result is still the same at `index`. `error`: the
+            last event of a stream that cannot go on.
+        columns:
+          type: array
+          items:
+            type: string
+          description: Of `result`, their names.
+        types:
+          type: array
+          items:
+            type: string
+          description: Of `result`, the declared type of each column.
+        rows:
+          type: array
+          items:
+            $ref: '#/components/schemas/QueryRow'
+          description: Of `result`, all rows.
+        truncated:
+          type: boolean
+          description: Of `result`, true when there are more rows than `max_rows`.
+        index:
+          $ref: '#/components/schemas/Index'
+        position:
+          $ref: '#/components/schemas/Position'
+        node:
+          type: string
+          description: The node whose content was read.
+        title:
+          type: string
+          description: Of `error`, as in `Problem`.
+        status:
+          type: integer
+          description: Of `error`, as in `Problem`.
+        detail:
+          type: string
+          description: Of `error`, what went wrong, for humans.
+        code:
+          type: string
+          description: Of `error`, one of the codes of `Problem`.
+        retryable:
+          type: boolean
+          description: Of `error`, whether to connect again.
+        outcome:
+          type: string
+          description: Of `error`, as in `Problem`.
+        request_id:
+          type: string
+          description: Of `error`, the header `X-Request-Id` of the response.
+    TableChanges:
+      type: object
+      description: How many rows of a table a transaction changed.
+      required: [table, inserted, updated, deleted]
+      properties:
+        table:
+          type: string
+          description: The table's name.
+        inserted:
+          type: integer
+          format: int64
+          description: The rows that it inserted.
+        updated:
+          type: integer
+          format: int64
+          description: The rows that it updated.
+        deleted:
+          type: integer
+          format: int64
+          description: The rows that it deleted.
+        redefined:
+          type: boolean
+          description: In the timeline, whether it created, altered or dropped the table.
+    TimelineEntry:
+      type: object
+      description: A transaction in the history, or a restore.
+      required: [position, index, time, tables]
+      properties:
+        position:
+          $ref: '#/components/schemas/Position'
+        transaction_id:
+          type: string
+          description: The transaction's id, as in its receipt.
+        index:
+          $ref: '#/components/schemas/Index'
+        time:
+          type: string
+          format: date-time
+          description: When the leader ran it, by the leader's clock.
+        user:
+          type: string
+          nullable: true
+          description: Who sent it, if anybody was logged in.
+        restore:
+          type: boolean
+          description: True if the whole database was replaced here.
+        tables:
+          type: array
+          items:
+            $ref: '#/components/schemas/TableChanges'
+          description: The tables that it changed and that you may read.
+    Timeline:
+      type: object
+      description: Some transactions in the history.
+      required: [transactions, next_before, index]
+      properties:
+        transactions:
+          type: array
+          items:
+            $ref: '#/components/schemas/TimelineEntry'
+          description: Newest first.
+        next_before:
+          type: string
+          nullable: true
+          description: Where the next page begins; null when there is none.
+        index:
+          $ref: '#/components/schemas/Index'
+    RowVersion:
+      type: object
+      description: A change of one row, with its transaction.
+      required: [position, transaction_id, index, time, table, op, key, before, after]
+      properties:
+        position:
+          $ref: '#/components/schemas/Position'
+        transaction_id:
+          type: string
+          description: The transaction's id, as in its receipt.
+        index:
+          $ref: '#/components/schemas/Index'
+        time:
+          type: string
+          format: date-time
+          description: When the leader ran it, by the leader's clock.
+        user:
+          type: string
+          nullable: true
+          description: Who sent it, if anybody was logged in.
+        table:
+          type: string
+          description: The table's name.
+        op:
+          type: string
+          enum: [insert, update, delete]
+          description: What happened to the row.
+        key:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          description: The row's primary key, by column; `rowid` if the table has none.
+        old_key:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          description: The key before, if an update changed it.
+        before:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          nullable: true
+          description: The row before; null for an insert. Virtual generated columns are left out.
+        after:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          nullable: true
+          description: The row afterwards; null for a delete.
+    RowVersions:
+      type: object
+      description: Some changes of one row.
+      required: [versions, next_before, index]
+      properties:
+        versions:
+          type: array
+          items:
+            $ref: '#/components/schemas/RowVersion'
+          description: Newest first.
+        next_before:
+          type: string
+          nullable: true
+          description: Where the next page begins; null when there is none.
+        index:
+          $ref: '#/components/schemas/Index'
+    UndoRequest:
+      type: object
+      description: The transaction to undo.
+      required: [transaction_id]
+      additionalProperties: false
+      properties:
+        transaction_id:
+          type: string
+          description: Its id, from its receipt, the timeline or the feed.
+        index:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Its index, if you know it, so that it is found without a search.
+        dry_run:
+          type: boolean
+          description: Change nothing, and tell what would happen.
+        skip_conflicts:
+          type: boolean
+          description: Leave the rows that have changed since as they are, and restore the others.
+    UndoneTransaction:
+      type: object
+      description: The transaction that is undone.
+      required: [transaction_id, index, time]
+      properties:
+        transaction_id:
+          type: string
+          description: The transaction's id, as in its receipt.
+        index:
+          $ref: '#/components/schemas/Index'
+        time:
+          type: string
+          format: date-time
+          description: When the leader ran it, by the leader's clock.
+        user:
+          type: string
+          nullable: true
+          description: Who sent it, if anybody was logged in.
+    UndoConflict:
+      type: object
+      description: A row that cannot be put back.
+      required: [table, key, reason, detail]
+      properties:
+        table:
+          type: string
+          description: The table's name.
+        key:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Value'
+          description: The row's primary key, by column; `rowid` if the table has none.
+        reason:
+          type: string
+          description: Why not, for programs.
+        detail:
+          type: string
+          description: Why not, for humans.
+    UndoResult:
+      type: object
+      description: What an undo changed, or would change.
+      required: [transaction_id, index, dry_run, undone, tables, changes, changes_total, conflicts, conflicts_total, unrecorded_tables]
+      properties:
+        transaction_id:
+          type: string
+          nullable: true
+          description: The id of the new transaction, which can be undone in turn; null if there is none.
+        index:
+          $ref: '#/components/schemas/Index'
+        dry_run:
+          type: boolean
+          description: True if this is only a preview.
+        undone:
+          $ref: '#/components/schemas/UndoneTransaction'
+        tables:
+          type: array
+          items:
+            $ref: '#/components/schemas/TableChanges'
+          description: How many rows the undo changes.
+        changes:
+          type: array
+          items:
+            $ref: '#/components/schemas/Change'
+          description: The first changes that the undo makes.
+        changes_total:
+          type: integer
+          format: int64
+          description: How many it makes in all.
+        conflicts:
+          type: array
+          items:
+            $ref: '#/components/schemas/UndoConflict'
+          description: The first rows that it leaves as they are.
+        conflicts_total:
+          type: integer
+          format: int64
+          description: How many it leaves in all.
+        unrecorded_tables:
+          type: array
+          items:
+            type: string
+          description: Tables without a history that the transaction also changed. They stay as they are.
+    WebhookRequest:
+      type: object
+      description: Where to post which changes.
+      required: [url]
+      additionalProperties: false
+      properties:
+        url:
+          type: string
+          description: Where to post them.
+        tables:
+          type: array
+          items:
+            type: string
+          description: The tables; without it, all that have a history.
+        secret:
+          type: string
+          description: The key of the signatures, `whsec_` and base64. Without it, a new webhook gets a random one.
+        after:
+          type: string
+          description: The position to begin after. Without it, a new webhook begins now.
+    Webhook:
+      type: object
+      description: A receiver of the change feed.
+      required: [name, url, tables, position, state]
+      properties:
+        name:
+          type: string
+          description: Its name.
+        url:
+          type: string
+          description: Where changes are posted.
+        tables:
+          type: array
+          items:
+            type: string
+          description: Its tables; empty for all that have a history.
+        position:
+          $ref: '#/components/schemas/Position'
+        state:
+          type: string
+          enum: [delivering, retrying, stopped]
+          description: How its deliveries go.
+        last_error:
+          type: string
+          description: Why the last delivery failed.
+        secret:
+          type: string
+          description: The key of the signatures; only when it was just created or set.
+        index:
+          $ref: '#/components/schemas/Index'
+    Webhooks:
+      type: object
+      description: All webhooks.
+      required: [webhooks]
+      properties:
+        webhooks:
+          type: array
+          items:
+            $ref: '#/components/schemas/Webhook'
+          description: In the order of their names.
+        index:
+          $ref: '#/components/schemas/Index'
+    ShapeMessage:
+      type: object
+      description: A message of Electric's protocol, with `headers` and, for a change, `key` and `value`.
+      additionalProperties: true
+
     Role:
       type: string
       enum: [none, read, write, admin]
@@ -5018,6 +6584,9 @@ components:
             - too_many_logins
             - header_too_large
             - too_many_connections
+            - history_off
+            - history_gone
+            - undo_conflict
         retryable:
           type: boolean
           description: True when the same request may succeed later.
@@ -5067,3 +6636,16 @@ components:
         request_id:
           description: The header `X-Request-Id` of the response.
           type: string
+        oldest_index:
+          type: integer
+          format: int64
+          description: Of `history_gone`, the oldest position that can be used.
+        conflicts:
+          type: array
+          items:
+            $ref: '#/components/schemas/UndoConflict'
+          description: Of `undo_conflict`, the first rows that have changed since.
+        conflicts_total:
+          type: integer
+          format: int64
+          description: Of `undo_conflict`, how many there are in all.

@@ -95,6 +95,15 @@ def check_content(documented, method, headers, body, where):
     assert content_type in documented, f"{where}: {content_type} is not among {list(documented)}"
     if method != "HEAD" and re.fullmatch(r"application/(\w+\+)?json", content_type):
         check(json.loads(body), documented[content_type]["schema"], where)
+    if method != "HEAD" and "x-event-schema" in documented[content_type]:
+        for data in re.findall(rb"^data: ?(.*)\n", body, re.MULTILINE):
+            check(json.loads(data), documented[content_type]["x-event-schema"], where)
+
+
+def check_event(path: str, event: dict) -> None:
+    """One server-sent event of GET /v1/changes or /v1/live."""
+    content = resolve(find_operation("GET", path)["200"])["content"]
+    check(event, content["text/event-stream"]["x-event-schema"], f"an event of {path}")
 
 
 def check_response(method, path, status, headers, body):
@@ -116,6 +125,11 @@ def check_response(method, path, status, headers, body):
 def check_requests_response(response, *_, **options):
     """A hook for a session of `requests`. A response that is streamed is checked without its body."""
     path = response.request.path_url.split("?")[0]
+    if response.headers.get("Content-Type", "").startswith("text/event-stream"):
+        # Without stream=True, `requests` would read the endless body and hang.
+        assert options.get("stream") or response.request.method == "HEAD", f"{path}: an event stream needs stream=True"
+        check_response(response.request.method, path, response.status_code, response.headers, b"")
+        return
     if options.get("stream"):
         return
     check_response(response.request.method, path, response.status_code, response.headers, response.content)

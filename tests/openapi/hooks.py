@@ -5,6 +5,8 @@ that it tests. Everything that is no valid request goes out as it was generated.
 - Time limits are cut to a second, else a read with a large `min_index` waits for two minutes.
 - Nodes: leadership goes to real nodes, and may. A node that is to join is given a peer port at which nobody listens. Nodes
   of the cluster are not removed, which is tested in tests/cluster; what is removed has another id.
+- Nothing waits for changes: a live query gets a statement that is refused, and long polls are cut short.
+- A webhook gets a URL that is refused, so that the server never posts anything.
 """
 
 import zlib
@@ -13,6 +15,9 @@ import schemathesis
 
 MAX_TIMEOUT_MS = 1000
 MEMBERS = ("n1", "n2", "n3")
+MAX_WAIT_MS = 20
+NO_URL = "nowhere"
+NO_QUERY = "DELETE FROM fuzz"
 CLOSED_PORT = "127.0.0.1:9"
 WRITES = [
     "CREATE TABLE IF NOT EXISTS fuzz (id INTEGER PRIMARY KEY, value, version INTEGER DEFAULT 1)",
@@ -47,6 +52,20 @@ def steer(fields, reads):
         fields["timeout_ms"] = type(fields["timeout_ms"])(MAX_TIMEOUT_MS)  # a query string has it as text
 
 
+def steer_subscribers(path: str, query: dict, body: dict) -> None:
+    """Changes what would open an endless stream, wait long, or register a webhook."""
+    if path.startswith("/v1/webhooks") and isinstance(body.get("url"), str):
+        body["url"] = NO_URL
+    if path == "/v1/live" and isinstance(body.get("sql"), str) and body["sql"]:
+        body["sql"] = NO_QUERY
+    if path == "/v1/live" and query.get("sql"):
+        query["sql"] = NO_QUERY
+    if str(query.get("wait_ms")).isdecimal() and MAX_WAIT_MS < int(query["wait_ms"]) <= 120_000:
+        query["wait_ms"] = MAX_WAIT_MS
+    if path == "/v1/shape" and str(query.get("live")).lower() == "true":
+        query["live"] = "false"
+
+
 @schemathesis.serializer("application/x-ndjson")
 def lines_of(_context, value):
     """Most texts become lines for a statement without parameters; the rest goes out as it was generated."""
@@ -74,6 +93,7 @@ def before_call(context, case, kwargs):
     steer(body, READS)
     if case.query:
         steer(case.query, READS)
+    steer_subscribers(case.path, case.query or {}, body)
     statements = body.get("statements")
     for statement in statements if isinstance(statements, list) else []:
         if isinstance(statement, dict):
