@@ -33,6 +33,14 @@ enum class QueryKind : std::uint8_t {
   history,
 };
 
+// Shows these tables as they were at an earlier index, from their history. The statement must read
+// no others. Additional error: precondition_failed, if the history does not lead back that far; its
+// `params_index` is then the oldest index that can be read.
+struct AsOf {
+  std::uint64_t index = 0;
+  std::vector<std::string> tables;
+};
+
 struct Query {
   QueryKind kind = QueryKind::statement;
   // Exactly one read-only statement. For a schema query, the name of a table, or empty for all
@@ -63,6 +71,7 @@ struct Query {
   // Database::end_moment(), if they run in this process and its node can afford that. Their
   // QueryResult::index tells.
   std::uint64_t moment = 0;
+  std::optional<AsOf> as_of = {};
 };
 
 struct QueryResult {

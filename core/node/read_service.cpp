@@ -120,7 +120,7 @@ std::optional<Result<QueryResponse>> ReadService::try_fast_query(const Query& qu
   // If the disk hangs, reading may block the calling thread.
   const bool responds = node_.stall_watch.silence_us() < kResponsiveUs;
   if (!responds || node_.applied_index < known_to_clients(min_index) || !query.others.empty() ||
-      query.moment != 0 || !query_times_.is_short(query.sql))
+      query.moment != 0 || query.as_of || !query_times_.is_short(query.sql))
     return std::nullopt;
   if (query.login && query.login->accounts_version < node_.accounts_version()) return std::nullopt;
   std::unique_ptr<Reader> reader = take_idle_reader(std::this_thread::get_id());

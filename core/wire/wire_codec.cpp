@@ -58,12 +58,16 @@ void fields(auto& visit, Like<Transaction> auto& m) {
 void fields(auto& visit, Like<Repetition> auto& m) {
   visit(m.clock_ms, m.seed);
 }
+void fields(auto& visit, Like<AsOf> auto& m) {
+  visit(m.index, m.tables);
+}
 void fields(auto& visit, Like<Query> auto& m) {
   // An earlier release would take the unknown kind for a damaged message.
   QueryKind known = QueryKind::statement;
   visit(visit.version() < 19 && m.kind == QueryKind::history ? known : m.kind);
   visit(m.sql, m.parameters, m.max_rows, m.max_bytes, m.rights, m.login, m.others);
   if (visit.version() >= 17) visit(m.repetition);
+  if (visit.version() >= 19) visit(m.as_of);
 }
 
 // --- consensus ---
