@@ -2223,7 +2223,7 @@ paths:
           in: query
           required: true
           description: |
-            Where to continue: `-1` at first, then the header `electric-offset` of the last response.
+            Where to continue: `-1` or `now` at first, then the header `electric-offset` of the last response.
           schema:
             type: string
           example: '-1'
@@ -2244,7 +2244,7 @@ paths:
             type: string
         - name: where
           in: query
-          description: A condition in SQL that the rows must meet.
+          description: A condition in SQL that the rows must meet. The value of `$1` is the parameter `params[1]`, and so on.
           schema:
             type: string
         - name: columns
@@ -2258,6 +2258,32 @@ paths:
           schema:
             type: string
             enum: [default, full]
+        - name: log
+          in: query
+          description: With `changes_only`, the current rows are left out.
+          schema:
+            type: string
+            enum: [full, changes_only]
+        - name: live_sse
+          in: query
+          description: With `true` and `live`, the response is a stream of server-sent events.
+          schema:
+            type: boolean
+        - name: experimental_live_sse
+          in: query
+          description: The same as `live_sse`.
+          schema:
+            type: boolean
+        - name: expired_handle
+          in: query
+          description: Ignored. Clients send it to get past caches.
+          schema:
+            type: string
+        - name: cache-buster
+          in: query
+          description: Ignored. Clients send it to get past caches.
+          schema:
+            type: string
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
@@ -2267,6 +2293,26 @@ paths:
               $ref: '#/components/headers/QuorateIndex'
             X-Request-Id:
               $ref: '#/components/headers/XRequestId'
+            electric-handle:
+              description: Names the shape; send it as `handle`.
+              schema:
+                type: string
+            electric-offset:
+              description: Send it as `offset`.
+              schema:
+                type: string
+            electric-schema:
+              description: The types of the columns as JSON, unless `live`.
+              schema:
+                type: string
+            electric-cursor:
+              description: With `live`, send it as `cursor`.
+              schema:
+                type: string
+            electric-up-to-date:
+              description: Present if nothing more is known yet.
+              schema:
+                type: string
           content:
             application/json:
               schema:
@@ -2275,6 +2321,9 @@ paths:
                   $ref: '#/components/schemas/ShapeMessage'
               example:
                 - headers: {control: up-to-date}
+            text/event-stream:
+              schema:
+                type: string
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':
@@ -2285,7 +2334,8 @@ paths:
           $ref: '#/components/responses/NotFound'
         '409':
           description: |
-            The shape must be read again from the start (`must-refetch`), or the table has no history (`history_off`).
+            The shape must be read again from the start with the handle in `electric-handle`. The body is a message of
+            the protocol, not a problem.
           headers:
             Quorate-Index:
               $ref: '#/components/headers/QuorateIndex'
@@ -2299,11 +2349,6 @@ paths:
                   $ref: '#/components/schemas/ShapeMessage'
               example:
                 - headers: {control: must-refetch}
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-        '410':
-          $ref: '#/components/responses/HistoryGone'
         '413':
           $ref: '#/components/responses/TooLarge'
         '422':
@@ -2357,6 +2402,92 @@ paths:
                 index: 4712
                 dry_run: false
                 undone: {transaction_id: 7f3c9a52-18, index: 4711, time: '2026-03-01T09:30:00.250Z', user: shop}
+                tables:
+                  - {table: account, inserted: 1, updated: 0, deleted: 0}
+                changes:
+                  - {table: account, op: insert, key: {id: 1}, before: null, after: {id: 1, owner: Ada, balance: 70}}
+                changes_total: 1
+                conflicts: []
+                conflicts_total: 0
+                unrecorded_tables: []
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/UndoRefused'
+        '410':
+          $ref: '#/components/responses/HistoryGone'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/undo/rows:
+    post:
+      tags: [History]
+      operationId: postUndoRows
+      x-permission: admin
+      summary: Reverse changes that were read from a backup
+      description: |
+        What `quorate undo --from` sends for tables without a history. The body has the changes to reverse, as blocks of the
+        history, each after its length in four bytes, little-endian. The rest is as for `POST /v1/undo`.
+      parameters:
+        - name: dry_run
+          in: query
+          description: Change nothing, and tell what would happen.
+          schema:
+            type: boolean
+        - name: skip_conflicts
+          in: query
+          description: Leave the rows that have changed since as they are, and restore the others.
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: What was changed, or would be.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/UndoResult'
+              example:
+                transaction_id: 7f3c9a52-19
+                index: 4712
+                dry_run: false
+                undone: null
                 tables:
                   - {table: account, inserted: 1, updated: 0, deleted: 0}
                 changes:
@@ -2495,7 +2626,9 @@ paths:
       x-permission: admin
       summary: Create or change a webhook
       description: |
-        The cluster posts the events of the change feed to the URL: signed, in order and at least once.
+        The cluster posts the events of the change feed to the URL: signed, in order and at least once. Its host
+        must be among the server's `webhook-hosts`. A webhook that exists keeps its secret and its position unless you send
+        others, and one that has stopped starts again. The guide `docs/webhooks.md` describes the messages.
       parameters:
         - $ref: '#/components/parameters/WebhookName'
         - $ref: '#/components/parameters/RequestId'
@@ -2509,23 +2642,6 @@ paths:
       responses:
         '200':
           description: The webhook, as it is now.
-          headers:
-            Quorate-Index:
-              $ref: '#/components/headers/QuorateIndex'
-            X-Request-Id:
-              $ref: '#/components/headers/XRequestId'
-          content:
-            application/json:
-              schema:
-                $ref: '#/components/schemas/Webhook'
-              example:
-                name: billing
-                url: https://billing.example.com/hooks/quorate
-                tables: [account]
-                position: '4711'
-                state: delivering
-        '201':
-          description: The new webhook.
           headers:
             Quorate-Index:
               $ref: '#/components/headers/QuorateIndex'
@@ -2582,8 +2698,13 @@ paths:
         - $ref: '#/components/parameters/WebhookName'
         - $ref: '#/components/parameters/RequestId'
       responses:
-        '200':
-          $ref: '#/components/responses/Removed'
+        '204':
+          description: It is gone.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':
@@ -4273,7 +4394,9 @@ components:
     AsOf:
       name: as_of
       in: query
-      description: Read the table as it was at this index, or at this time (RFC 3339). It needs a history that reaches back so far.
+      description: |
+        Read the table as it was at this index, or at this time (RFC 3339). Its history must reach back so far, and it must
+        not have been redefined or restored since.
       schema:
         type: string
     Before:
@@ -4286,9 +4409,10 @@ components:
       name: name
       in: path
       required: true
-      description: The webhook's name.
+      description: The webhook's name, 1 to 64 letters, digits, `_`, `.` and `-`, beginning with a letter or a digit.
       schema:
         type: string
+        pattern: '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'
       example: billing
     RequestId:
       name: X-Request-Id
@@ -4517,8 +4641,8 @@ components:
             $ref: '#/components/schemas/Problem'
     UndoRefused:
       description: |
-        `undo_conflict`: rows have changed since the transaction, and `conflicts` names them. `history_off`: no table
-        has a history. Nothing was changed.
+        `undo_conflict`: rows have changed since the transaction, and `conflicts` names them. Without any, the transaction
+        cannot be undone at all, and `detail` says why. `history_off`: no table has a history. Nothing was changed.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -5761,6 +5885,11 @@ components:
           items:
             $ref: '#/components/schemas/TableChanges'
           description: The tables that it changed and that you may read.
+        unrecorded_tables:
+          type: array
+          items:
+            type: string
+          description: Tables without a history that it also changed.
     Timeline:
       type: object
       description: Some transactions in the history.
@@ -5862,9 +5991,12 @@ components:
         skip_conflicts:
           type: boolean
           description: Leave the rows that have changed since as they are, and restore the others.
+        timeout_ms:
+          $ref: '#/components/schemas/Timeout'
     UndoneTransaction:
       type: object
-      description: The transaction that is undone.
+      nullable: true
+      description: The transaction that is undone; null for `POST /v1/undo/rows`.
       required: [transaction_id, index, time]
       properties:
         transaction_id:
@@ -5895,7 +6027,9 @@ components:
           description: The row's primary key, by column; `rowid` if the table has none.
         reason:
           type: string
-          description: Why not, for programs.
+          description: |
+            Why not, for programs: `changed`, `gone`, `key_taken`, `unique_taken`, `parent_missing`, `referenced` or
+            `constraint`.
         detail:
           type: string
           description: Why not, for humans.
@@ -5962,7 +6096,11 @@ components:
           description: The key of the signatures, `whsec_` and base64. Without it, a new webhook gets a random one.
         after:
           type: string
-          description: The position to begin after. Without it, a new webhook begins now.
+          description: The position to begin after, or `now`. Without it, a new webhook begins now.
+        integers:
+          type: string
+          enum: [number, string]
+          description: How messages write the integers of rows. By default as numbers.
     Webhook:
       type: object
       description: A receiver of the change feed.
@@ -5993,6 +6131,17 @@ components:
           description: The key of the signatures; only when it was just created or set.
         index:
           $ref: '#/components/schemas/Index'
+        integers:
+          type: string
+          enum: [number, string]
+          description: How messages write the integers of rows. By default as numbers.
+        failing_since:
+          type: string
+          format: date-time
+          description: When its deliveries began to fail.
+        attempts:
+          type: integer
+          description: How often the present message has been sent. Only the process that sends it knows.
     Webhooks:
       type: object
       description: All webhooks.

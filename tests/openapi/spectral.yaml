@@ -89,3 +89,6 @@ overrides:
   # Their success is the status 101.
   - files: ['../../openapi.yaml#/paths/~1v1~1stream', '../../openapi.yaml#/paths/~1']
     rules: {operation-success-response: off}
+  # Electric's clients expect a message of their protocol.
+  - files: ['../../openapi.yaml#/paths/~1v1~1shape/get/responses/409']
+    rules: {errors-are-problems: off}
