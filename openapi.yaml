@@ -1956,7 +1956,7 @@ paths:
 
         With `Accept: text/event-stream`, the response is an endless stream of server-sent events. Each message has one
         `ChangeEvent` as `data`, and its position, if it has one, as `id`. A `progress` event tells that the stream has caught
-        up, and is repeated while nothing happens: if none comes, connect to another node.
+        up, and is repeated every 10 s (`feed-progress-ms`) while nothing happens: if none comes, connect to another node.
 
         With one table, the filters of `GET /v1/tables/{table}/rows` apply. A row that leaves them is a delete, and one that
         enters them is an insert.
@@ -1984,7 +1984,7 @@ paths:
           example: [balance.gte.50]
         - name: rows
           in: query
-          description: With `true`, the current rows come first, and then the changes from exactly that moment on.
+          description: With `true`, the current rows come first, and then the changes from exactly that moment on. Not with `after`.
           schema:
             type: boolean
         - name: limit
@@ -1993,18 +1993,22 @@ paths:
           schema:
             type: integer
             minimum: 1
+            maximum: 10000
+            default: 1000
         - name: wait_ms
           in: query
           description: How long to wait for an event before an empty page is returned. By default 0.
           schema:
             type: integer
             minimum: 0
+            maximum: 120000
         - name: Last-Event-ID
           in: header
           description: For a stream, the position to continue after. It wins over `after` and `rows`.
           schema:
             type: string
         - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/AccessToken'
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
@@ -2175,6 +2179,7 @@ paths:
           schema:
             type: string
         - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/AccessToken'
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
@@ -4391,6 +4396,14 @@ components:
         type: integer
         minimum: 1
         maximum: 120000
+    AccessToken:
+      name: access_token
+      in: query
+      description: |
+        A token to log in with, for a browser's `EventSource`, which cannot send headers. Proxies may log URLs, so prefer
+        the header `Authorization`.
+      schema:
+        type: string
     AsOf:
       name: as_of
       in: query
@@ -4873,7 +4886,7 @@ components:
       description: |
         What any path can answer: 404 `not_found`, 405 `method_not_allowed` (with the header `Allow`), 408
         `request_timeout`, 414 `target_too_long`, 417 `expectation_failed`, 431 `header_too_large`, 503
-        `too_many_connections`. Queries also: 406 `not_acceptable`; streams also: 426 `http_version`.
+        `too_many_connections`. Queries and feeds also: 406 `not_acceptable`; streams also: 426 `http_version`.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
