@@ -24,6 +24,10 @@ std::string beginning_of(std::string_view sql) {
 
 bool is_maintenance(const Transaction& transaction) {
   const std::vector<Statement>& statements = transaction.statements;
+  if (transaction.is_command) {
+    return statements.size() == 1 && statements.front().sql == kUndoCommand &&
+           (!transaction.rights || transaction.rights->everywhere(Access::write));
+  }
   if (statements.empty() || statements.size() > 2 || statements.back().repetition) return false;
   // Most transactions are told by their parameters.
   const Statement& last = statements.back();

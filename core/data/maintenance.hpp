@@ -1,15 +1,20 @@
-// VACUUM and REINDEX of the whole database. They cannot be split, so only their deadline limits
-// them, and other writes wait.
+// VACUUM and REINDEX of the whole database, and an undo. They cannot be split, so only their
+// deadline limits them, and other writes wait.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <string_view>
 
 #include "core/data/transaction.hpp"
 
 namespace quorate {
 
-// Whether it is VACUUM or REINDEX alone, or VACUUM after PRAGMA auto_vacuum.
+// See core/history/undo_commands.hpp.
+inline constexpr std::string_view kUndoCommand = "undo";
+
+// Whether it is VACUUM or REINDEX alone, or VACUUM after PRAGMA auto_vacuum, or an undo by a client
+// that has the right to those.
 bool is_maintenance(const Transaction& transaction);
 
 // How far the latest VACUUM in this process has come. It reads, writes and sends each page, and

@@ -4,6 +4,7 @@
 
 #include "core/history/history_commands.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
+#include "engines/sqlite/undo/undo_runner.hpp"
 
 namespace quorate {
 namespace {
@@ -56,11 +57,38 @@ Result<StatementResult> set_note(const Statement& command, const CommandContext&
   return StatementResult{};
 }
 
+UndoContext undo_context(const CommandContext& context) {
+  return {.connection = context.connection,
+          .batch = context.batch,
+          .stored = context.stored,
+          .rights = context.rights,
+          .staged = context.staged};
+}
+
+Result<StatementResult> stage(const Statement& command, const CommandContext& context) {
+  const auto* const block = argument_at<Blob>(command, 0);
+  if (block == nullptr) return malformed_command(command);
+  if (auto staged = stage_undo(block->bytes, undo_context(context)); !staged) return fail(staged);
+  return StatementResult{};
+}
+
+Result<StatementResult> undo(const Statement& command, const CommandContext& context) {
+  const std::optional<UndoCommand> wanted = undo_command_in(command);
+  if (!wanted) return malformed_command(command);
+  const Result<UndoReport> report = run_undo(*wanted, undo_context(context));
+  if (!report) return fail(report);
+  StatementResult result = to_result(*report);
+  if (auto added = context.budget.add(result.rows.front()); !added) return fail(added);
+  return result;
+}
+
 }  // namespace
 
 Result<StatementResult> run_command(const Statement& command, const CommandContext& context) {
   if (command.sql == kSetHistoryCommand) return set_history(command, context);
   if (command.sql == kNoteCommand) return set_note(command, context);
+  if (command.sql == kStageUndoCommand) return stage(command, context);
+  if (command.sql == kUndoCommand) return undo(command, context);
   return malformed_command(command);
 }
 

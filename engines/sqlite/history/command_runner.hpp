@@ -1,5 +1,7 @@
-// Runs the commands of core/history/history_commands.hpp in a draft.
+// Runs the commands of core/history/history_commands.hpp and undo_commands.hpp in a draft.
 #pragma once
+
+#include <memory>
 
 #include "core/data/transaction.hpp"
 #include "engines/common/result_budget.hpp"
@@ -9,6 +11,8 @@
 
 namespace quorate {
 
+class NetChanges;
+
 struct CommandContext {
   // In the open write transaction. Rows that the command writes are recorded like a statement's.
   Connection& connection;
@@ -17,6 +21,8 @@ struct CommandContext {
   HistoryStore& stored;
   const SharedValue<Rights>& rights;
   ResultBudget& budget;
+  // Lasts from one step of a transaction to the next. Null when a transaction begins.
+  std::shared_ptr<NetChanges>& staged;
 };
 
 // Throws SQLite::Exception and ThrownError. After a failure, the caller rolls back.

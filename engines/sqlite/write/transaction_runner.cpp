@@ -16,7 +16,6 @@
 #include "engines/common/row_count.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
-#include "engines/sqlite/history/command_runner.hpp"
 #include "engines/sqlite/schema/dumped_virtual_table.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/write/definition_checks.hpp"
@@ -91,6 +90,7 @@ void TransactionRunner::begin() {
   rows_.begin_transaction();
   recorder_.begin_transaction();
   inserted_before_undone_.reset();
+  staged_.reset();
 }
 
 void TransactionRunner::keep(const Transaction& transaction) {
@@ -357,7 +357,8 @@ Result<StatementResult> TransactionRunner::run_recorded(const Statement& stateme
                                                        .batch = recorder_.history(),
                                                        .stored = copy_.history().store(),
                                                        .rights = transaction.rights,
-                                                       .budget = budget})
+                                                       .budget = budget,
+                                                       .staged = staged_})
                              : run_statement(statement, transaction.rights, limits, budget);
   if (result) {
     recorder_.end_statement(statement.sql, definitions_ != definitions_before);

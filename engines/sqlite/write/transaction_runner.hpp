@@ -8,6 +8,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/functions/functions.hpp"
+#include "engines/sqlite/history/command_runner.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
@@ -116,6 +117,8 @@ class TransactionRunner {
   // While statements run that are undone together: the last row id that was inserted before them.
   std::optional<std::int64_t> inserted_before_undone_;
   RowRecorder::Mark history_before_undone_;
+  // See CommandContext.
+  std::shared_ptr<NetChanges> staged_;
 };
 
 }  // namespace quorate

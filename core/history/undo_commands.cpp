@@ -1,0 +1,113 @@
+#include "core/history/undo_commands.hpp"
+
+#include <utility>
+
+#include "core/data/bytes.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::string_view kReportColumn = "undo_report";
+
+Statement statement_with_bytes(std::string_view name, std::string bytes) {
+  Statement statement{.sql = std::string(name), .parameters = {}};
+  statement.parameters.positional.emplace_back(Blob{std::move(bytes)});
+  return statement;
+}
+
+const Blob* only_blob_of(const std::vector<Value>& values) {
+  return values.size() == 1 ? std::get_if<Blob>(&values.front()) : nullptr;
+}
+
+}  // namespace
+
+Statement undo_statement(const UndoCommand& command) {
+  Encoder out;
+  out.put(command.options.is_dry_run);
+  out.put(command.options.skips_conflicts);
+  if (const std::optional<UndoTarget>& target = command.target) {
+    out.put(std::string_view(target->transaction_id));
+    out.put(target->place.index);
+    out.put(target->place.part);
+    out.put(target->searched_through);
+    out.put(target->is_before_restore);
+  }
+  return statement_with_bytes(kUndoCommand, out.take());
+}
+
+std::optional<UndoCommand> undo_command_in(const Statement& statement) {
+  const Blob* const argument = only_blob_of(statement.parameters.positional);
+  if (argument == nullptr) return std::nullopt;
+  Decoder in(argument->bytes);
+  UndoCommand command{.options = {.is_dry_run = in.get_bool(), .skips_conflicts = in.get_bool()}};
+  if (!in.at_end()) {
+    command.target = {.transaction_id = in.get_string(),
+                      .place = {.index = in.get<std::uint64_t>(), .part = in.get<std::uint32_t>()},
+                      .searched_through = in.get<std::uint64_t>(),
+                      .is_before_restore = in.get_bool()};
+  }
+  if (in.failed() || !in.at_end()) return std::nullopt;
+  return command;
+}
+
+Statement stage_undo_statement(std::string block) {
+  return statement_with_bytes(kStageUndoCommand, std::move(block));
+}
+
+std::uint64_t UndoReport::changes_total() const {
+  std::uint64_t total = 0;
+  for (const Table& table : tables) total += table.inserted + table.updated + table.deleted;
+  return total;
+}
+
+StatementResult to_result(const UndoReport& report) {
+  Encoder out;
+  out.put(report.index);
+  out.put(report.time_us);
+  out.put(std::string_view(report.user));
+  out.put(static_cast<std::uint32_t>(report.unrecorded_tables.size()));
+  for (const std::string_view table : report.unrecorded_tables) out.put(table);
+  out.put(static_cast<std::uint32_t>(report.tables.size()));
+  for (const UndoReport::Table& table : report.tables) {
+    out.put(std::string_view(table.name));
+    for (const std::uint64_t rows : {table.inserted, table.updated, table.deleted}) out.put(rows);
+  }
+  out.put(std::string_view(report.changes));
+  out.put(static_cast<std::uint32_t>(report.conflicts.size()));
+  for (const UndoReport::Conflict& conflict : report.conflicts) {
+    out.put(std::string_view(conflict.reason));
+    out.put(std::string_view(conflict.detail));
+    out.put(std::string_view(conflict.key));
+  }
+  out.put(report.conflicts_total);
+  return {.rows_affected = static_cast<std::int64_t>(report.changes_total()),
+          .columns = {std::string(kReportColumn)},
+          .rows = {{Blob{out.take()}}}};
+}
+
+std::optional<UndoReport> undo_report_in(const TransactionResult& result) {
+  if (result.statements.empty() || result.statements.back().rows.size() != 1) return std::nullopt;
+  const Blob* const bytes = only_blob_of(result.statements.back().rows.front());
+  if (bytes == nullptr) return std::nullopt;
+  Decoder in(bytes->bytes);
+  UndoReport report{
+      .index = in.get<std::uint64_t>(), .time_us = in.get<std::int64_t>(), .user = in.get_string()};
+  report.unrecorded_tables.resize(in.get_count(1));
+  for (std::string& table : report.unrecorded_tables) table = in.get_string();
+  report.tables.resize(in.get_count(1));
+  for (UndoReport::Table& table : report.tables) {
+    table = {.name = in.get_string(),
+             .inserted = in.get<std::uint64_t>(),
+             .updated = in.get<std::uint64_t>(),
+             .deleted = in.get<std::uint64_t>()};
+  }
+  report.changes = in.get_string();
+  report.conflicts.resize(in.get_count(1));
+  for (UndoReport::Conflict& conflict : report.conflicts)
+    conflict = {.reason = in.get_string(), .detail = in.get_string(), .key = in.get_string()};
+  report.conflicts_total = in.get<std::uint64_t>();
+  if (in.failed() || !in.at_end()) return std::nullopt;
+  return report;
+}
+
+}  // namespace quorate

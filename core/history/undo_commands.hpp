@@ -1,0 +1,96 @@
+// The commands that reverse changes to rows, as one new transaction (see history_commands.hpp).
+// The changes are those of a transaction in the history, or blocks that a client has uploaded.
+//
+// Errors of their transactions:
+//
+//   not_found            there is no such transaction, or the client may read none of its tables
+//   not_permitted        the client may not write to one of its tables
+//   precondition_failed  it cannot be undone at all; the message says why
+//   version_conflict     rows are in conflict, and are not to be skipped; a dry run names them
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/data/maintenance.hpp"
+#include "core/data/transaction.hpp"
+#include "core/history/history_query.hpp"
+
+namespace quorate {
+
+inline constexpr std::string_view kStageUndoCommand = "stage_undo";
+
+struct UndoOptions {
+  // The transaction must then be one that is only tried: see is_only_tried().
+  bool is_dry_run = false;
+  bool skips_conflicts = false;
+};
+
+// What a search of the history has found.
+struct UndoTarget {
+  std::string transaction_id;
+  // The block in which it begins. Index 0 if it was not found.
+  HistoryPlace place = {};
+  // The last entry that was searched, and whether a restore came between the two.
+  std::uint64_t searched_through = 0;
+  bool is_before_restore = false;
+};
+
+struct UndoCommand {
+  UndoOptions options = {};
+  // nullopt: it reverses what earlier steps of its turn have staged.
+  std::optional<UndoTarget> target = {};
+};
+
+// Its result is an UndoReport.
+Statement undo_statement(const UndoCommand& command);
+// Returns nullopt for a statement that undo_statement() does not make.
+std::optional<UndoCommand> undo_command_in(const Statement& statement);
+
+// Adds the rows of a block to what the turn will reverse. It writes nothing.
+Statement stage_undo_statement(std::string block);
+
+struct UndoReport {
+  // Each of the two lists ends at so many rows, or before it exceeds so many bytes.
+  static constexpr std::size_t kListedRows = 100;
+  static constexpr std::size_t kListedBytes = 256UL * 1024;
+
+  // Counts what the undo does.
+  struct Table {
+    std::string name;
+    std::uint64_t inserted = 0;
+    std::uint64_t updated = 0;
+    std::uint64_t deleted = 0;
+  };
+  struct Conflict {
+    // As in docs/undo.md, such as "key_taken".
+    std::string reason;
+    std::string detail;
+    // A history block with one inserted row. Only the values of its key are set.
+    std::string key;
+  };
+
+  // Of the transaction that is undone. The index is 0 for staged rows.
+  std::uint64_t index = 0;
+  std::int64_t time_us = 0;
+  std::string user = {};
+  std::vector<std::string> unrecorded_tables = {};
+
+  std::vector<Table> tables = {};
+  // A history block with the first rows that the undo changes.
+  std::string changes = {};
+  std::vector<Conflict> conflicts = {};
+  std::uint64_t conflicts_total = 0;
+
+  std::uint64_t changes_total() const;
+};
+
+StatementResult to_result(const UndoReport& report);
+// Returns nullopt unless the last statement has a result that to_result() makes.
+std::optional<UndoReport> undo_report_in(const TransactionResult& result);
+
+}  // namespace quorate

@@ -1,0 +1,171 @@
+#include "engines/sqlite/undo/net_changes.hpp"
+
+#include <bit>
+
+namespace quorate {
+namespace {
+
+// `key` is the row's last one, and NULL once another row has moved there. A row that did not exist
+// is an empty BLOB. Nothing is ever committed, and the file has no name.
+constexpr const char* kScratchSchema = R"(
+PRAGMA journal_mode = OFF; PRAGMA secure_delete = OFF; PRAGMA cache_size = -16384; BEGIN;
+CREATE TABLE changes (id INTEGER PRIMARY KEY, tbl, key, before, after, UNIQUE (tbl, key));
+CREATE TABLE conflicts (id INTEGER PRIMARY KEY, reason, detail);
+CREATE TABLE aside (id INTEGER PRIMARY KEY, kept))";
+
+const std::string kChangeColumns = "SELECT c.id, c.tbl, c.before, c.after, ";
+const std::string kIsToBeUndone =
+    "c.before <> c.after AND NOT EXISTS (SELECT 1 FROM conflicts WHERE id = c.id)";
+
+SQLite::Database open_scratch() {
+  SQLite::Database scratch("", SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX);
+  scratch.exec(kScratchSchema);
+  return scratch;
+}
+
+// Integers are written so that they sort, because most statements change rows in their order.
+std::string key_bytes(const HistoryTable& table, const RowImage& row) {
+  std::string key;
+  for (const std::size_t place : key_of(table, row)) {
+    const auto* const integer = std::get_if<std::int64_t>(&row[place]);
+    if (integer == nullptr) {
+      put_view(key, row[place]);
+      continue;
+    }
+    const std::int64_t swapped = std::byteswap(*integer);
+    key += static_cast<char>(value_bytes::Tag::integer);
+    key.append(reinterpret_cast<const char*>(&swapped), sizeof(swapped));
+  }
+  return key;
+}
+
+std::string pass_sql(NetChanges::Rows rows) {
+  using enum NetChanges::Rows;
+  if (rows == set_aside) {
+    return kChangeColumns + "a.kept FROM aside a CROSS JOIN changes c USING (id) WHERE " +
+           kIsToBeUndone + " ORDER BY a.id";
+  }
+  std::string sql = kChangeColumns + "NULL FROM changes c WHERE ";
+  if (rows == inserted) sql += "length(c.before) = 0 AND ";
+  if (rows == updated) sql += "length(c.before) > 0 AND ";
+  if (rows == updated || rows == not_deleted) sql += "length(c.after) > 0 AND ";
+  if (rows == deleted) sql += "length(c.after) = 0 AND ";
+  return sql + kIsToBeUndone + " ORDER BY c.id";
+}
+
+}  // namespace
+
+NetChanges::NetChanges()
+    : scratch_(open_scratch()),
+      add_(scratch_.getHandle(),
+           "INSERT OR FAIL INTO changes (tbl, key, before, after) VALUES (?, ?, ?, ?) "
+           "ON CONFLICT (tbl, key) DO UPDATE SET after = excluded.after"),
+      free_key_(scratch_.getHandle(), "UPDATE changes SET key = NULL WHERE tbl = ? AND key = ?"),
+      move_key_(scratch_.getHandle(), "UPDATE changes SET key = ?3 WHERE tbl = ?1 AND key = ?2"),
+      one_row_(scratch_.getHandle(),
+               kChangeColumns + "NULL FROM changes c WHERE c.id = ? AND " + kIsToBeUndone),
+      add_conflict_(scratch_.getHandle(), "INSERT OR IGNORE INTO conflicts VALUES (?, ?, ?)"),
+      set_aside_(scratch_.getHandle(), "INSERT INTO aside VALUES (?, ?)"),
+      take_back_(scratch_.getHandle(), "DELETE FROM aside WHERE id = ?") {}
+
+Result<std::size_t> NetChanges::number_of(const std::shared_ptr<const HistoryTable>& table) {
+  if (table == last_table_) return last_number_;
+  const auto [found, is_new] = numbers_.emplace(table->name, tables_.size());
+  if (is_new) tables_.push_back(table);
+  if (*tables_[found->second] != *table) {
+    return fail(ErrorCode::malformed_request,
+                "The rows of " + table->name + " do not all have the same columns.");
+  }
+  last_table_ = table;
+  return last_number_ = found->second;
+}
+
+Result<void> NetChanges::add(HistoryBlockReader& reader) {
+  const Result<std::size_t> number = number_of(reader.table());
+  if (!number) return fail(number);
+  const HistoryTable& table = *reader.table();
+  const std::string key =
+      key_bytes(table, reader.before().empty() ? reader.after() : reader.before());
+  const auto run = [&number](RawStatement& statement, std::initializer_list<std::string_view> all) {
+    int position = 1;
+    statement.bind(position, static_cast<std::int64_t>(*number));
+    for (const std::string_view bytes : all) statement.bind(++position, BlobView{bytes});
+    statement.run();
+  };
+  run(add_, {key, reader.before_bytes(), reader.after_bytes()});
+  if (reader.operation() != RowOperation::update) return {};
+  if (const std::string new_key = key_bytes(table, reader.after()); new_key != key) {
+    run(free_key_, {new_key});
+    run(move_key_, {key, new_key});
+  }
+  return {};
+}
+
+void NetChanges::read(const RawStatement& row, NetChange& change) const {
+  change.id = sqlite3_column_int64(row.handle(), 0);
+  change.table = static_cast<std::size_t>(sqlite3_column_int64(row.handle(), 1));
+  change.before_bytes = row.bytes(2);
+  change.after_bytes = row.bytes(3);
+  change.kept = row.bytes(4);
+  const std::size_t columns = tables_[change.table]->columns.size();
+  decode_image(change.before_bytes, change.before_bytes.empty() ? 0 : columns, change.before);
+  decode_image(change.after_bytes, change.after_bytes.empty() ? 0 : columns, change.after);
+}
+
+void NetChanges::for_each(Rows rows, bool is_backwards, const Visitor& visit) {
+  RawStatement pass(scratch_.getHandle(), pass_sql(rows) + (is_backwards ? " DESC" : ""));
+  for (NetChange change; pass.step();) {
+    read(pass, change);
+    visit(change);
+  }
+}
+
+void NetChanges::for_row(std::int64_t id, const Visitor& visit) {
+  one_row_.bind(1, id);
+  if (NetChange change; one_row_.step()) {
+    read(one_row_, change);
+    visit(change);
+  }
+  one_row_.reset();
+}
+
+void NetChanges::add_conflict(std::int64_t id, const RowConflict& conflict) {
+  // Only the first ones are ever shown.
+  constexpr std::uint64_t kWithText = 1'000;
+  const bool has_text = conflicts_ < kWithText;
+  add_conflict_.bind(1, id);
+  add_conflict_.bind(2, has_text ? ValueView(std::string_view(conflict.reason)) : Null{});
+  add_conflict_.bind(3, has_text ? ValueView(std::string_view(conflict.detail)) : Null{});
+  add_conflict_.run();
+  conflicts_ += static_cast<std::uint64_t>(scratch_.getChanges());
+}
+
+void NetChanges::for_first_conflicts(
+    std::size_t most, const std::function<void(const NetChange&, RowConflict)>& visit) {
+  RawStatement pass(scratch_.getHandle(),
+                    kChangeColumns +
+                        "NULL, f.reason, f.detail FROM conflicts f CROSS JOIN changes c USING (id) "
+                        "WHERE f.reason IS NOT NULL ORDER BY f.id LIMIT " +
+                        std::to_string(most));
+  for (NetChange change; pass.step();) {
+    read(pass, change);
+    visit(change, {.reason = std::string(pass.bytes(5)), .detail = std::string(pass.bytes(6))});
+  }
+}
+
+void NetChanges::set_aside(std::int64_t id, std::string_view kept) {
+  set_aside_.bind(1, id);
+  set_aside_.bind(2, BlobView{kept});
+  set_aside_.run();
+}
+
+void NetChanges::take_back(std::int64_t id) {
+  take_back_.bind(1, id);
+  take_back_.run();
+}
+
+void NetChanges::clear_set_aside() {
+  scratch_.exec("DELETE FROM aside");
+}
+
+}  // namespace quorate

@@ -1,0 +1,97 @@
+// The net effect of any number of changes on each row, in a temporary database of its own. A row
+// is followed through changes of its key. One that takes the key of a deleted row continues it.
+//
+// Threads: one at a time. Everything here may throw SQLite::Exception.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/history/history_block.hpp"
+#include "core/util/error.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+
+namespace quorate {
+
+// Valid only during the call that it is passed to.
+struct NetChange {
+  // Counts the rows in the order in which they were first changed.
+  std::int64_t id = 0;
+  // Its place in NetChanges::tables().
+  std::size_t table = 0;
+  // The row before the first change, and after the last. One of them may be empty.
+  RowImage before;
+  RowImage after;
+  // The same in the format of value_bytes.
+  std::string_view before_bytes;
+  std::string_view after_bytes;
+  // What the row was set aside with; see NetChanges::set_aside().
+  std::string_view kept;
+};
+
+struct RowConflict {
+  // As in docs/undo.md.
+  std::string reason;
+  std::string detail;
+};
+
+class NetChanges {
+ public:
+  // Which rows a pass reads, by what was done to them.
+  enum class Rows : std::uint8_t { all, inserted, updated, deleted, not_deleted, set_aside };
+  using Visitor = std::function<void(const NetChange&)>;
+
+  NetChanges();
+
+  // Adds the reader's current row. Error: malformed_request, if its table had another layout in an
+  // earlier one.
+  Result<void> add(HistoryBlockReader& reader);
+  const std::vector<std::shared_ptr<const HistoryTable>>& tables() const { return tables_; }
+
+  // Passes on the rows that are not in conflict, and that differ from what they were.
+  void for_each(Rows rows, bool is_backwards, const Visitor& visit);
+  // The same for one row.
+  void for_row(std::int64_t id, const Visitor& visit);
+
+  // May be called during a pass.
+  void add_conflict(std::int64_t id, const RowConflict& conflict);
+  std::uint64_t conflicts() const { return conflicts_; }
+  void for_first_conflicts(std::size_t most,
+                           const std::function<void(const NetChange&, RowConflict)>& visit);
+
+  // Notes a row for a later pass, or takes it off that list.
+  void set_aside(std::int64_t id, std::string_view kept);
+  void take_back(std::int64_t id);
+  void clear_set_aside();
+
+  // For further tables that may not fit into memory.
+  SQLite::Database& scratch() { return scratch_; }
+
+ private:
+  Result<std::size_t> number_of(const std::shared_ptr<const HistoryTable>& table);
+  void read(const RawStatement& row, NetChange& change) const;
+
+  SQLite::Database scratch_;
+  RawStatement add_;
+  RawStatement free_key_;
+  RawStatement move_key_;
+  RawStatement one_row_;
+  RawStatement add_conflict_;
+  RawStatement set_aside_;
+  RawStatement take_back_;
+  std::vector<std::shared_ptr<const HistoryTable>> tables_;
+  std::map<std::string, std::size_t, std::less<>> numbers_;
+  // Of the last row that was added.
+  std::shared_ptr<const HistoryTable> last_table_;
+  std::size_t last_number_ = 0;
+  std::uint64_t conflicts_ = 0;
+};
+
+}  // namespace quorate

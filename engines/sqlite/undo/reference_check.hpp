@@ -1,0 +1,76 @@
+// Finds the rows whose reversal has broken a foreign key. References that led nowhere before do not
+// count. The work depends on the reversed rows, and not on the size of the database, except that a
+// table is scanned if it refers to a removed key and has no index for that.
+//
+// Threads: the connection's. Everything here may throw SQLite::Exception and ThrownError.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/data/rights.hpp"
+#include "core/util/shared_value.hpp"
+#include "engines/sqlite/undo/foreign_key.hpp"
+#include "engines/sqlite/undo/net_changes.hpp"
+#include "engines/sqlite/undo/table_writer.hpp"
+
+namespace quorate {
+
+class ReferenceCheck {
+ public:
+  // May write to the database. The check goes on with what it has written.
+  using OnConflict = std::function<void(const NetChange&, const RowConflict&)>;
+
+  // There is a writer for each table of `changes`. All must outlive the check. Conflicts name only
+  // the tables that `rights` allow to read.
+  ReferenceCheck(SQLite::Database& database, NetChanges& changes, std::span<TableWriter> writers,
+                 const SharedValue<Rights>& rights);
+
+  // Must be called for each row that exists, before anything is reversed.
+  void note_present(const NetChange& change);
+  // Looks at the database after the reversal. Along a chain of references, conflicts are found in
+  // one call if the rows were changed in the direction of reading.
+  void find_conflicts(bool is_backwards, const OnConflict& on_conflict);
+
+ private:
+  // The places of a key's columns in the recorded rows. nullopt if an update may change them in
+  // another way, because one is generated.
+  using Places = std::optional<std::vector<std::size_t>>;
+  // A key by which reversed rows refer to others.
+  struct Outgoing {
+    Places places;
+    RowConflict conflict;
+    RowStatement dangles;
+  };
+  // A key by which others refer to reversed rows.
+  struct Incoming {
+    ForeignKey key;
+    Places places;
+    RowConflict conflict;
+    // The scratch table with the values that the reversal may remove, and the rows that had them.
+    std::string removed;
+    RowStatement read_values;
+    std::optional<RawStatement> add_values = {};
+    bool needs_scan = false;
+  };
+
+  void note_values(Incoming& incoming, const NetChange& change);
+  void look_up_children(Incoming& incoming, bool is_backwards, const OnConflict& on_conflict);
+  void scan_children(const Incoming& incoming, const OnConflict& on_conflict);
+  void report(const Incoming& incoming, std::int64_t id, const OnConflict& on_conflict);
+
+  SQLite::Database& database_;
+  NetChanges& changes_;
+  std::span<TableWriter> writers_;
+  // For each table.
+  std::vector<std::vector<Outgoing>> outgoing_;
+  std::vector<std::vector<Incoming>> incoming_;
+};
+
+}  // namespace quorate

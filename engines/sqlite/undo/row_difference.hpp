@@ -1,0 +1,34 @@
+// What has happened to the rows of a database between two of its states, as history blocks. Each
+// row is looked up by its key in the other state, so memory does not depend on their size.
+//
+// Blocks. Nothing may write to the files meanwhile.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+struct RowDifference {
+  std::uint64_t rows = 0;
+  // Those of the wanted tables that were created, altered or dropped in between.
+  std::vector<std::string> redefined_tables = {};
+  // The wanted tables that are not ordinary ones, under the name of the virtual table if it keeps
+  // its data in them. Without full-text indexes that an undo rebuilds.
+  std::vector<std::string> other_tables = {};
+};
+
+using BlockSink = std::function<Result<void>(std::string block)>;
+
+// Compares the named tables. Errors: those of the sink, io_error, corrupt.
+Result<RowDifference> find_row_difference(const std::filesystem::path& before,
+                                          const std::filesystem::path& after,
+                                          const std::vector<std::string>& tables,
+                                          const BlockSink& take);
+
+}  // namespace quorate

@@ -1,0 +1,49 @@
+#include "engines/sqlite/undo/text_indexes.hpp"
+
+#include "core/sql/sql_lexer.hpp"
+#include "core/util/quoting.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/base/statement_text.hpp"
+#include "engines/sqlite/schema/table_list.hpp"
+
+namespace quorate {
+namespace {
+
+TableNames names_in_triggers(SQLite::Database& database, const TableNames& tables) {
+  TableNames names;
+  RawStatement triggers(database.getHandle(),
+                        "SELECT tbl_name, sql FROM main.sqlite_schema WHERE type = 'trigger'");
+  while (triggers.step()) {
+    if (!tables.contains(triggers.bytes(0))) continue;
+    SqlLexer lexer(triggers.bytes(1));
+    for (SqlToken token = lexer.next(); token; token = lexer.next())
+      names.insert(unquoted(token.text));
+  }
+  return names;
+}
+
+}  // namespace
+
+TableNames text_indexes_over(SQLite::Database& database, const TableNames& tables) {
+  TableNames indexes;
+  const TableNames named = names_in_triggers(database, tables);
+  RawStatement all(
+      database.getHandle(),
+      "SELECT name, sql FROM main.sqlite_schema WHERE type = 'table' AND rootpage = 0");
+  while (all.step()) {
+    const std::string module = module_of(all.bytes(1));
+    const std::string content = content_of(all.bytes(1));
+    if ((module != "fts4" && module != "fts5") || content.empty()) continue;
+    if (tables.contains(content) ||
+        (named.contains(all.bytes(0)) && find_table(database.getHandle(), content)))
+      indexes.emplace(all.bytes(0));
+  }
+  return indexes;
+}
+
+void rebuild_text_index(SQLite::Database& database, const std::string& name) {
+  database.exec("INSERT INTO main." + quoted_name(name) + " (" + quoted_name(name) +
+                ") VALUES ('rebuild')");
+}
+
+}  // namespace quorate

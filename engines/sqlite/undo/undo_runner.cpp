@@ -1,0 +1,167 @@
+#include "engines/sqlite/undo/undo_runner.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "engines/sqlite/undo/net_changes.hpp"
+#include "engines/sqlite/undo/reversal.hpp"
+#include "engines/sqlite/undo/text_indexes.hpp"
+#include "engines/sqlite/undo/undo_report.hpp"
+
+namespace quorate {
+namespace {
+
+using Record = HistoryBlockReader::Record;
+
+constexpr std::size_t kReadBytes = 256UL * 1024;
+
+// What the history tells about a transaction besides its rows.
+struct Recorded {
+  UndoReport report;
+  TableNames redefined;
+  bool is_complete = false;
+};
+
+// Passes on the blocks from this place through that entry, until `visit` returns false.
+template <typename Visit>
+void for_each_block(const UndoContext& context, HistoryPlace from, std::uint64_t through,
+                    const Visit& visit) {
+  for (bool has_more = true; has_more;) {
+    const HistoryPage page = context.stored.read({.from = from, .max_bytes = kReadBytes}, through);
+    for (const HistoryBlock& block : page.blocks) {
+      stop_if_over(context.connection);
+      if (!visit(block)) return;
+      from = block.place.next();
+    }
+    has_more = page.has_more;
+  }
+}
+
+Recorded read_transaction(const UndoTarget& target, const UndoContext& context,
+                          NetChanges& changes) {
+  Recorded recorded;
+  bool has_begun = false;
+  for_each_block(context, target.place, target.place.index, [&](const HistoryBlock& block) {
+    HistoryBlockReader reader(block.bytes);
+    for (Record record = reader.next(); record != Record::end; record = reader.next()) {
+      if (record == Record::malformed) return false;
+      if (reader.transaction().id != target.transaction_id) continue;
+      has_begun |= !reader.transaction().is_continued;
+      if (!has_begun) return false;
+      // Its rows have another layout only after a definition.
+      if (record == Record::row && !changes.add(reader))
+        recorded.redefined.emplace(reader.table_name());
+      if (record == Record::definition) recorded.redefined.emplace(reader.table_name());
+      if (record != Record::commit) continue;
+      recorded.report = {
+          .index = block.place.index,
+          .time_us = block.time_us,
+          .user = std::string(reader.transaction().user),
+          .unrecorded_tables = {reader.unrecorded().begin(), reader.unrecorded().end()}};
+      recorded.is_complete = true;
+      return false;
+    }
+    return true;
+  });
+  return recorded;
+}
+
+bool is_restored_after(std::uint64_t index, const UndoContext& context) {
+  constexpr std::uint64_t kAllEntries = std::numeric_limits<std::uint64_t>::max();
+  bool is_restored = false;
+  for_each_block(context, HistoryPlace::after(index), kAllEntries, [&](const HistoryBlock& block) {
+    is_restored = HistoryBlockReader(block.bytes).next() == Record::restore;
+    return !is_restored;
+  });
+  return is_restored;
+}
+
+Access access_to(const UndoContext& context, std::string_view table) {
+  return context.rights ? context.rights->on(table) : Access::write;
+}
+
+std::unexpected<Error> no_such_transaction() {
+  return fail(ErrorCode::not_found, "The history has no such transaction.");
+}
+
+Result<void> check_may_undo(const TableNames& tables, const UndoContext& context) {
+  const auto is_hidden = [&](const std::string& each) {
+    return access_to(context, each) == Access::none;
+  };
+  if (!tables.empty() && std::ranges::all_of(tables, is_hidden)) return no_such_transaction();
+  for (const std::string& table : tables) {
+    if (access_to(context, table) == Access::read)
+      return fail(ErrorCode::not_permitted, "You may not write to the table " + table + ".");
+  }
+  if (std::ranges::none_of(tables, is_hidden)) return {};
+  return fail(ErrorCode::not_permitted,
+              "An undo takes the right to write to every table that the transaction has changed.");
+}
+
+Result<void> check_undoable(const UndoTarget& target, const Recorded& recorded,
+                            const UndoContext& context) {
+  if (!recorded.redefined.empty()) {
+    return fail(ErrorCode::precondition_failed,
+                "The transaction created, altered, dropped or vacuumed the table " +
+                    *recorded.redefined.begin() +
+                    ". Only changes to rows can be undone; a backup has the earlier table.");
+  }
+  if (!target.is_before_restore && !is_restored_after(target.searched_through, context)) return {};
+  return fail(ErrorCode::precondition_failed,
+              "A restore has replaced the whole database since that transaction.");
+}
+
+void rebuild_text_indexes(const UndoOptions& options, const UndoContext& context,
+                          UndoReport& report) {
+  SQLite::Database& database = context.connection.database();
+  TableNames changed;
+  for (const UndoReport::Table& table : report.tables) changed.insert(table.name);
+  const TableNames indexes = text_indexes_over(database, changed);
+  for (const std::string& index : indexes) {
+    if (!options.is_dry_run) rebuild_text_index(database, index);
+  }
+  std::erase_if(report.unrecorded_tables, [&](const std::string& table) {
+    return indexes.contains(table) || access_to(context, table) == Access::none;
+  });
+}
+
+}  // namespace
+
+Result<void> stage_undo(std::string_view block, const UndoContext& context) {
+  if (!context.staged) context.staged = std::make_shared<NetChanges>();
+  HistoryBlockReader reader(block);
+  for (Record record = reader.next(); record != Record::end; record = reader.next()) {
+    if (record == Record::begin || record == Record::commit) continue;
+    if (record != Record::row || (reader.before().empty() && reader.after().empty()))
+      return fail(ErrorCode::malformed_request, "The body is not a series of blocks of rows.");
+    if (auto added = context.staged->add(reader); !added) return added;
+  }
+  return {};
+}
+
+Result<UndoReport> run_undo(const UndoCommand& command, const UndoContext& context) {
+  std::shared_ptr<NetChanges> changes = std::exchange(context.staged, nullptr);
+  if (!changes) changes = std::make_shared<NetChanges>();
+  Recorded recorded;
+  if (command.target) {
+    recorded = read_transaction(*command.target, context, *changes);
+    if (!recorded.is_complete) return no_such_transaction();
+  }
+  TableNames tables = recorded.redefined;
+  for (const auto& table : changes->tables()) tables.insert(table->name);
+  Result<void> done = check_may_undo(tables, context);
+  if (done && command.target) done = check_undoable(*command.target, recorded, context);
+  if (!done) return fail(done);
+  const UndoOptions& options = command.options;
+  done = reverse_changes(*changes, {.connection = context.connection,
+                                    .batch = context.batch,
+                                    .rights = context.rights,
+                                    .needs_all = !options.is_dry_run && !options.skips_conflicts});
+  if (!done) return fail(done);
+  describe_reversal(*changes, recorded.report);
+  rebuild_text_indexes(options, context, recorded.report);
+  return std::move(recorded.report);
+}
+
+}  // namespace quorate
