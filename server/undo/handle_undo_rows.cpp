@@ -1,0 +1,77 @@
+// POST /v1/undo/rows
+#include <utility>
+
+#include "core/util/random_number.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/idempotency_header.hpp"
+#include "server/api/services.hpp"
+#include "server/history/history_access.hpp"
+#include "server/scripts/long_script.hpp"
+#include "server/undo/staged_undo.hpp"
+#include "server/undo/undo_handlers.hpp"
+#include "server/undo/undo_response.hpp"
+
+namespace quorate {
+namespace {
+
+Result<UndoRequest> decode_undo_parameters(const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {"dry_run", "skip_conflicts", "integers"});
+      !known)
+    return fail(known);
+  const Result<IntegerStyle> integers = integer_style(request);
+  if (!integers) return fail(integers);
+  UndoRequest undo{.integers = *integers};
+  for (const auto& [name, value] : request.query) {
+    if (name == "integers") continue;
+    if (value != "true" && value != "false")
+      return fail(ErrorCode::malformed_request, "?" + name + " must be true or false.");
+    (name == "dry_run" ? undo.options.is_dry_run : undo.options.skips_conflicts) = value == "true";
+  }
+  return undo;
+}
+
+// Nothing runs until all of it is here, so that a slow client keeps nobody from writing.
+boost::asio::awaitable<Result<ScriptFile>> receive_blocks(const Services& services,
+                                                          const HttpRequest& request) {
+  Result<ScriptFile> file =
+      ScriptFile::create(directory_of(services.cluster.config().nodes.front().log));
+  while (file) {
+    const Result<std::string> chunk = co_await request.upload->next();
+    if (!chunk) co_return fail(chunk);
+    if (chunk->empty()) break;
+    if (auto written = file->append(*chunk); !written) co_return fail(written);
+  }
+  co_return file;
+}
+
+// Even without the client's key, the commit must be safe to send again to a new leader.
+IdempotencyKey key_of_upload(const Services& services, std::optional<std::string> key,
+                             const ScriptFile& file, const UndoOptions& options) {
+  return {.key = key ? std::move(*key)
+                     : "undo-" + to_string(Digest{.high = random_number(), .low = random_number()}),
+          .request = chain(file.digest(), Digest{.low = options.skips_conflicts ? 2U : 1U}),
+          .keep_us = std::chrono::microseconds(services.limits.key_retention).count()};
+}
+
+}  // namespace
+
+HandlerResult post_undo_rows(const Services& services, const HttpRequest& request) {
+  const Result<UndoRequest> undo = decode_undo_parameters(request);
+  if (!undo) co_return fail(undo);
+  Result<std::optional<std::string>> key = idempotency_key_of(request);
+  if (!key) co_return fail(key);
+  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  const SharedSlots::Slot slot =
+      services.ingests.take(client_name(request), services.http_limits.ingests);
+  if (!slot) co_return fail(too_many_scripts());
+  Result<ScriptFile> file = co_await receive_blocks(services, request);
+  if (!file) co_return fail(file);
+  const Result<void> permitted = co_await check_still_permitted(services, request);
+  if (!permitted) co_return fail(permitted);
+  IdempotencyKey full_key = key_of_upload(services, std::move(*key), *file, undo->options);
+  StagedUndo staged(services, request.context, std::move(*file), std::move(full_key));
+  const UndoAttempt attempt = [&staged](UndoOptions options) { return staged.run(options); };
+  co_return co_await answer_undo(*undo, attempt, request.context.id);
+}
+
+}  // namespace quorate

@@ -1,0 +1,58 @@
+#include "server/undo/transaction_search.hpp"
+
+#include <limits>
+#include <utility>
+
+#include "core/history/history_block.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/history/history_access.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::size_t kSearchPageBytes = 256UL * 1024;
+
+void search_block(const HistoryBlock& block, SearchOutcome& outcome) {
+  using Record = HistoryBlockReader::Record;
+  UndoTarget& target = outcome.target;
+  HistoryBlockReader reader(block.bytes);
+  Record record = reader.next();
+  target.is_before_restore |= record == Record::restore;
+  // This is much quicker than reading the records.
+  if (!block.bytes.contains(target.transaction_id)) return;
+  for (; record != Record::end && record != Record::malformed; record = reader.next()) {
+    if (record != Record::begin || reader.transaction().id != target.transaction_id) continue;
+    ++outcome.blocks;
+    if (!reader.transaction().is_continued) target.place = block.place;
+  }
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const Services& services,
+                                                                 std::string id,
+                                                                 RequestContext context) {
+  SearchOutcome outcome{.target = {.transaction_id = std::move(id)}};
+  HistoryQuery query{.from = HistoryPlace::end_of(std::numeric_limits<std::int64_t>::max()),
+                     .is_backwards = true,
+                     .max_bytes = kSearchPageBytes};
+  ReadOptions options{.deadline = {}, .context = std::move(context)};
+  for (bool is_first = true;; is_first = false) {
+    options.deadline = deadline_after(services.limits.default_timeout);
+    Result<HistoryPage> page = co_await read_history(services, query, options);
+    if (!page) co_return fail(page);
+    if (is_first) outcome.target.searched_through = options.min_index = page->through;
+    options.consistency = ReadConsistency::local;
+    for (const HistoryBlock& block : std::exchange(page->blocks, {})) {
+      if (!outcome.is_found()) search_block(block, outcome);
+      query.from = block.place.previous();
+    }
+    outcome.history = std::move(*page);
+    if (outcome.is_found() || !outcome.history.has_more) co_return outcome;
+    if (options.context.is_abandoned && *options.context.is_abandoned)
+      co_return fail(ErrorCode::deadline_exceeded, "The client has left.");
+  }
+}
+
+}  // namespace quorate

@@ -1,0 +1,31 @@
+// Runs an undo and writes its response, for both routes.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <string>
+
+#include "core/coordinator/database.hpp"
+#include "core/history/undo_commands.hpp"
+#include "server/api/router.hpp"
+#include "server/json/json_writer.hpp"
+
+namespace quorate {
+
+struct UndoRequest {
+  // Empty for uploaded changes.
+  std::string transaction_id = {};
+  UndoOptions options = {};
+  IntegerStyle integers = IntegerStyle::number;
+};
+
+// Sends the command with these options. It may be called several times.
+using UndoAttempt = std::function<boost::asio::awaitable<Result<WriteReceipt>>(UndoOptions)>;
+
+// Makes the last statement one that is only tried, so that the transaction does not commit.
+void only_try(Transaction& transaction);
+
+// An undo that is refused gets 409 undo_conflict; other errors are returned.
+HandlerResult answer_undo(UndoRequest undo, UndoAttempt attempt, std::string request_id);
+
+}  // namespace quorate
