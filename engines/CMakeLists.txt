@@ -114,6 +114,7 @@ add_library(quorate_engines STATIC
   sqlite/statement/schema_reads.cpp
   sqlite/statement/statement_cache.cpp
   sqlite/statement/statement_program.cpp
+  sqlite/values/conversions.cpp
   sqlite/vectors/nearest_vectors.cpp
   sqlite/vectors/vector.cpp
   sqlite/vectors/vector_distance.cpp
@@ -133,4 +134,5 @@ target_link_libraries(quorate_engines
 target_compile_definitions(quorate_engines PRIVATE SQLITE_ENABLE_PREUPDATE_HOOK)
 # That file includes xxHash in another way.
 compile_by_directory(quorate_engines ALONE sqlite/pages/page_layout.cpp
-  TOGETHER "common|memory|postgres" "sqlite" "sqlite/pages|sqlite/import|sqlite/read" "sqlite/history|sqlite/undo")
+  TOGETHER "common|memory|postgres" "sqlite" "sqlite/pages|sqlite/import|sqlite/read" "sqlite/history|sqlite/undo"
+           "sqlite/values")

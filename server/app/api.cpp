@@ -163,6 +163,26 @@ void take_token_of_web_socket(HttpRequest& request) {
   request.headers.add("Authorization", "Bearer " + token.substr(0, token.find_first_of(", ")));
 }
 
+// An EventSource cannot send an Authorization header either (RFC 6750 §2.3).
+void take_token_of_event_source(HttpRequest& request) {
+  if (request.query.empty() || (request.path != "/v1/changes" && request.path != "/v1/live"))
+    return;
+  const auto token = std::ranges::find(request.query, "access_token", &QueryParameter::name);
+  if (token == request.query.end()) return;
+  request.headers.add("Authorization", "Bearer " + token->value);
+  request.query.erase(token);
+}
+
+// Such a request counts as a subscriber, and not among its user's requests in progress.
+bool is_long_poll(const HttpRequest& request) {
+  const auto has = [&request](std::string_view name, std::string_view off) {
+    const std::string* const value = request.find_query(name);
+    return value != nullptr && *value != off;
+  };
+  if (request.path == "/v1/shape") return has("live", "false");
+  return request.path == "/v1/changes" && has("wait_ms", "0") && !has("rows", "false");
+}
+
 }  // namespace
 
 BodyPlan Api::route(HttpRequest& request) const {
@@ -239,7 +259,7 @@ std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Foun
   auto slot =
       services_.quota.begin(context.user, identity->limits, std::chrono::steady_clock::now());
   if (!slot) return refusal(request, std::move(slot.error()));
-  request.slot = std::move(*slot);
+  if (*slot && !is_long_poll(request)) request.slot = std::move(*slot);
   return std::nullopt;
 }
 
@@ -267,6 +287,7 @@ HttpResponse Api::reject(HttpRequest& request, HttpProblem problem, std::string_
 
 void Api::begin(HttpRequest& request) const {
   take_token_of_web_socket(request);
+  take_token_of_event_source(request);
   request.client = client_of(request, services_.settings.now().trusted_proxies);
   request.context.id = choose_request_id(request.headers.find("X-Request-Id"));
   const std::string_view trace = request.headers.find("traceparent");

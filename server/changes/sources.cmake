@@ -1,1 +1,24 @@
-list(APPEND HISTORY_SOURCES changes/stub.cpp)
+list(APPEND HISTORY_SOURCES
+  changes/change_hub.cpp
+  changes/current_rows.cpp
+  changes/decoded_block.cpp
+  changes/event_stream.cpp
+  changes/event_writer.cpp
+  changes/feed_page.cpp
+  changes/feed_position.cpp
+  changes/feed_reader.cpp
+  changes/feed_request.cpp
+  changes/feed_start.cpp
+  changes/feed_stream.cpp
+  changes/handle_changes.cpp
+  changes/handle_live.cpp
+  changes/like_pattern.cpp
+  changes/live_queries.cpp
+  changes/live_result.cpp
+  changes/live_stream.cpp
+  changes/recent_changes.cpp
+  changes/row_matcher.cpp
+  changes/subscription.cpp
+  changes/table_wait.cpp
+  changes/watch_index.cpp
+)

@@ -86,7 +86,8 @@ void Session::finish_soon() {
     boost::system::error_code ignored;
     const bool waits =
         self->phase_ == Phase::idle || (self->phase_ == Phase::body && self->ends_on_stop_);
-    if (waits) self->socket_.cancel(ignored);
+    const bool is_stalled = self->subscriber_ != nullptr && self->phase_ == Phase::sending;
+    if (waits || is_stalled) self->socket_.cancel(ignored);
   });
 }
 
@@ -143,6 +144,8 @@ asio::awaitable<void> Session::serve_requests() {
                                .bytes = sent_bytes_,
                                .is_whole = sent == Sent::whole});
     if (sent == Sent::failed) co_return;
+    // The body may hold what others need, and the client may take long to close the connection.
+    response.stream.reset();
     if (sent == Sent::cut || (keep_alive && !parser_->is_done())) co_return co_await linger();
     // The thread that has brought the result may have sent the response, but has other work, too.
     if (input_.size() != 0) co_await asio::post(asio::use_awaitable);
@@ -270,7 +273,11 @@ void Session::enter(Phase phase) {
     case Phase::header: return expire_at(now + timeouts.header);
     case Phase::body: idle_since_ = now + kMidRequest; return expire_at(now + timeouts.body);
     // The request has its own deadline. The timer only checks whether the client is still there.
-    case Phase::working: idle_since_ = kServed; return expire_at(now + kLookTime);
+    case Phase::working:
+      idle_since_ = kServed;
+      if (subscriber_ != nullptr) watch_for_close();
+      return expire_at(subscriber_ != nullptr && watches_for_close_ ? TimePoint::max()
+                                                                    : now + kLookTime);
     case Phase::sending: return;
   }
 }
@@ -313,6 +320,25 @@ void Session::on_timer() {
   socket_.cancel(ignored);
 }
 
+// A subscriber has nothing more to send, so input means that it has left. If it is another request,
+// the timer checks instead.
+void Session::watch_for_close() {
+  if (watches_for_close_ || has_input()) return;
+  watches_for_close_ = true;
+  const auto on_input = [self = shared_from_this()](boost::system::error_code) {
+    self->watches_for_close_ = false;
+    if (self->subscriber_ == nullptr) return;
+    pollfd socket{.fd = self->socket_.native_handle(), .events = POLLRDHUP, .revents = 0};
+    if (!self->socket_.is_open() || ::poll(&socket, 1, 0) > 0) {
+      *self->is_abandoned_ = true;
+      self->subscriber_->abandon();
+    } else if (self->phase_ == Phase::working) {
+      self->enter(Phase::working);
+    }
+  };
+  socket_.async_wait(ConnectionSocket::wait_read, on_input);
+}
+
 // Checks whether the client is still connected. One that has closed its sending side may still be
 // waiting for the response, as `nc` does, which looks the same as one that is gone. The request is
 // therefore abandoned only if the next check finds the connection closed as well.
@@ -321,6 +347,7 @@ void Session::check_client_connected() {
   const bool has_closed = ::poll(&socket, 1, 0) > 0;
   if (has_closed && has_closed_) {
     *is_abandoned_ = true;
+    if (subscriber_ != nullptr) subscriber_->abandon();
     // The request may wait for long, but others can have the room now.
     idle_since_ = std::chrono::steady_clock::now() - kGoneFor;
     is_in_request_ = false;

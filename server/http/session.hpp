@@ -21,6 +21,7 @@
 #include "server/http/application.hpp"
 #include "server/http/connection_executor.hpp"
 #include "server/http/request_parser.hpp"
+#include "server/http/subscriber_body.hpp"
 #include "server/tls/tls_stream.hpp"
 
 namespace quorate {
@@ -86,6 +87,8 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   boost::asio::awaitable<Sent> send_stream(const HttpResponse& response, bool keep_alive);
   boost::asio::awaitable<bool> write(std::array<boost::asio::const_buffer, 3> parts,
                                      std::chrono::milliseconds patience);
+  void watch_for_close();
+  bool must_drop_stalled() const;
   bool may_read_ahead() const;
   boost::asio::awaitable<bool> read_ahead();
   boost::asio::awaitable<bool> send_continue();
@@ -144,6 +147,10 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   bool ends_on_stop_ = false;
   // Set while the connection serves an HttpResponse::conversation.
   Channel* channel_ = nullptr;
+  // Set while the connection sends such a body.
+  SubscriberBody* subscriber_ = nullptr;
+  // The socket itself tells when that client leaves, so that the timer need not check.
+  bool watches_for_close_ = false;
 
   // A single timer guards every wait for the client. It is rescheduled only if a deadline moves
   // closer; if it fires early, it is rearmed for the current deadline. That way a busy connection

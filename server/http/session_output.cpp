@@ -37,6 +37,20 @@ constexpr std::chrono::milliseconds kReadAheadTime{20};
 // More than is read at once.
 constexpr std::size_t kReadAheadBytes = 256UL * 1024;
 
+// Points to the body while it is sent, if it is that of a subscriber.
+class SubscriberScope {
+ public:
+  SubscriberScope(SubscriberBody*& current, BodyStream* body) : current_(current) {
+    current_ = dynamic_cast<SubscriberBody*>(body);
+  }
+  ~SubscriberScope() { current_ = nullptr; }
+  SubscriberScope(const SubscriberScope&) = delete;
+  SubscriberScope& operator=(const SubscriberScope&) = delete;
+
+ private:
+  SubscriberBody*& current_;
+};
+
 }  // namespace
 
 // Returns false if there is nobody to talk to.
@@ -118,6 +132,7 @@ asio::awaitable<bool> Session::write(std::array<asio::const_buffer, 3> parts,
   TimePoint taken_at = std::chrono::steady_clock::now();
   while (left != 0) {
     if (code && code != asio::error::would_block) co_return false;
+    if (subscriber_ != nullptr && context_.stopping) co_return false;
     timed_out_ = false;
     idle_since_ = taken_at + kMidRequest;
     expire_at(std::min(taken_at + patience, std::chrono::steady_clock::now() +
@@ -129,7 +144,7 @@ asio::awaitable<bool> Session::write(std::array<asio::const_buffer, 3> parts,
       drop(size);
       taken_at = now;
     } else if (!timed_out_ || now >= taken_at + patience ||
-               (now >= taken_at + kStallTime && result_memory().was_short(2 * kStallTime))) {
+               (now >= taken_at + kStallTime && must_drop_stalled())) {
       co_return false;
     } else if (co_await read_ahead()) {
       taken_at = now;
@@ -137,6 +152,12 @@ asio::awaitable<bool> Session::write(std::array<asio::const_buffer, 3> parts,
     code = {};
   }
   co_return true;
+}
+
+// Whether others need the memory that is held for a client that does not read.
+bool Session::must_drop_stalled() const {
+  return result_memory().was_short(2 * kStallTime) ||
+         (subscriber_ != nullptr && subscriber_->is_memory_short());
 }
 
 bool Session::may_read_ahead() const {
@@ -165,12 +186,17 @@ asio::awaitable<Session::Sent> Session::send_stream(const HttpResponse& response
   head_.clear();
   sent_bytes_ = 0;
   append_response_head(head_, response, request_.http_1_1, keep_alive);
+  const SubscriberScope scope(subscriber_, response.stream.get());
+  if (subscriber_ != nullptr) {
+    request_.slot.reset();
+    input_.shrink_to_fit();
+  }
   std::string chunk;
   std::string end;
   auto then = BodyStream::Progress::more;
   while (then == BodyStream::Progress::more) {
     chunk.clear();
-    if (chunk.capacity() > kKeptChunkBytes) chunk.shrink_to_fit();
+    if (subscriber_ != nullptr || chunk.capacity() > kKeptChunkBytes) chunk.shrink_to_fit();
     enter(Phase::working);
     then = co_await response.stream->next(chunk);
     if (request_.http_1_1) {

@@ -17,6 +17,7 @@
 #include "core/util/version.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/services.hpp"
+#include "server/changes/subscriber_counts.hpp"
 #include "server/tls/tls_context.hpp"
 
 namespace quorate {
@@ -169,6 +170,18 @@ void append_writes(std::string& out) {
   append_histogram(out, "quorate_batch_transactions", "", writes.batches);
 }
 
+void append_subscribers(std::string& out, const SubscriberCounts& counts) {
+  append_gauge(out, "quorate_subscribers", "Open feeds, live queries and long polls.",
+               static_cast<double>(counts.subscribers));
+  append_gauge(out, "quorate_subscriber_memory_bytes",
+               "Changes and results that are held for subscribers.",
+               static_cast<double>(counts.bytes));
+  append_gauge(out, "quorate_live_queries", "Different live queries that have subscribers.",
+               static_cast<double>(counts.live_queries));
+  append_gauge(out, "quorate_live_query_runs_total", "Runs of live queries.",
+               static_cast<double>(counts.live_runs));
+}
+
 void append_backup(std::string& out, const BackupKeeper& keeper) {
   append_gauge(out, "quorate_backup_failures_total",
                "Attempts to keep the backup up to date that failed.",
@@ -250,6 +263,7 @@ HandlerResult get_metrics(const Services& services, const HttpRequest& request) 
   append_disks(out, services.cluster.config().nodes);
   append_cluster(out, services.database.known_status(), counts.nodes);
   append_writes(out);
+  append_subscribers(out, count_subscribers(services));
   append_statements(out, request.context.rights);
   append_certificates(out, services.certificates);
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);

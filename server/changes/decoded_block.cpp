@@ -1,0 +1,73 @@
+#include "server/changes/decoded_block.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/history/change_json.hpp"
+
+namespace quorate {
+namespace {
+
+void append_row_record(std::string& out, const DecodedBlock::Record& row, IntegerStyle integers) {
+  thread_local RowImages images;
+  images.decode(row);
+  append_change(out, *row.table, images.before, images.after, integers);
+}
+
+}  // namespace
+
+DecodedBlock::DecodedBlock(HistoryBlock block, SubscriberMemory& memory, bool is_shared)
+    : stored_(std::move(block)), memory_(memory), is_shared_(is_shared), charge_(memory) {
+  HistoryBlockReader reader(stored_.bytes);
+  for (Kind kind = reader.next(); kind != Kind::end; kind = reader.next()) {
+    Record& record = records_.emplace_back(Record{.kind = kind});
+    if (kind == Kind::malformed) break;
+    if (kind == Kind::begin) {
+      record.ordinal = reader.transaction().ordinal;
+      record.first = reader.transaction().id;
+      record.second = reader.transaction().user;
+    } else if (kind == Kind::definition) {
+      record.first = reader.table_name();
+      record.second = reader.definition();
+    } else if (kind == Kind::row) {
+      record.table = reader.table().get();
+      record.first = reader.before_bytes();
+      record.second = reader.after_bytes();
+      if (std::ranges::find(tables_, reader.table()) == tables_.end())
+        tables_.push_back(reader.table());
+    }
+  }
+  std::size_t bytes = sizeof(*this) + stored_.bytes.size() + records_.capacity() * sizeof(Record);
+  for (const auto& table : tables_)
+    bytes += sizeof(HistoryTable) + table->columns.capacity() * sizeof(HistoryColumn);
+  charge_.set(bytes);
+}
+
+HistoryPlace DecodedBlock::next_place() const {
+  return stored_.is_last ? HistoryPlace::after(stored_.place.index) : stored_.place.next();
+}
+
+void DecodedBlock::append_row(std::string& out, std::size_t number, IntegerStyle integers) const {
+  if (!is_shared_) return append_row_record(out, records_[number], integers);
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string>& kept = json_.at(static_cast<std::size_t>(integers));
+  if (number < kept.size() && !kept[number].empty()) {
+    out += kept[number];
+    return;
+  }
+  const std::size_t begin = out.size();
+  append_row_record(out, records_[number], integers);
+  if (!memory_.has_room()) return;
+  if (kept.empty()) charge_.add(records_.size() * sizeof(std::string));
+  kept.resize(records_.size());
+  kept[number].assign(out, begin);
+  charge_.add(kept[number].capacity());
+}
+
+void RowImages::decode(const DecodedBlock::Record& row) {
+  const std::size_t columns = row.table->columns.size();
+  decode_image(row.first, row.first.empty() ? 0 : columns, before);
+  decode_image(row.second, row.second.empty() ? 0 : columns, after);
+}
+
+}  // namespace quorate

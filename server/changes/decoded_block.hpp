@@ -1,0 +1,68 @@
+// A block of the history, split into its records. Any number of subscribers may share it: the JSON
+// of a change is made when the first of them needs it, and kept for the others. Thread-safe.
+#pragma once
+
+#include <array>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/history/history_block.hpp"
+#include "core/history/history_query.hpp"
+#include "server/changes/subscriber_memory.hpp"
+#include "server/json/json_writer.hpp"
+
+namespace quorate {
+
+class DecodedBlock {
+ public:
+  using Kind = HistoryBlockReader::Record;
+  struct Record {
+    Kind kind = Kind::end;
+    // Of the transaction that begins.
+    std::uint32_t ordinal = 0;
+    // Of a row. Within the block, equal tables are the same object.
+    const HistoryTable* table = nullptr;
+    // begin: the id and the user. row: the images before and after, in the format of value_bytes.
+    // definition: the table's name and its SQL.
+    std::string_view first = {};
+    std::string_view second = {};
+  };
+
+  // It counts in `memory`, which must outlive it. Only a shared block keeps JSON, and only while
+  // there is room. If the block is malformed, its last record says so.
+  DecodedBlock(HistoryBlock block, SubscriberMemory& memory, bool is_shared);
+
+  const HistoryBlock& stored() const { return stored_; }
+  const std::vector<Record>& records() const { return records_; }
+  // The place of the block that follows, or one before it.
+  HistoryPlace next_place() const;
+
+  // Appends the change of the row with this number in records().
+  void append_row(std::string& out, std::size_t number, IntegerStyle integers) const;
+
+ private:
+  const HistoryBlock stored_;
+  std::vector<Record> records_;
+  std::vector<std::shared_ptr<const HistoryTable>> tables_;
+  const SubscriberMemory& memory_;
+  const bool is_shared_;
+
+  mutable std::mutex mutex_;
+  // Guarded by mutex_. For each IntegerStyle, by the number of the record.
+  mutable std::array<std::vector<std::string>, 2> json_;
+  // Guarded by mutex_.
+  mutable SubscriberMemory::Charge charge_;
+};
+
+// The images of a row record. One object serves many records, so that it allocates only once.
+struct RowImages {
+  RowImage before;
+  RowImage after;
+
+  void decode(const DecodedBlock::Record& row);
+};
+
+}  // namespace quorate

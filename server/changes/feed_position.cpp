@@ -1,0 +1,38 @@
+#include "server/changes/feed_position.hpp"
+
+#include <charconv>
+
+namespace quorate {
+namespace {
+
+template <typename Number>
+bool take_position_number(std::string_view& text, Number& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  return error == std::errc();
+}
+
+}  // namespace
+
+std::string to_string(const FeedPosition& position) {
+  std::string text = std::to_string(position.index());
+  if (position.index() == position.entry) text += '-' + std::to_string(position.transactions);
+  if (position.events != 0) text += '-' + std::to_string(position.events);
+  return text;
+}
+
+std::optional<FeedPosition> parse_feed_position(std::string_view text) {
+  std::int64_t index = 0;
+  if (text.starts_with('-') || !take_position_number(text, index)) return std::nullopt;
+  if (text.empty()) return FeedPosition::after(static_cast<std::uint64_t>(index));
+  FeedPosition position{.entry = static_cast<std::uint64_t>(index)};
+  for (std::uint32_t* const count : {&position.transactions, &position.events}) {
+    if (!text.starts_with('-')) break;
+    text.remove_prefix(1);
+    if (!take_position_number(text, *count)) return std::nullopt;
+  }
+  if (!text.empty() || index == 0) return std::nullopt;
+  return position;
+}
+
+}  // namespace quorate

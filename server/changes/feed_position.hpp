@@ -1,0 +1,34 @@
+// A place between two events of a feed. It depends only on the history, so it is the same on every
+// node and for every filter.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace quorate {
+
+struct FeedPosition {
+  // All entries before this one are done.
+  std::uint64_t entry = 1;
+  // So are this many of its transactions,
+  std::uint32_t transactions = 0;
+  // and this many events of the next: the one with its changes, then one for each definition.
+  std::uint32_t events = 0;
+  auto operator<=>(const FeedPosition&) const = default;
+
+  static FeedPosition after(std::uint64_t index) { return {.entry = index + 1}; }
+  // The last entry that is done completely.
+  std::uint64_t done() const { return entry - 1; }
+  // The last entry of which anything is done.
+  std::uint64_t index() const { return transactions == 0 && events == 0 ? done() : entry; }
+};
+
+// Returns INDEX, INDEX-TRANSACTIONS or INDEX-TRANSACTIONS-EVENTS.
+std::string to_string(const FeedPosition& position);
+// Returns nullopt if the text is no position.
+std::optional<FeedPosition> parse_feed_position(std::string_view text);
+
+}  // namespace quorate

@@ -1,0 +1,182 @@
+#include "server/changes/feed_start.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/api/handler_tools.hpp"
+#include "server/history/history_access.hpp"
+#include "server/rows/row_page.hpp"
+
+namespace quorate {
+namespace {
+
+using boost::asio::awaitable;
+
+// Longer than an election. A client of a node that is cut off should soon try another one.
+constexpr std::chrono::milliseconds kStartPatience{5'000};
+// For reading rows while their definitions change.
+constexpr int kRowsAttempts = 3;
+
+RowOptions local_options(const Services& services, const HttpRequest& request,
+                         std::uint64_t index) {
+  return {.consistency = ReadConsistency::local,
+          .min_index = index,
+          .deadline = deadline_after(services.limits.default_timeout),
+          .context = request.context};
+}
+
+// Returns the named tables or, if there are no names, all that have a history and may be read.
+RowAnswer<std::vector<TableDescription>> describe_feed(const Services& services,
+                                                       RowOptions& options,
+                                                       const std::vector<std::string>& names,
+                                                       const HistorySettings& settings) {
+  std::vector<TableDescription> tables;
+  for (const std::string& name : names) {
+    Result<RowTable> table = co_await find_row_table(services, options, name);
+    if (!table) co_return fail(table);
+    tables.push_back(std::move(table->description));
+  }
+  if (!names.empty()) co_return tables;
+  const std::string all;
+  Result<SchemaDescription> schema = co_await read_schema(services, options, all);
+  if (!schema) co_return fail(schema);
+  for (TableDescription& table : schema->tables) {
+    if (table.kind != TableDescription::Kind::table || !settings.since(table.name)) continue;
+    if (const Result<RowLayout> layout = layout_of(table); !layout) co_return fail(layout);
+    tables.push_back(std::move(table));
+  }
+  co_return tables;
+}
+
+RowAnswer<std::vector<RowFilter>> read_feed_filters(const Services& services, RowOptions options,
+                                                    const FeedRequest& feed) {
+  if (feed.filters.empty()) co_return std::vector<RowFilter>();
+  const Result<RowTable> table = co_await find_row_table(services, options, feed.tables.front());
+  if (!table) co_return fail(table);
+  options.filters = feed.filters;
+  Result<RowPage> page = choose_page(options, *table);
+  if (!page) co_return fail(page);
+  const Result<HistoryTable> stored =
+      co_await stored_columns(services, options, table->description);
+  if (!stored) co_return fail(stored);
+  for (const RowFilter& filter : page->filters) {
+    if (place_of_column(*stored, filter.column)) continue;
+    co_return fail(ErrorCode::malformed_request,
+                   "The column \"" + filter.column +
+                       "\" is VIRTUAL, so the history does not have its values. Filter by another "
+                       "column, or make it STORED.");
+  }
+  co_return std::move(page->filters);
+}
+
+// Returns null if there is no table.
+RowAnswer<std::unique_ptr<CurrentRows>> open_feed_rows(const Services& services,
+                                                       const HttpRequest& request,
+                                                       const FeedRequest& feed,
+                                                       const HistoryPage& head,
+                                                       const std::vector<RowFilter>& filters) {
+  RowOptions options = local_options(services, request, head.through);
+  auto described = co_await describe_feed(services, options, feed.tables, head.settings);
+  for (int attempt = 0; described && attempt < kRowsAttempts; ++attempt) {
+    if (described->empty()) co_return nullptr;
+    std::vector<HistoryTable> tables;
+    for (const TableDescription& table : *described) {
+      Result<HistoryTable> stored = co_await stored_columns(services, options, table);
+      if (!stored) co_return fail(stored);
+      tables.push_back(std::move(*stored));
+    }
+    auto rows = co_await CurrentRows::open(services, request, options, std::move(tables), filters);
+    // The definitions must be those of the moment that the rows are of.
+    if (rows) options.min_index = std::max(options.min_index, (*rows)->index());
+    auto again = co_await describe_feed(services, options, feed.tables, head.settings);
+    if (again && *again == *described) co_return std::move(rows);
+    described = std::move(again);
+  }
+  if (!described) co_return fail(described);
+  co_return fail(ErrorCode::overloaded,
+                 "The definitions of the tables keep changing. Retry shortly.");
+}
+
+// A table that has been dropped still has its history, and one that has none may be misspelled.
+RowAnswer<void> check_feed_tables(const Services& services, RowOptions options,
+                                  const FeedRequest& feed, const HistorySettings& settings) {
+  for (const std::string& name : feed.tables) {
+    if (const Result<void> may = check_may_read(options.context.rights, name); !may) co_return may;
+    const Result<RowTable> table = co_await find_row_table(services, options, name);
+    if (table) continue;
+    const bool is_missing = table.error().code == ErrorCode::not_found;
+    if (!is_missing || !feed.after || !settings.since(name)) co_return fail(table);
+  }
+  co_return Result<void>();
+}
+
+}  // namespace
+
+awaitable<Result<HistoryPage>> read_latest_head(const Services& services,
+                                                const HttpRequest& request,
+                                                std::uint64_t min_index) {
+  const auto patience = std::min(kStartPatience, services.limits.default_timeout);
+  return read_history(
+      services, {},
+      {.min_index = min_index, .deadline = deadline_after(patience), .context = request.context});
+}
+
+OrProblem<void> check_reach(const HistoryPage& head, const Interest& interest, std::uint64_t after,
+                            const HttpRequest& request) {
+  std::optional<HistoryGap> worst;
+  if (interest.has_all_tables) worst = find_gap(head, "", after);
+  for (const std::string& table : interest.tables) {
+    std::optional<HistoryGap> gap = find_gap(head, table, after);
+    // The client needs an index from which it can read all of them.
+    if (gap && (!worst || !gap->oldest || (worst->oldest && gap->oldest > worst->oldest)))
+      worst = std::move(gap);
+  }
+  if (!worst) return {};
+  return std::unexpected(gap_response(*worst, request.context.id));
+}
+
+awaitable<OrProblem<FeedStart>> start_feed(const Services& services, const HttpRequest& request,
+                                           const FeedRequest& feed) {
+  const Result<HistoryPage> head = co_await read_latest_head(services, request);
+  if (!head) co_return problem_of(head.error(), request);
+  FeedStart start{.interest = {.has_all_tables = feed.tables.empty(), .tables = feed.tables},
+                  .position = feed.after.value_or(FeedPosition::after(head->through)),
+                  .index = head->through};
+  if (start.position.index() > head->through) {
+    const std::string detail = "The position " + to_string(start.position) +
+                               " is in the future: this cluster is at index " +
+                               std::to_string(head->through) + ". It may be of another cluster.";
+    co_return problem_of({.code = ErrorCode::malformed_request, .message = detail}, request);
+  }
+  const RowOptions options = local_options(services, request, head->through);
+  const Result<void> known = co_await check_feed_tables(services, options, feed, head->settings);
+  if (!known) co_return problem_of(known.error(), request);
+  const auto filters = co_await read_feed_filters(services, options, feed);
+  if (!filters) co_return problem_of(filters.error(), request);
+  start.interest.matcher = RowMatcher(*filters);
+  if (auto reach = check_reach(*head, start.interest, start.position.done(), request); !reach)
+    co_return std::unexpected(std::move(reach.error()));
+  if (!feed.wants_rows) co_return start;
+  auto rows = co_await open_feed_rows(services, request, feed, *head, *filters);
+  if (!rows) co_return problem_of(rows.error(), request);
+  start.rows = std::move(*rows);
+  if (start.rows) start.index = start.rows->index();
+  start.position = FeedPosition::after(start.index);
+  co_return start;
+}
+
+awaitable<Result<void>> check_filtered_columns(const Services& services, const HttpRequest& request,
+                                               const Interest& interest, std::uint64_t index) {
+  if (interest.matcher.filters().empty()) co_return Result<void>();
+  RowOptions options = local_options(services, request, index);
+  const auto schema = co_await read_schema(services, options, interest.tables.front());
+  if (!schema && schema.error().code == ErrorCode::not_found) co_return Result<void>();
+  if (!schema) co_return fail(schema);
+  const auto stored = co_await stored_columns(services, options, schema->tables.front());
+  if (!stored) co_return fail(stored);
+  const Result<BoundFilters> bound = interest.matcher.bind(*stored);
+  if (!bound) co_return fail(bound);
+  co_return Result<void>();
+}
+
+}  // namespace quorate

@@ -1,0 +1,46 @@
+// Checks a request for a feed against the cluster's current state, and finds where the feed begins.
+// The services and all reference arguments must outlive each coroutine.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "core/history/history_query.hpp"
+#include "server/changes/current_rows.hpp"
+#include "server/changes/event_stream.hpp"
+#include "server/changes/feed_request.hpp"
+#include "server/changes/watch_index.hpp"
+
+namespace quorate {
+
+struct FeedStart {
+  Interest interest;
+  FeedPosition position = {};
+  // Every write that was acknowledged before the request is at this index or before.
+  std::uint64_t index = 0;
+  // Null unless the feed begins with rows, and there is a table.
+  std::unique_ptr<CurrentRows> rows = {};
+};
+
+// Reads the settings and the latest index, which a majority confirms. Errors: those of
+// read_history().
+boost::asio::awaitable<Result<HistoryPage>> read_latest_head(const Services& services,
+                                                             const HttpRequest& request,
+                                                             std::uint64_t min_index = 0);
+
+boost::asio::awaitable<OrProblem<FeedStart>> start_feed(const Services& services,
+                                                        const HttpRequest& request,
+                                                        const FeedRequest& feed);
+
+// Fails unless the history has all changes to these tables after the index.
+OrProblem<void> check_reach(const HistoryPage& head, const Interest& interest, std::uint64_t after,
+                            const HttpRequest& request);
+
+// Fails if the table exists, at this index or later, without a column that a filter needs. Other
+// errors: those of read_rows().
+boost::asio::awaitable<Result<void>> check_filtered_columns(const Services& services,
+                                                            const HttpRequest& request,
+                                                            const Interest& interest,
+                                                            std::uint64_t index);
+
+}  // namespace quorate

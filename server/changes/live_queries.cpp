@@ -1,0 +1,264 @@
+#include "server/changes/live_queries.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/changes/wake_signal.hpp"
+
+namespace quorate {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::size_t kQuickLane = 0;
+constexpr std::size_t kSlowLane = 1;
+// A query whose last run took longer is slow.
+constexpr milliseconds kQuickRun{20};
+// A query that turns out to be slow holds the quick lane for this long.
+constexpr milliseconds kQuickLaneHeld{100};
+// Including those that have lost the quick lane.
+constexpr std::size_t kMostLiveRuns = 4;
+// After a run, each lane rests for this multiple of its time.
+constexpr std::array<int, 2> kLaneRest{1, 3};
+// The query itself pauses for this multiple, and at least for kLeastLivePause.
+constexpr int kQueryRest = 4;
+constexpr milliseconds kLeastLivePause{20};
+constexpr milliseconds kLiveRetryPause{100};
+
+Error no_live_memory() {
+  return {.code = ErrorCode::overloaded,
+          .message =
+              "The results of live queries take all memory that there is for them (see "
+              "--max-subscriber-memory-bytes). Retry later."};
+}
+
+std::size_t bytes_of_query(const Query& query) {
+  std::size_t bytes = sizeof(Query) + query.sql.size();
+  for (const Value& value : query.parameters.positional) bytes += size_of(value);
+  for (const auto& [name, value] : query.parameters.named) bytes += name.size() + size_of(value);
+  for (const Query& other : query.others) bytes += bytes_of_query(other);
+  return bytes;
+}
+
+}  // namespace
+
+// What is not constant is guarded by the mutex of LiveQueries.
+struct LiveQueries::Shared {
+  Shared(LiveDefinition given, Digest given_key, SubscriberMemory& memory)
+      : definition(std::move(given)), key(given_key), charge(memory) {
+    charge.set(bytes_of_query(definition.request.query));
+  }
+
+  const LiveDefinition definition;
+  const Digest key;
+  // Set when it has ended, which interrupts its run.
+  const std::shared_ptr<std::atomic<bool>> is_over = std::make_shared<std::atomic<bool>>(false);
+  SubscriberMemory::Charge charge;
+  std::unordered_set<std::shared_ptr<WakeSignal>> signals;
+  State state;
+  Duration took{};
+  TimePoint not_before;
+  // Its place in `current_`, if it is there.
+  std::optional<decltype(current_)::iterator> place;
+};
+
+struct LiveQueries::Run {
+  std::uint64_t id;
+  std::size_t lane;
+  TimePoint began;
+  Result<QueryResponse> response;
+};
+
+// Responses may arrive after the LiveQueries are gone.
+struct LiveQueries::Inbox {
+  std::mutex mutex;
+  std::condition_variable_any arrived;
+  // Guarded by the mutex.
+  std::vector<Run> runs;
+  bool is_nudged = false;
+};
+
+LiveQueries::LiveQueries(Database& database, std::size_t memory_bytes)
+    : database_(database),
+      memory_(memory_bytes),
+      inbox_(std::make_shared<Inbox>()),
+      thread_([this](const std::stop_token& stop) { work(stop); }) {}
+
+std::shared_ptr<LiveQueries::Shared> LiveQueries::join(LiveDefinition definition,
+                                                       std::shared_ptr<WakeSignal> signal) {
+  const Digest key = key_of(definition);
+  const std::lock_guard lock(mutex_);
+  std::shared_ptr<Shared>& query = queries_[key];
+  if (!query || *query->is_over)
+    query = std::make_shared<Shared>(std::move(definition), key, memory_);
+  query->signals.insert(std::move(signal));
+  count_ = queries_.size();
+  return query;
+}
+
+void LiveQueries::leave(const std::shared_ptr<Shared>& query,
+                        const std::shared_ptr<WakeSignal>& signal) {
+  const std::lock_guard lock(mutex_);
+  query->signals.erase(signal);
+  if (!query->signals.empty()) return;
+  *query->is_over = true;
+  query->state = {};
+  if (const auto place = std::exchange(query->place, std::nullopt)) current_.erase(*place);
+  const auto listed = queries_.find(query->key);
+  if (listed != queries_.end() && listed->second == query) queries_.erase(listed);
+  count_ = queries_.size();
+}
+
+const LiveDefinition& LiveQueries::definition_of(const Shared& query) {
+  return query.definition;
+}
+
+LiveQueries::State LiveQueries::state_of(const Shared& query) const {
+  const std::lock_guard lock(mutex_);
+  return query.state;
+}
+
+Result<void> LiveQueries::offer(const std::shared_ptr<Shared>& query, const QueryResponse& response,
+                                Duration took) {
+  ++runs_;
+  auto result = make_live_result(query->definition, response, memory_);
+  if (!result) return fail(result);
+  const std::lock_guard lock(mutex_);
+  if (!query->state.result) return fail(query->state.result);
+  const bool is_first = *query->state.result == nullptr;
+  // The rest is for the results that replace those there are.
+  if (is_first && memory_.used() > memory_.limit() / 4 * 3) return fail(no_live_memory());
+  set_result(*query, std::move(result));
+  if (!is_first) return {};
+  query->took = took;
+  enqueue(query);
+  nudge();
+  return {};
+}
+
+void LiveQueries::set_result(Shared& query, Result<std::shared_ptr<const LiveResult>> result) {
+  State& state = query.state;
+  if (result && *state.result) {
+    if ((*result)->index <= state.index) return;
+    state.index = (*result)->index;
+    if ((*result)->digest == (*state.result)->digest) return;
+    if (!memory_.has_room()) result = fail(no_live_memory());
+  }
+  if (result) state.index = (*result)->index;
+  if (!result) *query.is_over = true;
+  state.result = std::move(result);
+  for (const std::shared_ptr<WakeSignal>& signal : query.signals) WakeSignal::wake(signal);
+}
+
+void LiveQueries::enqueue(const std::shared_ptr<Shared>& query) {
+  if (*query->is_over) return;
+  if (query->state.index >= index_) {
+    query->place = current_.emplace(query->state.index, query);
+    return;
+  }
+  lanes_.at(query->took > kQuickRun ? kSlowLane : kQuickLane).due.emplace(query->not_before, query);
+}
+
+void LiveQueries::advance(std::uint64_t index) {
+  const std::lock_guard lock(mutex_);
+  index_ = std::max<std::uint64_t>(index_, index);
+  if (!current_.empty() && current_.begin()->first < index) nudge();
+}
+
+void LiveQueries::nudge() {
+  const std::lock_guard lock(inbox_->mutex);
+  inbox_->is_nudged = true;
+  inbox_->arrived.notify_one();
+}
+
+void LiveQueries::work(const std::stop_token& stop) {
+  while (!stop.stop_requested()) {
+    const TimePoint next = start_due(std::chrono::steady_clock::now());
+    std::unique_lock lock(inbox_->mutex);
+    inbox_->arrived.wait_until(lock, stop, next,
+                               [this] { return inbox_->is_nudged || !inbox_->runs.empty(); });
+    inbox_->is_nudged = false;
+    std::vector<Run> runs = std::exchange(inbox_->runs, {});
+    lock.unlock();
+    for (Run& run : runs) finish(std::move(run));
+  }
+  const std::lock_guard lock(mutex_);
+  for (const auto& [id, query] : running_) *query->is_over = true;
+}
+
+// Returns when to look again.
+LiveQueries::TimePoint LiveQueries::start_due(TimePoint now) {
+  TimePoint next = now + std::chrono::hours(1);
+  std::unique_lock lock(mutex_);
+  while (!current_.empty() && current_.begin()->first < index_) {
+    const std::shared_ptr<Shared> query = std::move(current_.extract(current_.begin()).mapped());
+    query->place.reset();
+    enqueue(query);
+  }
+  for (std::size_t number = 0; number < lanes_.size(); ++number) {
+    Lane& lane = lanes_.at(number);
+    while (!lane.due.empty() && *lane.due.begin()->second->is_over)
+      lane.due.erase(lane.due.begin());
+    if (lane.due.empty() || running_.size() >= kMostLiveRuns) continue;
+    const TimePoint at = std::max(lane.free_at, lane.due.begin()->first);
+    if (at <= now) {
+      const std::shared_ptr<Shared> query = std::move(lane.due.extract(lane.due.begin()).mapped());
+      lane.running = query.get();
+      lane.free_at = number == kQuickLane ? now + kQuickLaneHeld : TimePoint::max();
+      const std::uint64_t id = ++runs_;
+      running_.emplace(id, query);
+      lock.unlock();
+      start(query, number, id);
+      lock.lock();
+    }
+    next = std::min(next, std::max(at, lane.free_at));
+  }
+  return next;
+}
+
+void LiveQueries::start(const std::shared_ptr<Shared>& query, std::size_t lane, std::uint64_t id) {
+  const QueryRequest& request = query->definition.request;
+  const TimePoint began = std::chrono::steady_clock::now();
+  Query copy = request.query;
+  copy.deadline = began + request.timeout;
+  copy.is_abandoned = query->is_over;
+  database_.query(std::move(copy),
+                  {.consistency = ReadConsistency::local,
+                   .min_index = index_,
+                   .deadline = began + request.timeout,
+                   .node = request.node,
+                   .context = {.rights = query->definition.rights}},
+                  [inbox = inbox_, id, lane, began](Result<QueryResponse> response) {
+                    const std::lock_guard lock(inbox->mutex);
+                    inbox->runs.push_back(
+                        {.id = id, .lane = lane, .began = began, .response = std::move(response)});
+                    inbox->arrived.notify_one();
+                  });
+}
+
+void LiveQueries::finish(Run run) {
+  std::unique_lock lock(mutex_);
+  const std::shared_ptr<Shared> query = std::move(running_.extract(run.id).mapped());
+  lock.unlock();
+  auto result = run.response ? make_live_result(query->definition, *run.response, memory_)
+                             : fail(run.response);
+  const TimePoint now = std::chrono::steady_clock::now();
+  const Duration took = now - run.began;
+  lock.lock();
+  if (Lane& lane = lanes_.at(run.lane); lane.running == query.get()) {
+    const Duration rest = took * kLaneRest.at(run.lane);
+    lane.running = nullptr;
+    lane.free_at = now + (run.lane == kQuickLane ? std::min<Duration>(rest, kQuickLaneHeld) : rest);
+  }
+  if (*query->is_over) return;
+  if (!result && is_retryable(result.error().code)) {
+    query->not_before = now + kLiveRetryPause;
+  } else {
+    set_result(*query, std::move(result));
+    query->took = took;
+    query->not_before = now + std::max<Duration>(kLeastLivePause, took * kQueryRest);
+  }
+  enqueue(query);
+}
+
+}  // namespace quorate

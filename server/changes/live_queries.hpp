@@ -1,0 +1,106 @@
+// Runs the live queries of a process again after the log has moved, and wakes their subscribers if
+// a result differs. Subscribers with the same definition share one query.
+//
+// Queries take turns in two lanes, one for quick and one for slow ones. A lane runs one query at a
+// time and rests in proportion to how long that took. So all of them together take less than one
+// core, and slow ones do not delay quick ones. A query that is due is never dropped, so the last
+// state always arrives.
+//
+// Thread-safe. It has a thread of its own.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <stop_token>
+#include <thread>
+#include <unordered_set>
+#include <vector>
+
+#include "core/coordinator/database.hpp"
+#include "server/changes/live_result.hpp"
+
+namespace quorate {
+
+class WakeSignal;
+
+class LiveQueries {
+ public:
+  using Duration = std::chrono::steady_clock::duration;
+  struct Shared;
+  struct State {
+    // Null until the first run is offered.
+    Result<std::shared_ptr<const LiveResult>> result = {};
+    // The result is known to hold at this index.
+    std::uint64_t index = 0;
+  };
+
+  // The database must outlive it.
+  LiveQueries(Database& database, std::size_t memory_bytes);
+
+  // The signal is woken whenever the result changes, until leave().
+  std::shared_ptr<Shared> join(LiveDefinition definition, std::shared_ptr<WakeSignal> signal);
+  void leave(const std::shared_ptr<Shared>& query, const std::shared_ptr<WakeSignal>& signal);
+  static const LiveDefinition& definition_of(const Shared& query);
+  // A query only runs here once it has a result. After an error, it has no more.
+  State state_of(const Shared& query) const;
+  // Takes the response to a run that a subscriber has made, unless there is a later one. Errors:
+  // those of make_live_result(); overloaded, if there is no memory for another query.
+  Result<void> offer(const std::shared_ptr<Shared>& query, const QueryResponse& response,
+                     Duration took);
+
+  // The node has applied this index.
+  void advance(std::uint64_t index);
+  // Blocks until the thread has ended.
+  void stop() { thread_ = {}; }
+
+  std::size_t count() const { return count_; }
+  std::size_t bytes() const { return memory_.used(); }
+  std::uint64_t runs() const { return runs_; }
+  // Subscribers that do not read keep former results alive.
+  bool is_memory_short() const { return memory_.used() > memory_.limit() / 2; }
+
+ private:
+  using TimePoint = std::chrono::steady_clock::time_point;
+  struct Lane {
+    // By the earliest time at which they may run.
+    std::multimap<TimePoint, std::shared_ptr<Shared>> due;
+    TimePoint free_at;
+    // The query that holds the lane.
+    const Shared* running = nullptr;
+  };
+  struct Run;
+  struct Inbox;
+
+  void work(const std::stop_token& stop);
+  TimePoint start_due(TimePoint now);
+  void start(const std::shared_ptr<Shared>& query, std::size_t lane, std::uint64_t id);
+  void finish(Run run);
+  void set_result(Shared& query, Result<std::shared_ptr<const LiveResult>> result);
+  void enqueue(const std::shared_ptr<Shared>& query);
+  void nudge();
+
+  Database& database_;
+  SubscriberMemory memory_;
+  const std::shared_ptr<Inbox> inbox_;
+  std::atomic<std::size_t> count_ = 0;
+  std::atomic<std::uint64_t> runs_ = 0;
+  std::atomic<std::uint64_t> index_ = 0;
+
+  mutable std::mutex mutex_;
+  // All that follows is guarded by mutex_.
+  std::map<Digest, std::shared_ptr<Shared>> queries_;
+  // Those that neither run nor wait in a lane, by the index that their result holds at.
+  std::multimap<std::uint64_t, std::shared_ptr<Shared>> current_;
+  std::array<Lane, 2> lanes_;
+  // Runs that have not ended, by their id.
+  std::map<std::uint64_t, std::shared_ptr<Shared>> running_;
+
+  std::jthread thread_;
+};
+
+}  // namespace quorate

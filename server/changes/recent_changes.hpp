@@ -1,0 +1,95 @@
+// What the tail of the history has found, for the subscribers of this process: the latest blocks,
+// and for each subscriber the first entry that concerns it. A subscriber has no queue, only a place
+// in the history. One that falls behind the blocks kept here reads the stored history by itself.
+//
+// Thread-safe. Nothing blocks for longer than it takes to index one page.
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <unordered_set>
+#include <vector>
+
+#include "core/history/history_query.hpp"
+#include "server/changes/decoded_block.hpp"
+#include "server/changes/watch_index.hpp"
+
+namespace quorate {
+
+class WakeSignal;
+
+// A subscriber, as RecentChanges knows it.
+struct Watch {
+  const Interest interest;
+  const std::shared_ptr<WakeSignal> signal;
+  // The others are guarded by the mutex of RecentChanges.
+  WatchIndex::Listing listing = {};
+  // From this place on, nothing concerns it before the entry `marked` or, without one, at all.
+  HistoryPlace since = {};
+  std::optional<std::uint64_t> marked = {};
+};
+
+// What there is for a subscriber at a place of the history.
+struct News {
+  // Nothing concerns it before this place, so it can continue here.
+  HistoryPlace from;
+  // It has to read the stored history from there.
+  bool must_read = false;
+  // Otherwise these are next, and `next` follows them. If there are none, it is woken for the next.
+  std::vector<std::shared_ptr<const DecodedBlock>> blocks = {};
+  HistoryPlace next = {};
+  // The settings, as of an index at which they were new. Null until the tail has read a page.
+  std::shared_ptr<const HistoryPage> head = {};
+};
+
+class RecentChanges {
+ public:
+  using TimePoint = std::chrono::steady_clock::time_point;
+
+  explicit RecentChanges(std::size_t memory_bytes) : memory_(memory_bytes) {}
+
+  // The watch must stay at its address until it is removed. If the tail rests, it continues after
+  // `index`; then this returns true.
+  bool add(Watch& watch, std::uint64_t index);
+  void remove(Watch& watch);
+  News look(Watch& watch, HistoryPlace from);
+  std::size_t watches() const;
+  std::size_t bytes() const { return memory_.used(); }
+  void wake_all();
+
+  // The others are for the thread of the tail.
+
+  // Returns where the next page begins; nullopt while the tail rests.
+  std::optional<HistoryPlace> next_place() const;
+  // Takes the page that was read from there. Returns true if it concerns anybody.
+  bool publish(HistoryPage page, TimePoint now);
+  // Drops old blocks, and lets the tail rest if nobody has subscribed for a while.
+  void tidy(TimePoint now);
+
+ private:
+  struct Kept {
+    std::shared_ptr<const DecodedBlock> block;
+    TimePoint at;
+  };
+
+  void drop_old(TimePoint now);
+
+  SubscriberMemory memory_;
+  mutable std::mutex mutex_;
+  // All that follows is guarded by mutex_.
+  std::unordered_set<Watch*> watches_;
+  WatchIndex index_;
+  std::uint64_t round_ = 0;
+  bool is_resting_ = true;
+  TimePoint last_watched_;
+  // `kept_` has every block from `begin_` up to `end_`, where the tail continues.
+  std::deque<Kept> kept_;
+  HistoryPlace begin_;
+  HistoryPlace end_;
+  std::shared_ptr<const HistoryPage> head_;
+};
+
+}  // namespace quorate
