@@ -2084,6 +2084,7 @@ paths:
         The response is an endless stream of server-sent events, each with one `LiveEvent` as `data`. The first has the result,
         and another follows whenever the result has changed. Results in between may be left out. The tables need no history.
         A `progress` event is repeated while nothing happens: if none comes, connect to another node.
+        The body may also be that of `POST /v1/queries`.
       parameters:
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
@@ -5847,6 +5848,12 @@ components:
         request_id:
           type: string
           description: Of `error`, the header `X-Request-Id` of the response.
+        results:
+          type: array
+          items:
+            $ref: '#/components/schemas/QueryPartResult'
+          description: |
+            Of `result`, if the request had `queries`: one for each, in place of the members above.
     TableChanges:
       type: object
       description: How many rows of a table a transaction changed.

@@ -6,6 +6,15 @@ import { Client } from 'quorate';
 const { urls, ...options } = JSON.parse(process.argv[2]);
 const db = new Client(urls, options);
 
+let subscription;
+
+// What JSON has no form for, as text that tells its type.
+function describe(_, value) {
+  if (typeof value === 'bigint') return `integer ${value}`;
+  if (value instanceof Uint8Array) return `bytes ${Buffer.from(value).toString('hex')}`;
+  return value === Infinity ? 'infinity' : value;
+}
+
 const calls = {
   async count(sql) {
     let count = 0;
@@ -22,6 +31,23 @@ const calls = {
   async insert(sql, rows) {
     await db.execute(sql, undefined, { params_batch: rows });
   },
+
+  async subscribe({ silence_s, ...more }) {
+    subscription = db.subscribe({ ...more, silenceMs: silence_s && silence_s * 1000 });
+  },
+
+  async live(sql, params) {
+    subscription = db.live(sql, params);
+  },
+
+  // The next item of the subscription, or null at its end.
+  async take() {
+    return (await subscription.next()).value ?? null;
+  },
+
+  async unsubscribe() {
+    subscription.close();
+  },
 };
 
 for await (const line of createInterface({ input: process.stdin })) {
@@ -29,5 +55,5 @@ for await (const line of createInterface({ input: process.stdin })) {
   const call = calls[request.call] ?? db[request.call].bind(db);
   call(...request.arguments)
     .then((result) => ({ result }), (error) => ({ error: { text: error.message, kind: error.name, ...error } }))
-    .then((answer) => console.log(JSON.stringify({ id: request.id, ...answer })));
+    .then((answer) => console.log(JSON.stringify({ id: request.id, ...answer }, describe)));
 }

@@ -33,19 +33,6 @@ def cluster(tmp_path_factory):
         started.close()
 
 
-@pytest.fixture(scope="module")
-def commands():
-    return {language: build() for language, build in workers.BUILDERS.items()}
-
-
-@pytest.fixture(params=sorted(workers.BUILDERS))
-def connect(request, commands):
-    """connect(urls, **options) starts a client of the language."""
-    with contextlib.ExitStack() as started:
-        yield lambda urls, **options: started.enter_context(
-            Worker(commands[request.param], request.param, urls, **options))
-
-
 class Caller:
     """Deposits into accounts that others change as well, and keeps what it was told about each deposit."""
 

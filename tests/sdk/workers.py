@@ -40,6 +40,10 @@ def build_typescript():
                     ignore=shutil.ignore_patterns("node_modules", "dist"))
     shutil.copy(HERE / "client_worker.mjs", TYPESCRIPT)
     (TYPESCRIPT / "src/examples.ts").write_text(examples("typescript"), encoding="utf-8")
+    # These examples never end, so they are only compiled.
+    endless = re.findall(r"^```typescript\n(.*?)^```", (TYPESCRIPT / "README.md").read_text(encoding="utf-8"),
+                         re.DOTALL | re.MULTILINE)
+    (TYPESCRIPT / "src/endless_examples.ts").write_text(examples("typescript") + "".join(endless), encoding="utf-8")
     if not (TYPESCRIPT / "node_modules").exists():
         languages.install_from_npm(TYPESCRIPT)
     languages.run("node_modules/.bin/tsc", cwd=TYPESCRIPT)
@@ -67,6 +71,7 @@ class Failed(Exception):
         self.code = error.get("code", error["kind"])
         self.outcome = error.get("outcome")
         self.key = error.get("key")
+        self.members = error
 
 
 class Worker:
@@ -76,6 +81,7 @@ class Worker:
         options = OPTIONS[language](timeout_s=timeout_s, attempt_timeout_s=attempt_timeout_s, consistency=consistency)
         self._process = subprocess.Popen([*map(str, command), json.dumps({"urls": urls, **options})], text=True,
                                          stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.pid = self._process.pid
         self._numbers = itertools.count()
         self._answers = {}
         self._lock = threading.Lock()

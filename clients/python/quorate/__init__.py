@@ -1,7 +1,10 @@
 """Quorate, a replicated SQL database, from Python."""
 
 from .client import Client
-from .errors import ConstraintFailed, Error, VersionConflict
+from .errors import ConstraintFailed, Error, UndoConflict, VersionConflict
+from .history import Change, Event, KeyedRow, Undo
+from .subscription import Subscription
 from .values import Result, Row, Rows
 
-__all__ = ["Client", "ConstraintFailed", "Error", "Result", "Row", "Rows", "VersionConflict"]
+__all__ = ["Change", "Client", "ConstraintFailed", "Error", "Event", "KeyedRow", "Result", "Row", "Rows", "Subscription",
+           "Undo", "UndoConflict", "VersionConflict"]

@@ -4,17 +4,21 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import json
 import ssl
 import threading
 import uuid
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple, TypeVar
 
 from .errors import Error, error_of
+from .history import Event, Filters, Undo, as_list, changes_path, to_conditions, to_event, to_undo
 from .nodes import Deadline, Node, Response
 from .retries import Retries, is_repeated
-from .values import Result, Row, Rows, check_columns, to_json
+from .subscription import SILENCE_S, Feed, Subscription
+from .values import Result, Row, Rows, check_columns, from_column, from_json, to_json
 
+T = TypeVar("T")
 Params = Sequence[Any] | Mapping[str, Any] | None
 
 # Servers keep idempotency keys for a day unless told otherwise. After that, a repeated write would be a new one.
@@ -22,8 +26,16 @@ MAX_TIMEOUT_S = 3600.0
 # The server gets a little less time than the client waits, because it can say what was wrong.
 SERVER_MS_PER_S = 900
 MAX_SERVER_MS = 120_000
+
+
+class Call(NamedTuple):
+    path: str
+    body: Mapping[str, Any]
+    parse: Callable[[bytes], Any] = from_json
+
+
 # Changes nothing, and takes an idempotency key.
-NOTHING = {"statements": [{"sql": "SELECT 1"}]}
+NOTHING = Call("/v1/transactions", {"statements": [{"sql": "SELECT 1"}]})
 
 
 class Client:
@@ -61,11 +73,8 @@ class Client:
 
     def query(self, sql: str, params: Params = None) -> Rows:
         """The rows of a SELECT, at most 100,000. `stream` has no limit."""
-        answer = self._call("/v1/query", self._reading(sql, params), Deadline(self._timeout_s))
-        if answer["truncated"]:
-            raise Error("result_too_large", "The result has more than 100,000 rows. Use stream().")
-        check_columns(answer["columns"])
-        return Rows(answer["columns"], answer["rows"], answer["index"])
+        answer = self._call(Call("/v1/query", self._reading(sql, params)), Deadline(self._timeout_s))
+        return _whole_rows(answer, "Use stream().")
 
     def stream(self, sql: str, params: Params = None) -> Iterator[Row]:
         """The rows of a SELECT of any size, as they arrive. Raises an Error if the result is cut off."""
@@ -101,20 +110,80 @@ class Client:
         However often it has to be sent, a transaction takes effect once. With a `key` of your own, this also holds for
         further calls with the same key, for as long as the server keeps it.
         """
-        request = {**options, "statements": list(statements)}
-        deadline = Deadline(self._timeout_s)
-        answer = self._write_with_new_key(request, deadline) if key is None else self._write(request, key, deadline)
+        answer = self._write_once(Call("/v1/transactions", {**options, "statements": list(statements)}), key)
         index = answer["index"]
         return [Result(each["rows_affected"], each["last_insert_id"],
-                       Rows(each.get("columns", ()), each.get("rows", ()), index), index)
+                       Rows(each.get("columns", ()), each.get("rows", ()), index), index, answer["transaction_id"])
                 for each in answer["results"]]
+
+    def subscribe(self, tables: str | Iterable[str] | None = None, *, filters: Filters | None = None,
+                  after: str | int | None = None, rows: bool = False,
+                  silence_s: float = SILENCE_S) -> Subscription[Event]:
+        """The changes of tables that have a history: every transaction once, whole and in order, whichever nodes fail.
+
+        tables     unless given, all that have a history and that you may read
+        filters    for one table, conditions by column as in the rows API: {"status": "eq.open", "total": ["gte.10"]}
+        after      the `position` of an event, or the `log_index` of a read or a write. It wins over `rows`
+        rows       begins with the current rows. Without either, it begins when you ask for the first event
+        silence_s  a node that sends nothing for so long, not even a progress mark, is left for the next one
+        """
+        names = None if tables is None else as_list(tables)
+        conditions = to_conditions(filters or {})
+
+        def take(event: Any) -> Event:
+            nonlocal after
+            after = event.get("position", after)
+            self._remember(event.get("index", 0))
+            return to_event(event)
+
+        return self._follow(Feed(lambda _: (changes_path(names, conditions, after, rows), None), take), silence_s)
+
+    def live(self, sql: str, params: Params = None, *, silence_s: float = SILENCE_S) -> Subscription[Rows]:
+        """The rows of a SELECT, and again whenever they have changed. Results in between may be left out."""
+        last = None
+
+        def take(event: Any) -> Rows | None:
+            nonlocal last
+            if event["type"] != "result":
+                return None
+            self._remember(event["index"])
+            # Each new connection begins with the result, changed or not.
+            text = json.dumps([event["columns"], event["rows"]])
+            if text == last:
+                return None
+            last = text
+            return _whole_rows({**event, "rows": [map(from_column, row) for row in event["rows"]]}, "Add a LIMIT.")
+
+        def request(deadline: Deadline) -> tuple[str, bytes]:
+            return "/v1/live", _to_body(self._reading(sql, params), deadline)
+
+        return self._follow(Feed(request, take), silence_s)
+
+    def undo(self, transaction_id: str, *, index: int | None = None, dry_run: bool = False,
+             skip_conflicts: bool = False, key: str | None = None) -> Undo:
+        """Puts the rows that a transaction changed back as they were, in a new transaction, which takes effect once.
+
+        Raises UndoConflict if some of them have changed again; with `skip_conflicts`, it restores the others. A
+        `dry_run` changes nothing, and tells what would happen. With the transaction's `index`, no search is needed.
+        """
+        body = {"transaction_id": transaction_id, "dry_run": dry_run, "skip_conflicts": skip_conflicts}
+        request = Call("/v1/undo", body if index is None else {**body, "index": index}, json.loads)
+        return to_undo(self._call(request, Deadline(self._timeout_s)) if dry_run else self._write_once(request, key))
 
     def close(self) -> None:
         """Closes idle connections, which otherwise happens by itself."""
         for node in self._nodes:
             node.close()
 
-    def _write_with_new_key(self, request: Mapping[str, Any], deadline: Deadline) -> Any:
+    def _follow(self, feed: Feed[T], silence_s: float) -> Subscription[T]:
+        return Subscription(feed, self._retries, self._headers, timeout_s=self._timeout_s,
+                            attempt_timeout_s=self._attempt_timeout_s, silence_s=silence_s)
+
+    def _write_once(self, request: Call, key: str | None) -> Any:
+        deadline = Deadline(self._timeout_s)
+        return self._write_with_new_key(request, deadline) if key is None else self._write(request, key, deadline)
+
+    def _write_with_new_key(self, request: Call, deadline: Deadline) -> Any:
         key = str(uuid.uuid4())
         try:
             return self._write(request, key, deadline)
@@ -132,9 +201,9 @@ class Client:
                 return self._write(request, key, deadline)
         raise refusal
 
-    def _write(self, request: Mapping[str, Any], key: str, deadline: Deadline) -> Any:
+    def _write(self, request: Call, key: str, deadline: Deadline) -> Any:
         try:
-            return self._call("/v1/transactions", request, deadline, {"Idempotency-Key": key})
+            return self._call(request, deadline, {"Idempotency-Key": key})
         except Error as error:
             error.key = key
             raise
@@ -143,10 +212,10 @@ class Client:
         own_writes = {} if self._consistency == "linearizable" else {"min_index": self._index}
         return {"sql": sql, "params": params, "consistency": self._consistency, **own_writes}
 
-    def _call(self, path: str, request: Mapping[str, Any], deadline: Deadline, headers: Mapping[str, str] = {}) -> Any:
+    def _call(self, request: Call, deadline: Deadline, headers: Mapping[str, str] = {}) -> Any:
         def attempt(node: Node, attempt_deadline: Deadline) -> Any:
-            with self._post(node, path, request, headers, attempt_deadline) as response:
-                return response.json()
+            with self._post(node, request.path, request.body, headers, attempt_deadline) as response:
+                return response.json(request.parse)
 
         answer = self._retries.run(attempt, deadline)
         self._remember(answer["index"])
@@ -158,9 +227,20 @@ class Client:
 
     def _post(self, node: Node, path: str, request: Mapping[str, Any], headers: Mapping[str, str],
               deadline: Deadline) -> contextlib.AbstractContextManager[Response]:
-        timeout_ms = min(int(deadline.remaining_s() * SERVER_MS_PER_S) + 1, MAX_SERVER_MS)
-        return node.post(path, {**self._headers, **headers}, to_json({**request, "timeout_ms": timeout_ms}), deadline)
+        return node.post(path, {**self._headers, **headers}, _to_body(request, deadline), deadline)
 
     def _remember(self, index: int) -> None:
         with self._lock:
             self._index = max(self._index, index)
+
+
+def _to_body(request: Mapping[str, Any], deadline: Deadline) -> bytes:
+    timeout_ms = min(int(deadline.remaining_s() * SERVER_MS_PER_S) + 1, MAX_SERVER_MS)
+    return to_json({**request, "timeout_ms": timeout_ms})
+
+
+def _whole_rows(answer: Mapping[str, Any], advice: str) -> Rows:
+    if answer["truncated"]:
+        raise Error("result_too_large", f"The result has more than 100,000 rows. {advice}")
+    check_columns(answer["columns"])
+    return Rows(answer["columns"], answer["rows"], answer["index"])

@@ -22,6 +22,7 @@ class Error(Exception):
     constraint    of a failed constraint: its kind, such as "unique", if the database tells it, or None
     table         the table that it belongs to, or None
     columns       the columns that it is about; empty if the database does not tell them
+    oldest_index  of "history_gone": the oldest position that can be used, or None
     request_id    the request's name in the server's log, or None
     key           of a write: its Idempotency-Key
     """
@@ -29,7 +30,7 @@ class Error(Exception):
     def __init__(self, code: str, detail: str, *, outcome: str = "not_applied", retryable: bool = False,
                  status: int | None = None, statement: int | None = None, params_index: int | None = None,
                  constraint: str | None = None, table: str | None = None, columns: list[str] | None = None,
-                 request_id: str | None = None) -> None:
+                 request_id: str | None = None, oldest_index: int | None = None) -> None:
         super().__init__(code, detail)
         self.code = code
         self.detail = detail
@@ -42,6 +43,7 @@ class Error(Exception):
         self.table = table
         self.columns = columns or []
         self.request_id = request_id
+        self.oldest_index = oldest_index
         self.key: str | None = None
         self.retry_after_s = 0
 
@@ -60,15 +62,28 @@ class ConstraintFailed(Error):
     """The write violates a UNIQUE, NOT NULL, CHECK or FOREIGN KEY constraint."""
 
 
-KINDS = {"version_conflict": VersionConflict, "constraint_failed": ConstraintFailed}
+class UndoConflict(Error):
+    """Rows have changed since the transaction that was to be undone.
+
+    conflicts        `table`, `key`, `reason` and `detail` of the first of them
+    conflicts_total  how many there are in all
+    """
+
+    conflicts: list[dict[str, Any]]
+    conflicts_total: int
+
+
+KINDS = {"version_conflict": VersionConflict, "constraint_failed": ConstraintFailed, "undo_conflict": UndoConflict}
 
 
 def error_of(status: int, problem: Any, retry_after_s: int = 0) -> Error:
     """The error that a response describes."""
     if isinstance(problem, dict) and "code" in problem:
         known = ("code", "detail", "outcome", "retryable", "status", "statement", "params_index",
-                 "constraint", "table", "columns", "request_id")
+                 "constraint", "table", "columns", "request_id", "oldest_index")
         error = KINDS.get(problem["code"], Error)(**{name: problem[name] for name in known if name in problem})
+        if isinstance(error, UndoConflict):
+            error.conflicts, error.conflicts_total = problem["conflicts"], problem["conflicts_total"]
     else:
         detail = f"A proxy responded with status {status}: {str(problem)[:MOST_SHOWN].strip()}"
         error = Error("http_error", detail, status=status,

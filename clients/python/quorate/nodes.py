@@ -7,16 +7,19 @@ import contextlib
 import http.client
 import json
 import os
+import socket
 import ssl
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
 from .errors import UNTRUSTED, Error, error_of
+from .history import to_conflicts
 from .values import from_json
 
 CHUNK_BYTES = 1 << 16
+DATA = b"data:"
 # Servers close a connection that has been idle for a minute.
 MAX_IDLE_S = 30.0
 
@@ -49,29 +52,50 @@ class Response:
         self.status = self._response.status
         self.is_read = False
 
-    def json(self) -> Any:
-        return from_json(b"".join(self._chunks()))
+    def json(self, parse: Callable[[bytes], Any] = from_json) -> Any:
+        return parse(b"".join(self._chunks()))
 
     def lines(self, chunk_timeout_s: float) -> Iterator[Any]:
         """The JSON values of NDJSON, which the caller stops reading at the last line: the end of the body is an error.
 
         Only the first chunk has to arrive before the deadline.
         """
-        rest = b""
-        for chunk in self._chunks():
-            self._next_timeout_s = lambda: chunk_timeout_s
-            *lines, rest = (rest + chunk).split(b"\n")
-            yield from map(from_json, lines)
-        raise http.client.IncompleteRead(rest)
+        return map(from_json, self._lines(chunk_timeout_s))
+
+    def events(self, silence_s: float) -> Iterator[Any]:
+        """The server-sent events, as `json.loads` parses them. An `error` event and the end of the body are errors."""
+        data = b""
+        for line in self._lines(silence_s):
+            if line.startswith(DATA):
+                data = line[len(DATA):]
+            elif data and not line:  # only an empty line completes an event
+                event, data = json.loads(data), b""
+                if event["type"] == "error":
+                    raise error_of(event["status"], event)
+                yield event
 
     def error(self) -> Error:
         retry_after = self._response.getheader("Retry-After", "")
         body = b"".join(self._chunks())
         try:
-            problem = from_json(body)
+            problem = json.loads(body)
+            if isinstance(problem, dict) and "conflicts" in problem:
+                problem["conflicts"] = to_conflicts(problem["conflicts"])
         except ValueError:
             problem = body.decode(errors="replace")
         return error_of(self.status, problem, int(retry_after) if retry_after.isdecimal() else 0)
+
+    def _lines(self, chunk_timeout_s: float) -> Iterator[bytes]:
+        # One line can have a large transaction, so its parts are joined only once.
+        parts: list[bytes] = []
+        for chunk in self._chunks():
+            self._next_timeout_s = lambda: chunk_timeout_s
+            *ends, rest = chunk.split(b"\n")
+            for end in ends:
+                yield b"".join([*parts, end])
+                parts = []
+            parts.append(rest)
+        raise http.client.IncompleteRead(b"".join(parts))
 
     def _chunks(self) -> Iterator[bytes]:
         while not self._response.isclosed():
@@ -99,18 +123,24 @@ class Node:
         self._tls = tls if parts.scheme == "https" else None
 
     @contextlib.contextmanager
-    def post(self, path: str, headers: Mapping[str, str], body: bytes, deadline: Deadline) -> Iterator[Response]:
-        """A response with status 200, to be read inside of `with`. Raises an Error for any other, and if none comes."""
+    def post(self, path: str, headers: Mapping[str, str], body: bytes | None, deadline: Deadline,
+             on_connected: Callable[[socket.socket], None] | None = None) -> Iterator[Response]:
+        """A response with status 200, to be read inside of `with`. Raises an Error for any other, and if none comes.
+
+        Without a body, the request is a GET.
+        """
         connection = response = None
         outcome = "not_applied"
         try:
             connection = self._take_idle() or self._connect(deadline)
+            if on_connected is not None:
+                on_connected(connection.sock)
             if "Idempotency-Key" in headers:
                 outcome = "unknown"
             connection.sock.settimeout(deadline.next_timeout_s())
             # A server that refuses a large body may close its side before it has read everything.
             with contextlib.suppress(BrokenPipeError):
-                connection.request("POST", self._prefix + path, body, dict(headers))
+                connection.request("GET" if body is None else "POST", self._prefix + path, body, dict(headers))
             response = Response(connection, deadline)
             if response.status != 200:
                 raise response.error()

@@ -47,7 +47,7 @@ class Retries:
                 return result
             except Error as error:
                 may_be_applied = may_be_applied or error.outcome == "unknown"
-                pause_s = self._pause_s(error, count)
+                pause_s = self.pause_s(error, count)
                 is_hopeless = error.code == UNTRUSTED and count >= len(self._nodes)
                 if is_hopeless or not is_repeated(error) or pause_s >= deadline.remaining_s():
                     if may_be_applied and error.outcome == "not_applied":
@@ -56,7 +56,13 @@ class Retries:
             time.sleep(pause_s)
         raise AssertionError
 
-    def _pause_s(self, error: Error, attempts: int) -> float:
+    def nodes_in_order(self) -> list[Node]:
+        """All nodes, beginning with the one that last worked."""
+        first = self._preferred
+        return [*self._nodes[first:], *self._nodes[:first]]
+
+    def pause_s(self, error: Error, attempts: int) -> float:
+        """How long to wait after so many attempts, of which the last one ended with `error`."""
         rounds, tried = divmod(attempts, len(self._nodes))
         if tried != 0 and error.status != OVERLOADED:
             return 0

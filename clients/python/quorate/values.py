@@ -6,12 +6,15 @@ import base64
 import dataclasses
 import json
 import math
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .errors import Error
 
 Row = dict[str, Any]
+
+BASE64 = re.compile(r"[A-Za-z0-9+/]*={0,2}")
 
 
 class Rows(list[Row]):
@@ -32,6 +35,8 @@ class Result:
     rows: Rows
     log_index: int
     """The transaction's index in the replicated log."""
+    transaction_id: str = ""
+    """The transaction's id, which `undo` takes."""
 
 
 def check_columns(columns: Sequence[str]) -> None:
@@ -51,6 +56,21 @@ def to_json(request: Mapping[str, Any]) -> bytes:
 
 def from_json(text: bytes) -> Any:
     return json.loads(text, object_hook=_decode)
+
+
+def to_named_row(row: Mapping[str, Any]) -> Row:
+    """A row as `json.loads` has parsed it. `from_json` would take one with a column `base64` or `real` for a value."""
+    return {column: from_column(value) for column, value in row.items()}
+
+
+def from_column(value: Any) -> Any:
+    """In a column that is declared as JSON, an object can also be a document, which stays as it is."""
+    if not isinstance(value, dict):
+        return value
+    text = value.get("base64")
+    is_bytes = (value.keys() <= {"base64", "text"} and isinstance(text, str) and len(text) % 4 == 0
+                and BASE64.fullmatch(text))
+    return _decode(value) if is_bytes or value in ({"real": "Infinity"}, {"real": "-Infinity"}) else value
 
 
 def _encode(value: Any) -> Mapping[str, str]:

@@ -1,8 +1,13 @@
 import { QuorateError } from './errors.js';
+import {
+  type ChangeEvent, type ChangeRow, changesPath, type RawResult, type SubscribeOptions, toEvent, toUndo, type Undo,
+  type UndoOptions,
+} from './history.js';
 import { post, postForLines, type Request } from './http.js';
 import { Deadline, isRepeated, Retries } from './retries.js';
 import { checkColumns, type Rows, toRow, toRows } from './rows.js';
-import { type Params, type Row, toBase64, toJson } from './values.js';
+import { type Feed, type FollowOptions, Subscription } from './subscription.js';
+import { fromJson, fromJsonWithRows, fromObject, type Params, type Row, toBase64, toJson } from './values.js';
 
 // Servers keep idempotency keys for a day unless told otherwise. After that, a repeated write would be a new one.
 const MAX_TIMEOUT_MS = 3_600_000;
@@ -10,7 +15,14 @@ const MAX_TIMEOUT_MS = 3_600_000;
 const SERVER_SHARE = 0.9;
 const MAX_SERVER_MS = 120_000;
 // Changes nothing, and takes an idempotency key.
-const NOTHING = { statements: [{ sql: 'SELECT 1' }] };
+const NOTHING = { path: '/v1/transactions', body: { statements: [{ sql: 'SELECT 1' }] } };
+const EVENTS = { Accept: 'text/event-stream' };
+
+interface Call {
+  path: string;
+  body: object;
+  parse?: typeof fromJson;
+}
 
 export interface Options {
   /** To log in, or else `user` and `password`. */
@@ -51,6 +63,8 @@ export interface Result<T = Row> {
   rows: Rows<T>;
   /** The transaction's index in the replicated log. */
   log_index: number;
+  /** The transaction's id, which `undo` takes. */
+  transaction_id: string;
 }
 
 /** Reads and writes on whichever node can serve it. One is enough for a program. */
@@ -82,13 +96,8 @@ export class Client {
 
   /** The rows of a SELECT, at most 100,000. `stream` has no limit. */
   async query<T = Row>(sql: string, params?: Params): Promise<Rows<T>> {
-    const answer = await this.#call('/v1/query', this.#reading(sql, params), new Deadline(this.#timeoutMs));
-    if (answer.truncated) {
-      const detail = 'The result has more than 100,000 rows. Use stream().';
-      throw new QuorateError({ code: 'result_too_large', detail, outcome: 'not_applied', retryable: false });
-    }
-    checkColumns(answer.columns);
-    return toRows(answer, answer.index);
+    const request = { path: '/v1/query', body: this.#reading(sql, params) };
+    return wholeRows(await this.#call(request, new Deadline(this.#timeoutMs)), 'Use stream().');
   }
 
   /** The rows of a SELECT of any size, as they arrive. Throws a QuorateError if the result is cut off. */
@@ -134,20 +143,73 @@ export class Client {
    */
   async transaction(statements: readonly Statement[], options: TransactionOptions = {}): Promise<Result[]> {
     const { key, ...more } = options;
-    const request = { statements, ...more };
-    const deadline = new Deadline(this.#timeoutMs);
-    const { results, index } = await (key === undefined
-      ? this.#writeWithNewKey(request, deadline)
-      : this.#write(request, key, deadline));
+    const request = { path: '/v1/transactions', body: { statements, ...more } };
+    const { results, index, transaction_id } = await this.#writeOnce(request, key);
     return results.map((result: any) => ({
       rows_affected: result.rows_affected,
       last_insert_id: result.last_insert_id,
       rows: toRows(result, index),
       log_index: index,
+      transaction_id,
     }));
   }
 
-  async #writeWithNewKey(request: object, deadline: Deadline): Promise<any> {
+  /**
+   * The changes of tables that have a history: every transaction once, whole and in order, whichever nodes fail. Without
+   * `after` and `rows`, it begins when you ask for the first event.
+   */
+  subscribe<T = ChangeRow>(options: SubscribeOptions = {}): Subscription<ChangeEvent<T>> {
+    let after = options.after;
+    return this.#follow(options, {
+      request: (url, timeoutMs) =>
+        ({ url: url + changesPath(options, after), headers: { ...this.#headers, ...EVENTS }, timeoutMs }),
+      take: (event) => {
+        after = event.position ?? after;
+        this.#remember(event.index ?? 0);
+        return toEvent<T>(event);
+      },
+    });
+  }
+
+  /** The rows of a SELECT, and again whenever they have changed. Results in between may be left out. */
+  live<T = Row>(sql: string, params?: Params, options: FollowOptions = {}): Subscription<Rows<T>> {
+    let last: string | undefined;
+    return this.#follow(options, {
+      request: (url, timeoutMs) => this.#request(url, '/v1/live', this.#reading(sql, params), timeoutMs, EVENTS),
+      take: (event) => {
+        if (event.type !== 'result') return undefined;
+        const { index, columns, rows } = event as RawResult;
+        this.#remember(index);
+        // Each new connection begins with the result, changed or not.
+        const text = JSON.stringify([columns, rows]);
+        if (text === last) return undefined;
+        last = text;
+        return wholeRows<T>({ ...event, rows: rows.map((row) => row.map(fromObject)) }, 'Add a LIMIT.');
+      },
+    });
+  }
+
+  /**
+   * Puts the rows that a transaction changed back as they were, in a new transaction, which takes effect once. Throws
+   * 'undo_conflict' if some of them have changed again.
+   */
+  async undo(transactionId: string, options: UndoOptions = {}): Promise<Undo> {
+    const { key, ...more } = options;
+    const request = { path: '/v1/undo', body: { transaction_id: transactionId, ...more }, parse: fromJsonWithRows };
+    if (more.dry_run) return toUndo(await this.#call(request, new Deadline(this.#timeoutMs)));
+    return toUndo(await this.#writeOnce(request, key));
+  }
+
+  #follow<T>({ silenceMs }: FollowOptions, feed: Feed<T>): Subscription<T> {
+    return new Subscription(feed, this.#retries, this.#timeoutMs, this.#attemptTimeoutMs, silenceMs);
+  }
+
+  #writeOnce(request: Call, key: string | undefined): Promise<any> {
+    const deadline = new Deadline(this.#timeoutMs);
+    return key === undefined ? this.#writeWithNewKey(request, deadline) : this.#write(request, key, deadline);
+  }
+
+  async #writeWithNewKey(request: Call, deadline: Deadline): Promise<any> {
     const key = newKey();
     try {
       return await this.#write(request, key, deadline);
@@ -161,9 +223,9 @@ export class Client {
     }
   }
 
-  async #write(request: object, key: string, deadline: Deadline): Promise<any> {
+  async #write(request: Call, key: string, deadline: Deadline): Promise<any> {
     try {
-      return await this.#call('/v1/transactions', request, deadline, { 'Idempotency-Key': key });
+      return await this.#call(request, deadline, { 'Idempotency-Key': key });
     } catch (error) {
       throw error instanceof QuorateError ? error.with({ key }) : error;
     }
@@ -174,9 +236,9 @@ export class Client {
     return { sql, params, consistency: this.#consistency, ...ownWrites };
   }
 
-  async #call(path: string, request: object, deadline: Deadline, headers: Record<string, string> = {}): Promise<any> {
+  async #call({ path, body, parse }: Call, deadline: Deadline, headers: Record<string, string> = {}): Promise<any> {
     const answer = await this.#retries.run(deadline, (url, timeoutMs) =>
-      post(this.#request(url, path, request, timeoutMs, headers)));
+      post(this.#request(url, path, body, timeoutMs, headers), parse));
     this.#remember(answer.index);
     return answer;
   }
@@ -190,6 +252,15 @@ export class Client {
   #remember(index: number): void {
     this.#index = Math.max(this.#index, index);
   }
+}
+
+function wholeRows<T>(answer: any, advice: string): Rows<T> {
+  if (answer.truncated) {
+    const detail = `The result has more than 100,000 rows. ${advice}`;
+    throw new QuorateError({ code: 'result_too_large', detail, outcome: 'not_applied', retryable: false });
+  }
+  checkColumns(answer.columns);
+  return toRows(answer, answer.index);
 }
 
 /** Unique, but no secret. Node.js 18, and pages without HTTPS, have no randomUUID. */

@@ -1,3 +1,5 @@
+import type { UndoConflict } from './history.js';
+
 export const UNTRUSTED = 'untrusted_certificate';
 
 /** Why a call has failed. */
@@ -24,6 +26,11 @@ export interface Problem {
   table?: string;
   /** The columns that the constraint is about, if the database tells them. */
   columns?: string[];
+  /** Of 'history_gone': the oldest position that can be used. */
+  oldest_index?: number;
+  /** Of 'undo_conflict': the first rows that have changed since, and how many there are in all. */
+  conflicts?: UndoConflict[];
+  conflicts_total?: number;
   /** The request's name in the server's log. */
   request_id?: string;
   /** Of a write: its Idempotency-Key. */

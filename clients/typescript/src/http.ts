@@ -1,22 +1,24 @@
 import { type Problem, QuorateError, UNTRUSTED } from './errors.js';
-import { fromJson } from './values.js';
+import { toConflict } from './history.js';
+import { fromJson, fromJsonWithRows } from './values.js';
 
-/** A POST to one node. */
+/** A POST to one node; without a body, a GET. */
 export interface Request {
   url: string;
   headers: Record<string, string>;
-  body: string;
+  body?: string;
   timeoutMs: number;
 }
 
 const IS_ABOUT_CERTIFICATE = /CERT|SIGNATURE/;
+const DATA = 'data:';
 const MOST_SHOWN = 200; // characters of a response that is not Quorate's
 const NOT_CONNECTED = ['ECONNREFUSED', 'ENOTFOUND', 'UND_ERR_CONNECT_TIMEOUT'];
 
 /** The JSON of a response with status 200. Any other one, and none, is a QuorateError. */
-export function post(request: Request): Promise<any> {
+export function post(request: Request, parse = fromJson): Promise<any> {
   const abort = new AbortController();
-  return finish(request, request.timeoutMs, abort, async () => fromJson(await (await send(request, abort)).text()));
+  return finish(request, request.timeoutMs, abort, async () => parse(await (await send(request, abort)).text()));
 }
 
 /**
@@ -24,7 +26,33 @@ export function post(request: Request): Promise<any> {
  * error. The timeout of the request is that of the first chunk.
  */
 export async function* postForLines(request: Request, chunkTimeoutMs: number): AsyncGenerator<any, never> {
-  const abort = new AbortController();
+  for await (const line of readLines(request, chunkTimeoutMs, new AbortController())) yield fromJson(line);
+  throw cutOff(request);
+}
+
+/**
+ * The server-sent events of a response, as `fromJsonWithRows` returns them. An `error` event and the end of the body are
+ * errors.
+ */
+export async function* readEvents(
+  request: Request, silenceMs: number, abort: AbortController,
+): AsyncGenerator<any, never> {
+  let data = '';
+  for await (const line of readLines(request, silenceMs, abort)) {
+    if (line.startsWith(DATA)) data = line.slice(DATA.length);
+    // Only an empty line completes an event.
+    if (line !== '' || data === '') continue;
+    const event = fromJsonWithRows(data);
+    if (event.type === 'error') throw new QuorateError(problemOf(event.status, data));
+    data = '';
+    yield event;
+  }
+  throw cutOff(request);
+}
+
+async function* readLines(
+  request: Request, chunkTimeoutMs: number, abort: AbortController,
+): AsyncGenerator<string, void> {
   try {
     let reader: ReadableStreamDefaultReader<Uint8Array>;
     let chunk = await finish(request, request.timeoutMs, abort, async () => {
@@ -37,17 +65,16 @@ export async function* postForLines(request: Request, chunkTimeoutMs: number): A
       const text = decoder.decode(chunk.value, { stream: true });
       const lines = text.includes('\n') ? (rest + text).split('\n') : [rest + text];
       rest = lines.pop()!;
-      for (const line of lines) yield fromJson(line);
+      yield* lines;
       chunk = await finish(request, chunkTimeoutMs, abort, () => reader.read());
     }
-    throw connectionFailed(request, new Error('the result was cut off'));
   } finally {
     abort.abort();
   }
 }
 
 async function send({ url, headers, body }: Request, { signal }: AbortController): Promise<Response> {
-  const response = await fetch(url, { method: 'POST', headers, body, signal });
+  const response = await fetch(url, { method: body === undefined ? 'GET' : 'POST', headers, body, signal });
   if (response.status === 200) return response;
   const { status } = response;
   const text = await response.text();
@@ -57,7 +84,8 @@ async function send({ url, headers, body }: Request, { signal }: AbortController
 
 function problemOf(status: number, text: string): Problem {
   try {
-    const { type, title, ...problem } = JSON.parse(text);
+    const { type, title, ...problem } = fromJsonWithRows(text);
+    if (problem.conflicts) problem.conflicts = problem.conflicts.map(toConflict);
     // After a 401, "unknown" is only about earlier attempts, of which this client knows more than the server.
     if (status === 401) problem.outcome = 'not_applied';
     if (typeof problem.code === 'string') return problem;
@@ -71,6 +99,10 @@ function problemOf(status: number, text: string): Problem {
     retryable: [429, 502, 503, 504].includes(status),
     status,
   };
+}
+
+function cutOff(request: Request): QuorateError {
+  return connectionFailed(request, new Error('the result was cut off'));
 }
 
 function connectionFailed({ url, headers }: Request, cause: any): QuorateError {

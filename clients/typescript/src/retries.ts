@@ -54,7 +54,7 @@ export class Retries {
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         mayBeApplied ||= error.outcome === 'unknown';
-        const pauseMs = this.#pauseMs(error, count);
+        const pauseMs = this.pauseMs(error, count);
         const isHopeless = error.code === UNTRUSTED && count >= this.#urls.length;
         if (isHopeless || !isRepeated(error) || pauseMs >= deadline.remainingMs()) {
           throw mayBeApplied && error.outcome === 'not_applied' ? error.with({ outcome: 'unknown' }) : error;
@@ -64,7 +64,13 @@ export class Retries {
     }
   }
 
-  #pauseMs(error: QuorateError, attempts: number): number {
+  /** All URLs, beginning with the one that last worked. */
+  urlsInOrder(): string[] {
+    return [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)];
+  }
+
+  /** How long to wait after so many attempts, of which the last one ended with `error`. */
+  pauseMs(error: QuorateError, attempts: number): number {
     if (attempts % this.#urls.length !== 0 && error.status !== OVERLOADED) return 0;
     const rounds = Math.floor(attempts / this.#urls.length);
     const leastMs = (error.retry_after_s ?? 0) * 1000;

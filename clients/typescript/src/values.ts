@@ -11,6 +11,8 @@ const LONG_NUMBER = /\d{16}/;
 const TOKENS = /\\.|"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/g;
 const LONG_INTEGER = /^-?\d{16,}$/;
 const VALUE_OBJECT = /\{"(?:base64|integer|real)":/;
+const DOCUMENT_OBJECTS = /^\{"integer":"-?\d{16,}"\}$/;
+const COLUMN_OBJECTS = /^\{(?:"base64":"[\w+/]*=*"(?:,"text":true)?|"integer":"-?\d{16,}"|"real":"-?Infinity")\}$/;
 
 /** Like JSON.stringify, but bytes, bigints and infinities are what Quorate takes for them. */
 export function toJson(request: object): string {
@@ -32,6 +34,26 @@ export function fromJson(text: string): any {
   return VALUE_OBJECT.test(exact) ? JSON.parse(exact, (_, value) => fromObject(value)) : JSON.parse(exact);
 }
 
+/**
+ * Like `fromJson`, for a response whose rows are objects: call `toNamedRow` on each. A row with a column `base64` or
+ * `real` would otherwise be taken for a value.
+ */
+export function fromJsonWithRows(text: string): any {
+  return JSON.parse(LONG_NUMBER.test(text) ? keepDigits(text) : text);
+}
+
+export function toNamedRow(row: object): any {
+  return Object.fromEntries(Object.entries(row).map(([column, value]) => [column, fromColumn(value)]));
+}
+
+/** In a column that is declared as JSON, an object or an array can be a document. */
+function fromColumn(value: any, names = COLUMN_OBJECTS): any {
+  if (value === null || typeof value !== 'object') return value;
+  if (Array.isArray(value)) return value.map((item) => fromColumn(item, DOCUMENT_OBJECTS));
+  if (names.test(JSON.stringify(value))) return fromObject(value);
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, fromColumn(item, DOCUMENT_OBJECTS)]));
+}
+
 function keepDigits(text: string): string {
   let isInString = false;
   return text.replace(TOKENS, (token) => {
@@ -41,7 +63,7 @@ function keepDigits(text: string): string {
   });
 }
 
-function fromObject(value: any): any {
+export function fromObject(value: any): any {
   if (typeof value?.base64 === 'string') return Uint8Array.from(atob(value.base64), (byte) => byte.charCodeAt(0));
   if (typeof value?.integer === 'string') return BigInt(value.integer);
   if (typeof value?.real === 'string') return Number(value.real);

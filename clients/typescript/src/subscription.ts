@@ -1,0 +1,99 @@
+import { QuorateError, UNTRUSTED } from './errors.js';
+import type { RawEvent } from './history.js';
+import { type Request, readEvents } from './http.js';
+import { Deadline, isRepeated, type Retries } from './retries.js';
+
+const SILENCE_MS = 15_000;
+// A stream that ends sooner counts as a failed attempt, so that a node which drops every stream is not flooded.
+const STEADY_MS = 5_000;
+
+export interface FollowOptions {
+  /** A node that sends nothing for so long, not even a progress mark, is left for the next one: 15 s unless given. */
+  silenceMs?: number;
+}
+
+/** What a subscription follows. */
+export interface Feed<T> {
+  /** The request that continues after the last event taken. */
+  request(url: string, timeoutMs: number): Request;
+  /** What the caller gets for an event, if anything. */
+  take(event: RawEvent): T | undefined;
+}
+
+/**
+ * An endless stream from whichever node can serve it, for `for await`. Leaving the loop closes it.
+ *
+ * Until its first event, it fails as any call does. From then on, it tries the nodes in turn for as long as it takes, and
+ * throws only what no retry can change.
+ */
+export class Subscription<T> implements AsyncIterableIterator<T> {
+  readonly #items: AsyncGenerator<T, void>;
+  #isClosed = false;
+  /** Ends the request or the pause that is under way. */
+  #interrupt = () => {};
+
+  constructor(feed: Feed<T>, retries: Retries, timeoutMs: number, attemptTimeoutMs: number, silenceMs = SILENCE_MS) {
+    if (!(silenceMs > 0)) throw new RangeError('silenceMs must be above 0');
+    this.#items = this.#follow(feed, retries, timeoutMs, attemptTimeoutMs, silenceMs);
+  }
+
+  /** Closes the connection. A loop that waits for the next item ends. */
+  close(): void {
+    this.#isClosed = true;
+    this.#interrupt();
+  }
+
+  next(): Promise<IteratorResult<T, void>> {
+    return this.#items.next();
+  }
+
+  return(): Promise<IteratorResult<T, void>> {
+    this.close();
+    return this.#items.return();
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  async *#follow(
+    feed: Feed<T>, retries: Retries, timeoutMs: number, attemptTimeoutMs: number, silenceMs: number,
+  ): AsyncGenerator<T, void> {
+    const urls = retries.urlsInOrder();
+    let deadline: Deadline | undefined = new Deadline(timeoutMs);
+    let failures = 0;
+    for (let turn = 0; !this.#isClosed; turn++) {
+      const abort = new AbortController();
+      this.#interrupt = () => abort.abort();
+      const steady = new Deadline(STEADY_MS);
+      const firstMs = Math.min(attemptTimeoutMs, deadline?.remainingMs() ?? Infinity);
+      const request = feed.request(urls[turn % urls.length] as string, firstMs);
+      try {
+        for await (const event of readEvents(request, silenceMs, abort)) {
+          if (this.#isClosed) return;
+          deadline = undefined;
+          if (steady.remainingMs() < 0) failures = 0;
+          const item = feed.take(event);
+          if (item !== undefined) yield item;
+        }
+      } catch (error) {
+        if (this.#isClosed) return;
+        if (!(error instanceof QuorateError) || !isRepeated(error)) throw error;
+        const pauseMs = retries.pauseMs(error, ++failures);
+        const isHopeless = error.code === UNTRUSTED && failures >= urls.length;
+        if (deadline && (isHopeless || pauseMs >= deadline.remainingMs())) throw error;
+        await this.#pause(pauseMs);
+      }
+    }
+  }
+
+  #pause(pauseMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, pauseMs);
+      this.#interrupt = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+}
