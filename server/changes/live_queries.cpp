@@ -10,20 +10,26 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::size_t kQuickLane = 0;
-constexpr std::size_t kSlowLane = 1;
-// A query whose last run took longer is slow.
-constexpr milliseconds kQuickRun{20};
-// A query that turns out to be slow holds the quick lane for this long.
-constexpr milliseconds kQuickLaneHeld{100};
-// Including those that have lost the quick lane.
-constexpr std::size_t kMostLiveRuns = 4;
-// After a run, each lane rests for this multiple of its time.
-constexpr std::array<int, 2> kLaneRest{1, 3};
+struct LaneRule {
+  // It is for queries that have taken no longer than this in one of their last two runs.
+  milliseconds longest;
+  // A query that turns out to be slower holds the lane for this long, and the rest is no longer.
+  milliseconds held;
+  // After a run, the lane rests for this multiple of its time.
+  int rest;
+};
+constexpr std::array<LaneRule, 3> kLaneRules{
+    {{.longest = milliseconds(20), .held = milliseconds(100), .rest = 1},
+     {.longest = milliseconds(500), .held = milliseconds(2'000), .rest = 4},
+     {.longest = std::chrono::hours(1), .held = std::chrono::hours(1), .rest = 4}}};
+// Including those that have lost their lanes.
+constexpr std::size_t kMostLiveRuns = 6;
 // The query itself pauses for this multiple, and at least for kLeastLivePause.
 constexpr int kQueryRest = 4;
 constexpr milliseconds kLeastLivePause{20};
 constexpr milliseconds kLiveRetryPause{100};
+// A query whose runs fail for this long ends, even if the error is retryable.
+constexpr milliseconds kLiveRetryTime{5'000};
 
 Error no_live_memory() {
   return {.code = ErrorCode::overloaded,
@@ -57,6 +63,8 @@ struct LiveQueries::Shared {
   std::unordered_set<std::shared_ptr<WakeSignal>> signals;
   State state;
   Duration took{};
+  Duration took_before{};
+  std::optional<TimePoint> failing_since;
   TimePoint not_before;
   // Its place in `current_`, if it is there.
   std::optional<decltype(current_)::iterator> place;
@@ -130,7 +138,7 @@ Result<void> LiveQueries::offer(const std::shared_ptr<Shared>& query, const Quer
   if (is_first && memory_.used() > memory_.limit() / 4 * 3) return fail(no_live_memory());
   set_result(*query, std::move(result));
   if (!is_first) return {};
-  query->took = took;
+  query->took = query->took_before = took;
   enqueue(query);
   nudge();
   return {};
@@ -156,7 +164,10 @@ void LiveQueries::enqueue(const std::shared_ptr<Shared>& query) {
     query->place = current_.emplace(query->state.index, query);
     return;
   }
-  lanes_.at(query->took > kQuickRun ? kSlowLane : kQuickLane).due.emplace(query->not_before, query);
+  const Duration usual = std::min(query->took, query->took_before);
+  std::size_t lane = 0;
+  while (lane + 1 < lanes_.size() && usual > kLaneRules.at(lane).longest) ++lane;
+  lanes_.at(lane).due.emplace(query->not_before, query);
 }
 
 void LiveQueries::advance(std::uint64_t index) {
@@ -204,7 +215,7 @@ LiveQueries::TimePoint LiveQueries::start_due(TimePoint now) {
     if (at <= now) {
       const std::shared_ptr<Shared> query = std::move(lane.due.extract(lane.due.begin()).mapped());
       lane.running = query.get();
-      lane.free_at = number == kQuickLane ? now + kQuickLaneHeld : TimePoint::max();
+      lane.free_at = now + kLaneRules.at(number).held;
       const std::uint64_t id = ++runs_;
       running_.emplace(id, query);
       lock.unlock();
@@ -246,16 +257,18 @@ void LiveQueries::finish(Run run) {
   const Duration took = now - run.began;
   lock.lock();
   if (Lane& lane = lanes_.at(run.lane); lane.running == query.get()) {
-    const Duration rest = took * kLaneRest.at(run.lane);
+    const LaneRule& rule = kLaneRules.at(run.lane);
     lane.running = nullptr;
-    lane.free_at = now + (run.lane == kQuickLane ? std::min<Duration>(rest, kQuickLaneHeld) : rest);
+    lane.free_at = now + std::min<Duration>(took * rule.rest, rule.held);
   }
   if (*query->is_over) return;
-  if (!result && is_retryable(result.error().code)) {
+  query->failing_since = result ? std::nullopt : std::optional(query->failing_since.value_or(now));
+  if (!result && is_retryable(result.error().code) &&
+      now - *query->failing_since < kLiveRetryTime) {
     query->not_before = now + kLiveRetryPause;
   } else {
     set_result(*query, std::move(result));
-    query->took = took;
+    query->took_before = std::exchange(query->took, took);
     query->not_before = now + std::max<Duration>(kLeastLivePause, took * kQueryRest);
   }
   enqueue(query);

@@ -1,10 +1,10 @@
 // Runs the live queries of a process again after the log has moved, and wakes their subscribers if
 // a result differs. Subscribers with the same definition share one query.
 //
-// Queries take turns in two lanes, one for quick and one for slow ones. A lane runs one query at a
-// time and rests in proportion to how long that took. So all of them together take less than one
-// core, and slow ones do not delay quick ones. A query that is due is never dropped, so the last
-// state always arrives.
+// Queries take turns in three lanes, by how long they take. A lane runs one query at a time and
+// then rests in proportion to that time. So all lanes together take less than one core, and slow
+// queries do not delay quick ones. A query that is due is never dropped, so the last state always
+// arrives.
 //
 // Thread-safe. It has a thread of its own.
 #pragma once
@@ -96,7 +96,7 @@ class LiveQueries {
   std::map<Digest, std::shared_ptr<Shared>> queries_;
   // Those that neither run nor wait in a lane, by the index that their result holds at.
   std::multimap<std::uint64_t, std::shared_ptr<Shared>> current_;
-  std::array<Lane, 2> lanes_;
+  std::array<Lane, 3> lanes_;
   // Runs that have not ended, by their id.
   std::map<std::uint64_t, std::shared_ptr<Shared>> running_;
 
