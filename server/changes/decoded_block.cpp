@@ -47,6 +47,12 @@ HistoryPlace DecodedBlock::next_place() const {
   return stored_.is_last ? HistoryPlace::after(stored_.place.index) : stored_.place.next();
 }
 
+bool DecodedBlock::has_only_rows() const {
+  return !stored_.is_last && std::ranges::all_of(records_, [](const Record& record) {
+    return record.kind == Kind::begin || record.kind == Kind::row;
+  });
+}
+
 void DecodedBlock::append_row(std::string& out, std::size_t number, IntegerStyle integers) const {
   if (!is_shared_) return append_row_record(out, records_[number], integers);
   const std::lock_guard lock(mutex_);

@@ -39,6 +39,8 @@ class DecodedBlock {
   const std::vector<Record>& records() const { return records_; }
   // The place of the block that follows, or one before it.
   HistoryPlace next_place() const;
+  // No transaction ends in it, and it has no definition.
+  bool has_only_rows() const;
 
   // Appends the change of the row with this number in records().
   void append_row(std::string& out, std::size_t number, IntegerStyle integers) const;

@@ -105,8 +105,7 @@ OrProblem<std::optional<bool>> FeedReader::read_recent(std::string& out) {
   const News news = subscription_->look(next_);
   move_to(news.from);
   if (news.head && news.head->through >= start_index_) {
-    // What has expired since the tail read it is still here.
-    if (auto usable = check_head(*news.head); !usable && news.head->oldest < next_.index)
+    if (auto usable = check_head(*news.head); !usable)
       return std::unexpected(std::move(usable.error()));
   }
   if (news.must_read) return std::nullopt;

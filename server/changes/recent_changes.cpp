@@ -14,6 +14,7 @@ constexpr std::chrono::seconds kKeptTime{2};
 constexpr std::chrono::seconds kRestAfter{2};
 // The blocks of one News end with the one that reaches this size.
 constexpr std::size_t kNewsBytes = 32UL * 1024;
+constexpr std::size_t kMostRowRuns = 256;
 
 }  // namespace
 
@@ -31,16 +32,19 @@ void RecentChanges::remove(Watch& watch) {
   const std::lock_guard lock(mutex_);
   index_.remove(&watch, watch.interest, watch.listing);
   watches_.erase(&watch);
+  unwoken_.erase(&watch);
   last_watched_ = std::chrono::steady_clock::now();
 }
 
 News RecentChanges::look(Watch& watch, HistoryPlace from) {
   const std::lock_guard lock(mutex_);
-  // Only whole entries are skipped, because positions count the events within one.
-  const bool may_skip = from.part == 0 && from >= watch.since;
-  if (may_skip) from.index = std::max(from.index, watch.marked.value_or(end_.index));
+  // Positions count the events of an entry, so only whole entries are skipped, and mere rows.
+  if (from.part == 0 && from >= watch.since) {
+    from.index = std::max(from.index, watch.marked.value_or(end_.index));
+    if (!watch.marked) return {.from = from, .next = from, .head = head_};
+  }
+  from = skip_rows(watch, from);
   News news{.from = from, .next = from, .head = head_};
-  if (may_skip && !watch.marked) return news;
   // An entry is stored as a whole, even if the tail has read only a part of it.
   news.must_read = from < begin_ || (from >= end_ && from.part != 0);
   if (news.must_read) return news;
@@ -55,7 +59,16 @@ News RecentChanges::look(Watch& watch, HistoryPlace from) {
   if (kept != kept_.end()) return news;
   watch.since = end_;
   watch.marked.reset();
+  watch.rows.reset();
   return news;
+}
+
+// A transaction that changes the rows of 10,000 subscribers must not be read 10,000 times.
+HistoryPlace RecentChanges::skip_rows(const Watch& watch, HistoryPlace from) const {
+  const auto run = std::ranges::upper_bound(row_runs_, from, {}, &BlockRange::end);
+  if (from < watch.since || run == row_runs_.end() || from < run->begin) return from;
+  if (!watch.rows || watch.rows->end <= from) return run->end;
+  return std::clamp(watch.rows->begin, from, run->end);
 }
 
 std::size_t RecentChanges::watches() const {
@@ -64,7 +77,7 @@ std::size_t RecentChanges::watches() const {
 }
 
 void RecentChanges::wake_all() {
-  std::vector<std::shared_ptr<WakeSignal>> signals;
+  Signals signals;
   {
     const std::lock_guard lock(mutex_);
     for (const Watch* const watch : watches_) signals.push_back(watch->signal);
@@ -83,35 +96,63 @@ bool RecentChanges::publish(HistoryPage page, TimePoint now) {
     blocks.push_back(std::make_shared<const DecodedBlock>(std::move(block), memory_, true));
   const HistoryPlace end =
       page.has_more ? blocks.back()->next_place() : HistoryPlace::after(page.through);
-  std::vector<std::shared_ptr<WakeSignal>> signals;
   std::unique_lock lock(mutex_);
-  std::uint64_t entry = end_.index;
-  const std::function<void(Watch*)> mark = [&](Watch* watch) {
-    if (watch->marked) return;
-    watch->marked = entry;
-    signals.push_back(watch->signal);
-  };
-  // Entries that the tail has not seen have expired. Subscribers find that out by themselves.
-  const bool has_gap = page.oldest >= end_.index;
-  if (has_gap) {
-    kept_.clear();
-    begin_ = HistoryPlace::after(page.oldest);
-  }
-  if (has_gap || !head_ || head_->settings != page.settings) {
-    head_ = std::make_shared<const HistoryPage>(std::move(page));
-    std::ranges::for_each(watches_, mark);
-  }
+  note_head(std::move(page));
   ++round_;
-  for (auto& block : blocks) {
-    entry = block->stored().place.index;
-    index_.find(*block, round_, mark);
-    kept_.push_back({.block = std::move(block), .at = now});
-  }
+  for (auto& block : blocks) keep(std::move(block), now);
   end_ = std::max(end_, end);
   drop_old(now);
+  Signals signals = take_signals();
   lock.unlock();
   for (auto& signal : signals) WakeSignal::wake(std::move(signal));
   return !signals.empty();
+}
+
+void RecentChanges::note_head(HistoryPage head) {
+  // Entries that the tail has not seen have expired. Subscribers find that out by themselves.
+  const bool has_gap = head.oldest >= end_.index;
+  if (has_gap) {
+    kept_.clear();
+    begin_ = HistoryPlace::after(head.oldest);
+  }
+  if (!has_gap && head_ && head_->settings == head.settings) return;
+  // What is kept here can be sent even if it has expired since.
+  head.oldest = 0;
+  head_ = std::make_shared<const HistoryPage>(std::move(head));
+  for (Watch* const watch : watches_) mark(*watch, end_.index);
+}
+
+void RecentChanges::keep(std::shared_ptr<const DecodedBlock> block, TimePoint now) {
+  const BlockRange own{.begin = block->stored().place, .end = block->next_place()};
+  const bool has_only_rows = block->has_only_rows();
+  if (has_only_rows) {
+    ++round_;
+    if (row_runs_.empty() || row_runs_.back().end != own.begin) row_runs_.push_back(own);
+    row_runs_.back().end = own.end;
+    if (row_runs_.size() > kMostRowRuns) row_runs_.pop_front();
+  }
+  index_.find(*block, round_, [&](Watch* watch) {
+    mark(*watch, own.begin.index);
+    if (has_only_rows) watch->rows = {.begin = watch->rows.value_or(own).begin, .end = own.end};
+  });
+  kept_.push_back({.block = std::move(block), .at = now});
+}
+
+void RecentChanges::mark(Watch& watch, std::uint64_t entry) {
+  if (watch.marked) return;
+  watch.marked = entry;
+  unwoken_.insert(&watch);
+}
+
+// Those who want few rows of a large entry wait until it is known where in it they are.
+RecentChanges::Signals RecentChanges::take_signals() {
+  Signals signals;
+  std::erase_if(unwoken_, [&](const Watch* watch) {
+    if (end_.part != 0 && watch->marked == end_.index && !watch->listing.keys.empty()) return false;
+    signals.push_back(watch->signal);
+    return true;
+  });
+  return signals;
 }
 
 // Half of the memory stays free for the JSON of the blocks that come next.
@@ -129,6 +170,7 @@ void RecentChanges::tidy(TimePoint now) {
   if (!watches_.empty() || now - last_watched_ < kRestAfter) return;
   is_resting_ = true;
   kept_.clear();
+  row_runs_.clear();
   head_.reset();
 }
 

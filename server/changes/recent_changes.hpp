@@ -21,6 +21,12 @@ namespace quorate {
 
 class WakeSignal;
 
+// The blocks from `begin` up to, but not including, `end`.
+struct BlockRange {
+  HistoryPlace begin;
+  HistoryPlace end;
+};
+
 // A subscriber, as RecentChanges knows it.
 struct Watch {
   const Interest interest;
@@ -30,6 +36,8 @@ struct Watch {
   // From this place on, nothing concerns it before the entry `marked` or, without one, at all.
   HistoryPlace since = {};
   std::optional<std::uint64_t> marked = {};
+  // Has all blocks since then that have only rows and concern it.
+  std::optional<BlockRange> rows = {};
 };
 
 // What there is for a subscriber at a place of the history.
@@ -75,6 +83,13 @@ class RecentChanges {
     TimePoint at;
   };
 
+  using Signals = std::vector<std::shared_ptr<WakeSignal>>;
+
+  HistoryPlace skip_rows(const Watch& watch, HistoryPlace from) const;
+  void note_head(HistoryPage head);
+  void keep(std::shared_ptr<const DecodedBlock> block, TimePoint now);
+  void mark(Watch& watch, std::uint64_t entry);
+  Signals take_signals();
   void drop_old(TimePoint now);
 
   SubscriberMemory memory_;
@@ -90,6 +105,10 @@ class RecentChanges {
   HistoryPlace begin_;
   HistoryPlace end_;
   std::shared_ptr<const HistoryPage> head_;
+  // The latest runs of blocks that have only rows, which are the middles of large transactions.
+  std::deque<BlockRange> row_runs_;
+  // Marked, and not woken yet.
+  std::unordered_set<Watch*> unwoken_;
 };
 
 }  // namespace quorate
