@@ -41,7 +41,9 @@ class Server:
     # --- the process ---
 
     def start(self, wait_ready=True):
-        arguments = [BINARY, "serve", "--listen", "127.0.0.1:0", *self.flags]
+        arguments = [BINARY, "serve", *self.flags]
+        if "--listen" not in self.flags:
+            arguments += ["--listen", "127.0.0.1:0"]
         if "--db" not in self.flags:
             arguments += ["--data-dir", self.folder]
         self.process = subprocess.Popen(
