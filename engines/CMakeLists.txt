@@ -60,6 +60,8 @@ add_library(quorate_engines STATIC
   sqlite/functions/repeatable.cpp
   sqlite/history/batch_history.cpp
   sqlite/history/command_runner.cpp
+  sqlite/history/past_table.cpp
+  sqlite/history/past_tables.cpp
   sqlite/history/recorded_tables.cpp
   sqlite/history/row_recorder.cpp
   ${UNDO_SOURCES}
@@ -93,6 +95,7 @@ add_library(quorate_engines STATIC
   sqlite/read/checked_reader.cpp
   sqlite/read/database_inspection.cpp
   sqlite/read/history_reader.cpp
+  sqlite/read/past_reader.cpp
   sqlite/read/sqlite_cursor.cpp
   sqlite/read/sqlite_reader.cpp
   sqlite/schema/alter_column.cpp

@@ -1,4 +1,4 @@
-// The routes for the settings of the history, its timeline, and the past of rows.
+// The routes for the settings of the history and its timeline.
 #pragma once
 
 #include "server/api/router.hpp"
@@ -8,6 +8,5 @@ namespace quorate {
 HandlerResult get_history(const Services& services, const HttpRequest& request);
 HandlerResult put_history(const Services& services, const HttpRequest& request);
 HandlerResult get_timeline(const Services& services, const HttpRequest& request);
-HandlerResult get_row_versions(const Services& services, const HttpRequest& request);
 
 }  // namespace quorate

@@ -3,6 +3,7 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
+#include "server/history/past_rows.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
 #include "server/rows/row_handlers.hpp"
@@ -45,6 +46,32 @@ RowAnswer<void> add_embedded(const Services& services, RowOptions& options, cons
   co_return Result<void>();
 }
 
+RowAnswer<PastRows> read_former_rows(const Services& services, const RowOptions& options,
+                                     std::vector<std::string> tables, Query query) {
+  const ReadOptions reading{.consistency = options.consistency,
+                            .min_index = options.min_index,
+                            .deadline = options.deadline,
+                            .context = options.context};
+  return read_past(services, options.as_of, std::move(tables), std::move(query), reading);
+}
+
+HandlerResult get_former_row(const Services& services, const RowOptions& options,
+                             const RowLayout& layout, const Row& key, const std::string& id) {
+  const std::vector<std::string> tables{layout.table};
+  Result<PastRows> past =
+      co_await read_former_rows(services, options, tables, select_row(layout, key));
+  if (!past) co_return fail(past);
+  if (past->refusal) co_return std::move(*past->refusal);
+  const QueryResult& found = past->rows.result;
+  if (found.rows.empty()) {
+    co_return fail(ErrorCode::not_found, "The table \"" + layout.table + "\" had no row " + id +
+                                             " at index " + std::to_string(found.index) + ".");
+  }
+  HttpResponse response = row_response(200, layout, found.rows.front(), options.integers);
+  response.index = found.index;
+  co_return response;
+}
+
 HttpResponse not_modified(const std::optional<std::string>& tag, const QueryResult& found) {
   HttpResponse response{.status = 304, .index = found.index};
   if (tag) response.headers.emplace_back("ETag", *tag);
@@ -64,7 +91,17 @@ HandlerResult get_rows(const Services& services, const HttpRequest& request) {
   if (!embedded) co_return fail(embedded);
 
   Query query = select_page(*page, services.limits.result_rows);
-  const Result<QueryResponse> answer = co_await read_rows(services, *options, std::move(query));
+  Result<QueryResponse> answer;
+  if (options->as_of.empty()) {
+    answer = co_await read_rows(services, *options, std::move(query));
+  } else {
+    std::vector<std::string> tables{page->layout.table};
+    for (const EmbeddedRows& each : page->embedded) tables.push_back(each.layout.table);
+    Result<PastRows> past = co_await read_former_rows(services, *options, tables, std::move(query));
+    if (!past) co_return fail(past);
+    if (past->refusal) co_return std::move(*past->refusal);
+    answer = std::move(past->rows);
+  }
   if (!answer) co_return fail(answer);
   if (std::ranges::any_of(answer->result.others, &QueryResult::truncated)) {
     co_return fail(ErrorCode::result_too_large,
@@ -80,7 +117,7 @@ HandlerResult get_rows(const Services& services, const HttpRequest& request) {
 
 HandlerResult get_row(const Services& services, const HttpRequest& request) {
   Result<RowOptions> options = decode_row_options(
-      request, services.limits, {"consistency", "min_index", "timeout_ms", "integers"});
+      request, services.limits, {"consistency", "min_index", "timeout_ms", "integers", "as_of"});
   if (!options) co_return fail(options);
   const Result<RowTable> table = co_await find_row_table(services, *options, request);
   if (!table) co_return fail(table);
@@ -89,6 +126,10 @@ HandlerResult get_row(const Services& services, const HttpRequest& request) {
   const Result<Row> key = parse_row_id(id, layout.key.size());
   if (!key) co_return fail(key);
 
+  if (const std::string* const as_of = request.find_query("as_of")) {
+    options->as_of = *as_of;
+    co_return co_await get_former_row(services, *options, layout, *key, id);
+  }
   // The client may have the row already, however long it is.
   if (layout.version && request.headers.count("If-None-Match") != 0) {
     const Result<QueryResponse> found =

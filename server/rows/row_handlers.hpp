@@ -16,6 +16,7 @@ HandlerResult post_row(const Services& services, const HttpRequest& request);
 HandlerResult post_row_batch(const Services& services, const HttpRequest& request);
 
 // handle_row_changes.cpp
+HandlerResult get_row_versions(const Services& services, const HttpRequest& request);
 HandlerResult put_row(const Services& services, const HttpRequest& request);
 HandlerResult patch_row(const Services& services, const HttpRequest& request);
 HandlerResult delete_row(const Services& services, const HttpRequest& request);

@@ -75,10 +75,14 @@ Result<RowOptions> decode_page_options(const HttpRequest& request, const CoreLim
   std::vector<QueryParameter> query;
   std::vector<std::pair<std::string, std::string>> filters;
   bool counts = false;
+  std::string as_of;
   for (const QueryParameter& each : request.query) {
-    // With any other value, it is a filter for a column of that name.
+    // With any other value, these two are filters for columns of that name.
     if (each.name == "count" && each.value == "exact") {
       counts = true;
+    } else if (each.name == "as_of" && each.value.find_first_of("0123456789") == 0) {
+      if (!as_of.empty()) return fail(ErrorCode::malformed_request, "as_of is given twice.");
+      as_of = each.value;
     } else if (std::ranges::find(kOptions, each.name) != kOptions.end()) {
       query.push_back(each);
     } else {
@@ -89,6 +93,7 @@ Result<RowOptions> decode_page_options(const HttpRequest& request, const CoreLim
   if (!options) return options;
   options->filters = std::move(filters);
   options->counts = counts;
+  options->as_of = std::move(as_of);
   return options;
 }
 

@@ -42,6 +42,8 @@ struct RowOptions {
   std::string embed = {};
   // count=exact
   bool counts = false;
+  // An index or a time; empty for the present.
+  std::string as_of = {};
   IntegerStyle integers = IntegerStyle::number;
   RequestContext context = {};
 };

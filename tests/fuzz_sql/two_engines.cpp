@@ -1,6 +1,6 @@
-// Runs random SQL on one SQLite engine and applies its changes to another. Without a cluster around
-// them, this reaches hundreds of transactions per second. engines.py sends a line of JSON for each
-// batch and reads a line in response.
+// Runs random SQL on one SQLite engine and applies its changes to another, whose history of rows
+// must lead to its tables. Without a cluster around them, this reaches hundreds of transactions per
+// second. engines.py sends a line of JSON for each batch and reads a line in response.
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -12,11 +12,13 @@
 #include <utility>
 #include <vector>
 
+#include "core/history/history_commands.hpp"
 #include "core/storage/prepared_batch.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/registry.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/json/json_reader.hpp"
+#include "tests/contract/sqlite/history_mirror.hpp"
 #include "tests/contract/ticking_clock.hpp"
 
 namespace quorate {
@@ -37,6 +39,9 @@ T take(Result<T> result, const std::string& what) {
   if constexpr (!std::is_void_v<T>) return std::move(*result);
 }
 
+// Small, so that some of it expires.
+constexpr std::uint64_t kHistoryBytes = 1024UL * 1024;
+
 class TwoEngines {
  public:
   explicit TwoEngines(const std::filesystem::path& directory) {
@@ -49,6 +54,7 @@ class TwoEngines {
       meta.role = "master";
       take(engines_[place]->write_meta(meta), "write_meta");
     }
+    run({settings_command({.all_since = 0, .keep_bytes = kHistoryBytes})}, {json()}, 1);
   }
 
   // Runs a batch. `outcomes` has an error for each transaction that was not decoded, and null for
@@ -71,6 +77,7 @@ class TwoEngines {
     if (is_given_up) leader.drop_draft();
     apply(leader, parts, position, change);
     apply(*engines_[1 - leader_], parts, position, change);
+    check_history([this] { mirror_.follow(*reader_); });
     return outcomes;
   }
 
@@ -86,9 +93,14 @@ class TwoEngines {
     if (one != other) throw Finding{"difference", "tables"};
     if (engines_[0]->get_digest() != engines_[1]->get_digest())
       throw Finding{"difference", "the digests of the changes"};
+    check_history([this] {
+      mirror_.check_present(*reader_);
+      std::exchange(earlier_mirror_, mirror_).check_past(*reader_);
+    });
   }
 
   void reopen(std::size_t place) {
+    reader_.reset();
     engines_[place].reset();
     engines_[place] = take(open_engine("sqlite", {.uri = files_[place].string()}), "open");
   }
@@ -97,6 +109,15 @@ class TwoEngines {
   void change_leader() { leader_ = 1 - leader_; }
 
  private:
+  void check_history(const std::function<void()>& check) {
+    if (!reader_) reader_ = take(engines_[1]->open_reader(), "open_reader");
+    try {
+      check();
+    } catch (const std::runtime_error& error) {
+      throw Finding{"difference", std::string("the history: ") + error.what()};
+    }
+  }
+
   // Prepares the batch in one step or two, because more transactions can arrive while the first
   // ones run.
   static PreparedBatch prepare(ReplicatedEngine& leader, const Batch& batch,
@@ -159,6 +180,9 @@ class TwoEngines {
 
   std::filesystem::path files_[2];
   std::unique_ptr<ReplicatedEngine> engines_[2];
+  std::unique_ptr<Reader> reader_;
+  testing::HistoryMirror mirror_;
+  testing::HistoryMirror earlier_mirror_;
   std::size_t leader_ = 0;
   std::uint64_t index_ = 0;
 };

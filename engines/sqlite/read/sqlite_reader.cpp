@@ -16,6 +16,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
 #include "engines/sqlite/read/history_reader.hpp"
+#include "engines/sqlite/read/past_reader.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/schema/table_descriptions.hpp"
 
@@ -176,13 +177,30 @@ SqliteReader::Session& SqliteReader::session() {
     session_.reset();
     small_session_.reset();
     history_.reset();
+    past_.reset();
     session_ = std::make_unique<Session>(*file_, Connection::Access::read);
     generation_ = generation;
   }
   return *session_;
 }
 
+Connection& SqliteReader::connection() {
+  return session().connection;
+}
+
+Result<QueryResult> SqliteReader::run_in_past(const Query& query, const AsOf& as_of) {
+  Result<QueryResult> result = guarded([&] {
+    session();
+    if (!past_ || !past_->shows(as_of)) past_ = std::make_unique<PastReader>(file_, as_of);
+    return past_->query(query);
+  });
+  if (!result) past_.reset();
+  return result;
+}
+
 Result<QueryResult> SqliteReader::query(const Query& query) {
+  if (query.as_of) return run_in_past(query, *query.as_of);
+  if (past_ && past_->is_idle()) past_.reset();
   return guarded([&] {
     Session& reading = session();
     auto result = query.others.empty() ? run(reading, query) : run_parts(query);

@@ -37,6 +37,7 @@ struct DatabaseFile {
 };
 
 class HistoryReader;
+class PastReader;
 
 class SqliteReader : public ContentReader {
  public:
@@ -53,12 +54,16 @@ class SqliteReader : public ContentReader {
   void unpin() override;
   Result<ContentDigest> content_digest() override;
 
+  // Valid until the database is restored.
+  Connection& connection();
+
  private:
   // A connection and its statements.
   struct Session;
 
   Session& session();
   Result<QueryResult> run(Session& session, const Query& query);
+  Result<QueryResult> run_in_past(const Query& query, const AsOf& as_of);
   Result<QueryResult> run_parts(const Query& query);
   Result<QueryResult> run_guarded(Session& session, const Query& query);
   std::optional<Result<QueryResult>> run_with_index(const Query& query);
@@ -69,8 +74,9 @@ class SqliteReader : public ContentReader {
   std::unique_ptr<Session> session_;
   // Uses Connection::Access::read_small. Opened when first needed.
   std::unique_ptr<Session> small_session_;
-  // Opened when first needed.
+  // These two are opened when first needed.
   std::unique_ptr<HistoryReader> history_;
+  std::unique_ptr<PastReader> past_;
   // DatabaseFile::generation when session_ was opened.
   std::uint64_t generation_ = 0;
   bool pinned_ = false;

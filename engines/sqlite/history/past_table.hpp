@@ -1,0 +1,52 @@
+// Makes a connection see a table as it was at an earlier index. A temporary view of the same name
+// hides the table. It has the rows that have not changed since, and the earliest recorded state of
+// the others from a temporary table with the same definition. So indexes, types, collations and
+// generated columns all work as in the table itself.
+//
+// Threads: the connection's. Everything here throws SQLite::Exception.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/history/history_block.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/schema/table_list.hpp"
+
+namespace quorate {
+
+class PastTable {
+ public:
+  // The connection must be allowed to write temporary tables, and must not check constraints.
+  PastTable(SQLite::Database& database, const ListedTable& table);
+
+  const std::string& name() const { return layout_->name; }
+
+  // Must follow the constructors of all tables on the connection.
+  void hide_present(SQLite::Database& database) const;
+
+  // Whether rows of this layout fit the table as it is defined now.
+  bool has_layout(const std::shared_ptr<const HistoryTable>& layout);
+  // Takes the changes since that index, in their order. One of the rows may be empty.
+  void note_change(const RowImage& before, const RowImage& after);
+
+ private:
+  // Returns false if the key was known already.
+  bool note_key(const RowImage& row);
+
+  std::shared_ptr<const HistoryTable> layout_;
+  // Places in the layout: of what identifies a row, and of what can be written.
+  std::vector<std::size_t> key_;
+  std::vector<std::size_t> written_;
+  std::string former_;
+  std::string changed_;
+  std::optional<RawStatement> add_key_;
+  std::optional<RawStatement> add_row_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,34 @@
+// Runs queries on tables as they were (Query::as_of), on a connection of its own, which it keeps
+// for the next page of the same past.
+//
+// Threads: one at a time. May throw SQLite::Exception. Must not be used again after a failure.
+#pragma once
+
+#include <chrono>
+#include <memory>
+
+#include "engines/sqlite/history/past_tables.hpp"
+#include "engines/sqlite/read/sqlite_reader.hpp"
+
+namespace quorate {
+
+class PastReader {
+ public:
+  PastReader(const std::shared_ptr<const DatabaseFile>& file, const AsOf& as_of);
+
+  bool shows(const AsOf& as_of) const { return tables_.shows(as_of); }
+  // Whether no further page is to be expected, so that its temporary tables should go.
+  bool is_idle() const;
+
+  Result<QueryResult> query(Query query);
+
+ private:
+  Result<HistoryPage> read_until(std::uint64_t index, const HistoryQuery& query, Deadline deadline);
+
+  std::shared_ptr<const DatabaseFile> file_;
+  SqliteReader reader_;
+  PastTables tables_;
+  std::chrono::steady_clock::time_point last_used_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,185 @@
+#include "server/history/backward_scan.hpp"
+
+#include <charconv>
+#include <limits>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/history/change_json.hpp"
+#include "server/history/history_access.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::uint64_t kUsualListed = 100;
+constexpr std::uint64_t kMostListed = 1'000;
+// Other connections wait while one page is decoded.
+constexpr std::size_t kScanPageBytes = 256UL * 1024;
+// A response ends early once it has looked through, or holds, this much.
+constexpr std::size_t kMostScannedBytes = 256UL * 1024 * 1024;
+constexpr std::size_t kMostListedBytes = 8UL * 1024 * 1024;
+
+// A transaction's index and ordinal.
+using TransactionPlace = std::pair<std::uint64_t, std::uint64_t>;
+
+std::optional<std::uint64_t> whole_number(std::string_view text) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
+  if (error != std::errc() || end != text.end()) return std::nullopt;
+  return number;
+}
+
+Result<TransactionPlace> read_before(const HttpRequest& request) {
+  const std::string* const text = request.find_query("before");
+  if (text == nullptr) return TransactionPlace(std::numeric_limits<std::int64_t>::max(), 0);
+  const std::size_t dash = text->find('-');
+  const auto index = whole_number(std::string_view(*text).substr(0, dash));
+  const auto ordinal = whole_number(dash == std::string::npos ? "0" : text->substr(dash + 1));
+  if (index && ordinal) return TransactionPlace(*index, *ordinal);
+  return fail(ErrorCode::malformed_request,
+              "before must be an index, or the next_before of the previous page.");
+}
+
+Result<std::uint64_t> read_limit(const HttpRequest& request) {
+  const std::string* const text = request.find_query("limit");
+  const std::uint64_t limit = text == nullptr ? kUsualListed : whole_number(*text).value_or(0);
+  if (limit >= 1 && limit <= kMostListed) return limit;
+  return fail(ErrorCode::malformed_request,
+              "limit must be a number from 1 to " + std::to_string(kMostListed) + ".");
+}
+
+class BackwardList {
+ public:
+  BackwardList(const Listing& listing, TransactionPlace before, std::uint64_t limit,
+               IntegerStyle integers)
+      : listing_(listing), reached_(before), left_(limit), integers_(integers) {}
+
+  // Blocks must come newest first. Returns false if one is malformed.
+  bool take(const HistoryBlock& block);
+  bool is_full() const { return !later_ && (left_ == 0 || items_.size() >= kMostListedBytes); }
+  // No transaction is half read, and at least one has been passed.
+  bool can_end() const { return !later_ && has_moved_; }
+  std::string body(bool has_more, std::uint64_t index) const;
+
+ private:
+  struct Part {
+    HistoryTransaction transaction = {};
+    // Null for a restore.
+    std::unique_ptr<TransactionSummary> summary = {};
+  };
+
+  void take_part(Part& part, const HistoryBlock& block);
+  void list(const Part& part, const HistoryBlock& block);
+
+  const Listing& listing_;
+  // Everything from here on has been listed or passed.
+  TransactionPlace reached_;
+  bool has_moved_ = false;
+  std::uint64_t left_;
+  IntegerStyle integers_;
+  // The end of a transaction that has begun in an earlier block.
+  std::unique_ptr<TransactionSummary> later_;
+  std::string items_;
+};
+
+bool BackwardList::take(const HistoryBlock& block) {
+  using Record = HistoryBlockReader::Record;
+  std::vector<Part> parts;
+  HistoryBlockReader reader(block.bytes);
+  for (Record record = reader.next(); record != Record::end; record = reader.next()) {
+    if (record == Record::begin) {
+      parts.push_back({.transaction = reader.transaction(), .summary = listing_.summarize()});
+    } else if (record == Record::restore) {
+      parts.emplace_back();
+    } else if (record == Record::malformed || parts.empty() || !parts.back().summary) {
+      return false;
+    } else {
+      parts.back().summary->add(record, reader);
+    }
+  }
+  for (Part& part : parts | std::views::reverse) {
+    if (!is_full()) take_part(part, block);
+  }
+  return true;
+}
+
+void BackwardList::take_part(Part& part, const HistoryBlock& block) {
+  const TransactionPlace place(block.place.index, part.transaction.ordinal);
+  if (place >= reached_) return;
+  if (later_ && part.summary) {
+    later_->prepend(*part.summary);
+    part.summary = std::move(later_);
+  }
+  if (part.transaction.is_continued) {
+    later_ = std::move(part.summary);
+    return;
+  }
+  reached_ = place;
+  has_moved_ = true;
+  if (part.summary || listing_.has_restores) list(part, block);
+}
+
+void BackwardList::list(const Part& part, const HistoryBlock& block) {
+  std::string members;
+  if (part.summary && !part.summary->append_members(members, integers_)) return;
+  const std::string index = std::to_string(block.place.index);
+  items_.append(items_.empty() ? "" : ",").append(R"({"position":")").append(index);
+  if (part.summary) {
+    items_.append("-").append(std::to_string(part.transaction.ordinal)).append("\",");
+    append_transaction_members(items_, part.transaction, block.place.index, block.time_us);
+  } else {
+    items_.append(R"(","index":)").append(index).append(R"(,"time":")");
+    items_.append(history_time_text(block.time_us)).append(R"(","restore":true,"tables":[])");
+  }
+  items_.append(members).append("}");
+  --left_;
+}
+
+std::string BackwardList::body(bool has_more, std::uint64_t index) const {
+  const std::string next =
+      '"' + std::to_string(reached_.first) + "-" + std::to_string(reached_.second) + '"';
+  return "{\"" + std::string(listing_.name) + "\":[" + items_ +
+         "],\"next_before\":" + (has_more ? next : "null") + ",\"index\":" + std::to_string(index) +
+         "}";
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& services,
+                                                            const HttpRequest& request,
+                                                            Listing listing) {
+  const Result<TransactionPlace> before = read_before(request);
+  if (!before) co_return fail(before);
+  const Result<std::uint64_t> limit = read_limit(request);
+  if (!limit) co_return fail(limit);
+  const Result<IntegerStyle> integers = integer_style(request);
+  if (!integers) co_return fail(integers);
+  BackwardList list(listing, *before, *limit, *integers);
+  HistoryQuery query{.from = HistoryPlace::end_of(before->first),
+                     .is_backwards = true,
+                     .max_bytes = kScanPageBytes};
+  ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
+                      .context = request.context};
+  for (std::size_t scanned = kScanPageBytes;; scanned += kScanPageBytes) {
+    const Result<HistoryPage> page = co_await read_history(services, query, options);
+    if (!page) co_return fail(page);
+    if (const auto gap = find_gap(*page, listing.table, page->through))
+      co_return gap_response(*gap, request.context.id);
+    // Later pages need no new confirmation that they are current.
+    options.consistency = ReadConsistency::local;
+    if (options.min_index == 0) options.min_index = page->through;
+    for (const HistoryBlock& block : page->blocks) {
+      if (!list.take(block)) co_return fail(ErrorCode::corrupt, "The history is malformed.");
+      query.from = block.place.previous();
+    }
+    if (page->has_more && !list.is_full() && (scanned < kMostScannedBytes || !list.can_end()))
+      continue;
+    co_return HttpResponse{.index = options.min_index,
+                           .body = list.body(page->has_more || list.is_full(), options.min_index)};
+  }
+}
+
+}  // namespace quorate

@@ -1,0 +1,61 @@
+#include "server/history/past_rows.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/history/change_json.hpp"
+#include "server/history/history_access.hpp"
+
+namespace quorate {
+namespace {
+
+// One of the two is set.
+struct Moment {
+  std::optional<std::uint64_t> index = {};
+  std::optional<std::int64_t> time_us = {};
+};
+
+Result<Moment> parse_moment(std::string_view text) {
+  std::uint64_t index = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), index);
+  if (error == std::errc() && end == text.end()) return Moment{.index = index};
+  if (const auto time_us = parse_history_time(text)) return Moment{.time_us = time_us};
+  return fail(ErrorCode::malformed_request,
+              "as_of must be an index, or a time with its zone, such as 2026-01-31T09:30:00Z.");
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<PastRows>> read_past(const Services& services, std::string as_of,
+                                                   std::vector<std::string> tables, Query query,
+                                                   ReadOptions options) {
+  const Result<Moment> moment = parse_moment(as_of);
+  if (!moment) co_return fail(moment);
+  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  const Result<HistoryPage> page =
+      co_await read_history(services, {.time_us = moment->time_us}, options);
+  if (!page) co_return fail(page);
+  const std::uint64_t index = moment->index.value_or(page->index_at_time);
+  if (index > page->through && options.consistency != ReadConsistency::local) {
+    co_return fail(ErrorCode::malformed_request, "as_of is in the future: the last index is " +
+                                                     std::to_string(page->through) + ".");
+  }
+  const std::string request_id = options.context.id;
+  for (const std::string& table : tables) {
+    if (const auto gap = find_gap(*page, table, index))
+      co_return PastRows{.refusal = gap_response(*gap, request_id)};
+  }
+  query.as_of = AsOf{.index = index, .tables = std::move(tables)};
+  query.max_bytes = services.limits.result_bytes;
+  options.min_index = std::max(options.min_index, index);
+  Result<QueryResponse> rows = co_await query_database(services, std::move(query), options);
+  if (rows) co_return PastRows{.rows = std::move(*rows)};
+  if (rows.error().code != ErrorCode::precondition_failed) co_return fail(rows);
+  const HistoryGap gap{.detail = rows.error().message, .oldest = rows.error().params_index};
+  co_return PastRows{.refusal = gap_response(gap, request_id)};
+}
+
+}  // namespace quorate
