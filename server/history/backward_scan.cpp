@@ -22,7 +22,7 @@ constexpr std::size_t kScanPageBytes = 256UL * 1024;
 constexpr std::size_t kMostScannedBytes = 256UL * 1024 * 1024;
 constexpr std::size_t kMostListedBytes = 8UL * 1024 * 1024;
 
-// A transaction's index and ordinal.
+// A transaction's index, and its number within that entry, from 1, as in a feed's position.
 using TransactionPlace = std::pair<std::uint64_t, std::uint64_t>;
 
 std::optional<std::uint64_t> whole_number(std::string_view text) {
@@ -37,8 +37,8 @@ Result<TransactionPlace> read_before(const HttpRequest& request) {
   if (text == nullptr) return TransactionPlace(std::numeric_limits<std::int64_t>::max(), 0);
   const std::size_t dash = text->find('-');
   const auto index = whole_number(std::string_view(*text).substr(0, dash));
-  const auto ordinal = whole_number(dash == std::string::npos ? "0" : text->substr(dash + 1));
-  if (index && ordinal) return TransactionPlace(*index, *ordinal);
+  const auto number = whole_number(dash == std::string::npos ? "0" : text->substr(dash + 1));
+  if (index && number) return TransactionPlace(*index, *number);
   return fail(ErrorCode::malformed_request,
               "before must be an index, or the next_before of the previous page.");
 }
@@ -107,7 +107,7 @@ bool BackwardList::take(const HistoryBlock& block) {
 }
 
 void BackwardList::take_part(Part& part, const HistoryBlock& block) {
-  const TransactionPlace place(block.place.index, part.transaction.ordinal);
+  const TransactionPlace place(block.place.index, part.summary ? part.transaction.ordinal + 1 : 0);
   if (place >= reached_) return;
   if (later_ && part.summary) {
     later_->prepend(*part.summary);
@@ -128,7 +128,7 @@ void BackwardList::list(const Part& part, const HistoryBlock& block) {
   const std::string index = std::to_string(block.place.index);
   items_.append(items_.empty() ? "" : ",").append(R"({"position":")").append(index);
   if (part.summary) {
-    items_.append("-").append(std::to_string(part.transaction.ordinal)).append("\",");
+    items_.append("-").append(std::to_string(reached_.second)).append("\",");
     append_transaction_members(items_, part.transaction, block.place.index, block.time_us);
   } else {
     items_.append(R"(","index":)").append(index).append(R"(,"time":")");

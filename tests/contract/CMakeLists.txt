@@ -28,6 +28,7 @@ add_executable(contract_tests
   sqlite/durability_test.cpp
   sqlite/ended_request_test.cpp
   sqlite/foreign_test.cpp
+  sqlite/history_test.cpp
   sqlite/limits_test.cpp
   sqlite/mapping_guard_test.cpp
   sqlite/names_test.cpp
