@@ -37,6 +37,7 @@ void AuditLog::record(const AuditEvent& event) const {
   if (event.times > 1) json["times"] = event.times;
   if (JsonTree answer = JsonTree::parse(event.answer, nullptr, false); answer.is_object()) {
     answer.erase("token");
+    answer.erase("secret");
     json["answer"] = std::move(answer);
   }
   const std::string line = to_text(json);

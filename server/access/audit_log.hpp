@@ -18,7 +18,7 @@ struct AuditEvent {
   unsigned status = 0;
   // How often it has happened; 0 if each time is recorded.
   unsigned times = 0;
-  // What was answered, as JSON. Never shown: the secret of a new token.
+  // What was answered, as JSON. Never shown: the secret of a new token or of a webhook.
   std::string_view answer = {};
   // The user whose rights a token of an identity provider gets, if that is not `user`.
   std::string_view rights_of = {};
