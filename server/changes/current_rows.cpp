@@ -95,6 +95,16 @@ RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open(const Services& servic
                                                   std::to_string(kMostTablesWithRows) +
                                                   " tables. Name them with the parameter tables.");
   }
+  Query query = tables.size() == 1 ? select_one_table(tables.front(), std::move(filters))
+                                   : select_all_tables(tables);
+  co_return co_await open_query(services, request, options, std::move(tables), std::move(query));
+}
+
+RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open_query(const Services& services,
+                                                                const HttpRequest& request,
+                                                                const RowOptions& options,
+                                                                std::vector<HistoryTable> tables,
+                                                                Query query) {
   auto rows = std::make_unique<CurrentRows>();
   boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   while (!(rows->slot_ = services.streams.take(client_name(request), services.limits.streams))) {
@@ -103,8 +113,6 @@ RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open(const Services& servic
     pause.expires_after(kStreamRetryPause);
     co_await pause.async_wait(boost::asio::use_awaitable);
   }
-  Query query = tables.size() == 1 ? select_one_table(tables.front(), std::move(filters))
-                                   : select_all_tables(tables);
   auto stream = co_await open_local_stream(services, options, std::move(query));
   if (!stream) co_return fail(stream);
   rows->tables_ = std::move(tables);

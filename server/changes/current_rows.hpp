@@ -40,6 +40,12 @@ class CurrentRows {
                                                       const RowOptions& options,
                                                       std::vector<HistoryTable> tables,
                                                       std::vector<RowFilter> filters);
+  // The same with a query of the caller's, which selects the columns of the only table.
+  static RowAnswer<std::unique_ptr<CurrentRows>> open_query(const Services& services,
+                                                            const HttpRequest& request,
+                                                            const RowOptions& options,
+                                                            std::vector<HistoryTable> tables,
+                                                            Query query);
 
   const std::vector<HistoryTable>& tables() const { return tables_; }
   // The moment.
