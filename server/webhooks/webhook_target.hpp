@@ -1,0 +1,25 @@
+// The URL of a webhook, once it is known to be allowed. libcurl parses it, and sends to the parsed
+// form, so the host that was checked is the host that is called.
+#pragma once
+
+#include <curl/urlapi.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+struct FreeUrl {
+  void operator()(CURLU* url) const { curl_url_cleanup(url); }
+};
+using WebhookTarget = std::unique_ptr<CURLU, FreeUrl>;
+
+// Each of `allowed` is HOST or *.DOMAIN, with or without :PORT. Error: malformed_request. Its
+// message never has the URL's path or query, which may be secret.
+Result<WebhookTarget> allowed_target(const std::string& url,
+                                     const std::vector<std::string>& allowed);
+
+}  // namespace quorate
