@@ -7,9 +7,10 @@ namespace {
 
 constexpr const char* kRequestHeaders =
     "Accept, Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, traceparent, "
-    "tracestate, X-Request-Id";
+    "tracestate, X-Request-Id, Last-Event-ID";
 constexpr const char* kResponseHeaders =
-    "ETag, Location, Quorate-Index, X-Request-Id, Retry-After, Quorate-Rows";
+    "ETag, Location, Quorate-Index, X-Request-Id, Retry-After, Quorate-Rows, electric-cursor, "
+    "electric-handle, electric-offset, electric-schema, electric-up-to-date";
 constexpr const char* kMaxAgeSeconds = "600";
 
 }  // namespace

@@ -8,7 +8,8 @@ from conftest import assert_problem
 HERE = "https://app.example"
 ELSEWHERE = "https://evil.example"
 PREFLIGHT = {"Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "content-type"}
-EXPOSED = {"ETag", "Location", "Quorate-Index", "X-Request-Id", "Retry-After", "Quorate-Rows"}
+EXPOSED = {"ETag", "Location", "Quorate-Index", "X-Request-Id", "Retry-After", "Quorate-Rows", "electric-cursor",
+           "electric-handle", "electric-offset", "electric-schema", "electric-up-to-date"}
 
 
 @pytest.fixture(scope="module")
