@@ -52,7 +52,7 @@ def test_settings_are_changed_one_by_one_and_outlast_a_restart(make_server):
     assert (now["tables"], now["keep_seconds"], now["oldest_index"]) == (["Orders"], 60, began["index"])
     (listed,) = ok(server.get("/v1/history/transactions"))["transactions"]
     assert (listed["transaction_id"], listed["index"]) == (written["transaction_id"], written["index"])
-    assert server.verify()["consistent"]
+    assert server.verify()["equal"]
 
 
 def test_sql_cannot_pass_for_a_command(server):

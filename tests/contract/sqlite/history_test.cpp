@@ -36,7 +36,7 @@ Lines records_after(ReplicatedEngine& engine, std::uint64_t index) {
   return lines;
 }
 
-Transaction all_of(const Lines& sql) {
+Transaction together(const Lines& sql) {
   std::vector<Statement> statements;
   for (const std::string& each : sql) statements.push_back(any_rows(each));
   return transaction(std::move(statements));
@@ -71,16 +71,16 @@ TEST_CASE("sqlite: the history has nothing that was rolled back") {
   TestEngine engine("sqlite");
   switch_history_on(engine);
   const Batch mixed{
-      all_of({"INSERT INTO t VALUES (1, 1)"}),
-      all_of({"INSERT OR FAIL INTO t VALUES (2, 2), (3, 1)"}),
-      all_of({"INSERT OR ROLLBACK INTO t VALUES (4, 4), (5, 1)"}),
-      all_of({"SAVEPOINT a", "INSERT INTO t VALUES (6, 6)", "SAVEPOINT \"B\"",
-              "INSERT INTO t VALUES (7, 7)", "SAVEPOINT b", "RELEASE b", "ALTER TABLE t ADD c",
-              "ROLLBACK TRANSACTION TO SAVEPOINT b", "INSERT INTO t VALUES (8, 8)",
-              "ROLLBACK TO [b];", "INSERT INTO t VALUES (9, 9)", "RELEASE a"})};
+      together({"INSERT INTO t VALUES (1, 1)"}),
+      together({"INSERT OR FAIL INTO t VALUES (2, 2), (3, 1)"}),
+      together({"INSERT OR ROLLBACK INTO t VALUES (4, 4), (5, 1)"}),
+      together({"SAVEPOINT a", "INSERT INTO t VALUES (6, 6)", "SAVEPOINT \"B\"",
+                "INSERT INTO t VALUES (7, 7)", "SAVEPOINT b", "RELEASE b", "ALTER TABLE t ADD c",
+                "ROLLBACK TRANSACTION TO SAVEPOINT b", "INSERT INTO t VALUES (8, 8)",
+                "ROLLBACK TO [b];", "INSERT INTO t VALUES (9, 9)", "RELEASE a"})};
   CHECK(recorded_by(engine, mixed) == Lines{"insert t 1", "insert t 6", "insert t 9"});
 
-  expect_value(prepare_batch(*engine, {settings_command({}), all_of({"DELETE FROM t"})}, {}));
+  expect_value(prepare_batch(*engine, {settings_command({}), together({"DELETE FROM t"})}, {}));
   CHECK(recorded_by(engine, batch({"DELETE FROM t WHERE a = 1"})) == Lines{"delete t 1"});
 }
 
@@ -94,7 +94,7 @@ TEST_CASE("sqlite: the history has no step of an open transaction that has faile
                                              {"INSERT INTO t VALUES (2, 2)", "SELECT missing"},
                                              {"INSERT INTO t VALUES (3, 3)"},
                                              {}}) {
-    Transaction step = all_of(sql);
+    Transaction step = together(sql);
     step.turn = 7;
     for (Statement& each : step.statements) each.repetition = Repetition{.clock_ms = 1, .seed = 1};
     if (!std::exchange(is_first, false))
@@ -111,8 +111,8 @@ TEST_CASE("sqlite: only listed tables have a history, and it belongs to their na
   CHECK(engine.failure(settings_command({.tables = {{"nowhere", 0}}})).code ==
         ErrorCode::not_found);
   const Transaction rebuild =
-      all_of({"CREATE TABLE next (a, b, c)", "INSERT INTO next VALUES (1, 1, 1)", "DROP TABLE t",
-              "ALTER TABLE next RENAME TO t", "INSERT INTO t VALUES (2, 2, 2)"});
+      together({"CREATE TABLE next (a, b, c)", "INSERT INTO next VALUES (1, 1, 1)", "DROP TABLE t",
+                "ALTER TABLE next RENAME TO t", "INSERT INTO t VALUES (2, 2, 2)"});
   CHECK(recorded_by(engine, {rebuild}) == Lines{"define t", "define t", "insert t 2"});
   CHECK(recorded_by(engine, batch({"CREATE INDEX by_c ON t (c)"})).empty());
   CHECK(recorded_by(engine, batch({"VACUUM"})) == Lines{"define t"});
@@ -128,13 +128,13 @@ TEST_CASE("sqlite: a large transaction is recorded whole, and the mirror notices
   const std::string fill =
       "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 3000) "
       "INSERT INTO t SELECT i, randomblob(4000) FROM n";
-  engine.apply(Batch{all_of({"SAVEPOINT s", fill, "ROLLBACK TO s", fill, "RELEASE s"})});
+  engine.apply(Batch{together({"SAVEPOINT s", fill, "ROLLBACK TO s", fill, "RELEASE s"})});
   mirror.follow(*reader);
   CHECK(mirror.changes() == 3'000);
   mirror.check_present(*reader);
   CHECK(empty.check_past(*reader) == 1);
 
-  engine.apply(Batch{settings_command({}), all_of({"DELETE FROM t WHERE a = 5"})});
+  engine.apply(Batch{settings_command({}), together({"DELETE FROM t WHERE a = 5"})});
   mirror.follow(*reader);
   CHECK_THROWS_AS(mirror.check_present(*reader), std::runtime_error);
 }
@@ -161,7 +161,7 @@ TEST_CASE("sqlite: the history expires by size and by age, in whole entries") {
 TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore") {
   TestEngine engine("sqlite");
   switch_history_on(engine);
-  engine.apply(Batch{note_command("key", "value"), all_of({"INSERT INTO t VALUES (1, 1)"})});
+  engine.apply(Batch{note_command("key", "value"), together({"INSERT INTO t VALUES (1, 1)"})});
   const std::filesystem::path file = engine.directory() / "file";
   expect_value(engine->snapshot(file));
   TestEngine other("sqlite", "n2");
