@@ -6,6 +6,7 @@ import { html, Loading, Note, ProblemBox, useAction } from "./ui.js";
 import { isBrowserExact } from "./values.js";
 import { Accounts } from "./accounts.js";
 import { Backup } from "./backup.js";
+import { History } from "./history.js";
 import { Overview } from "./overview.js";
 import { clearHistory, Sql } from "./sql.js";
 import { Tables } from "./tables.js";
@@ -14,6 +15,7 @@ const PAGES = [
   { path: "overview", title: "Overview", page: Overview },
   { path: "tables", title: "Tables", page: Tables },
   { path: "sql", title: "SQL", page: Sql },
+  { path: "history", title: "History", page: History, needs: (session) => !session.isPostgres },
   { path: "users", title: "Users", page: Accounts, needs: (session) => session.isAdmin && !session.isPostgres },
   { path: "backup", title: "Backup", page: Backup, needs: (session) => !session.isPostgres },
 ];

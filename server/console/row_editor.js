@@ -4,6 +4,7 @@ import { useState } from "./preact_hooks.js";
 import { Problem, send, write } from "./api.js";
 import { fieldOf, readField } from "./field_values.js";
 import { Fields } from "./fields.js";
+import { RowVersions } from "./row_versions.js";
 import { addressOfRows, isChangeable, referencesTo, writableColumns } from "./schema.js";
 import { FormDialog, html, Value } from "./ui.js";
 import { isSame, parseJson, tablePath } from "./values.js";
@@ -100,7 +101,7 @@ function Related({ table, tables, row, onClose }) {
       <a href=${link.address} onClick=${onClose}>${link.table} (${link.column})</a>`)}</p>`;
 }
 
-function ExistingRow({ table, tables, path, label, read, onClose, onChanged, onTakeTheirs }) {
+function ExistingRow({ table, tables, path, label, read, hasVersions, onClose, onChanged, onTakeTheirs }) {
   const { row } = read;
   const columns = writableColumns(table).filter((column) => isChangeable(table, column));
   const [first] =
@@ -147,7 +148,8 @@ function ExistingRow({ table, tables, path, label, read, onClose, onChanged, onT
                    action=${isGone ? null : conflict ? "Save mine" : "Save"} onSubmit=${save} onClose=${onClose}>
       ${conflict ? comparison : html`
         <${Fields} columns=${columns} fields=${fields} onChange=${setFields} />
-        <${Related} table=${table} tables=${tables} row=${row} onClose=${onClose} />`}
+        <${Related} table=${table} tables=${tables} row=${row} onClose=${onClose} />
+        ${hasVersions && html`<${RowVersions} path=${path} />`}`}
     <//>`;
 }
 

@@ -1,15 +1,16 @@
 // A page of rows. The arrow keys move between its cells, and Enter or a double click edits one.
-import { useRef, useState } from "./preact_hooks.js";
+import { useEffect, useRef, useState } from "./preact_hooks.js";
 import { CellEditor } from "./cell_editor.js";
 import { fieldOf, usualKind } from "./field_values.js";
 import { addressOfRows, isChangeable, visibleColumns } from "./schema.js";
 import { html, isAboveNumbers, ProblemBox, Value } from "./ui.js";
-import { isNumber, keyColumns, rowPath, valueText } from "./values.js";
+import { isNumber, isSame, keyColumns, rowPath, valueText } from "./values.js";
 
 /** @import { Column, Row, Table } from "./schema.js" */
 
 /** @type {Record<string, [number, number] | undefined>} */
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
+const HIGHLIGHT_MS = 1_500;
 
 /**
  * The visible columns, after the row id if that is the key.
@@ -53,15 +54,54 @@ function CellValue({ column, value }) {
     </div>`;
 }
 
+/** @type {(table: Table, rows: Row[]) => Map<string | null, Row>} */
+const byPath = (table, rows) => new Map(rows.map((row) => [rowPath(table, row), row]));
+
 /**
- * `onEdit` opens the form for a whole row.
- * @param {{table: Table, rows: Row[], order: string | null, canEdit: boolean, onOrder: (order: string | null) => void,
- *          onEdit: (path: string, label: string) => void, onChanged: () => void}} properties
+ * While a cell is edited, no row comes, goes or moves, and its own row stays as the user saw it.
+ * @type {(table: Table, latest: Row[], editing: {path: string, rows: Row[]}) => Row[]}
  */
-export function RowGrid({ table, rows, order, canEdit, onOrder, onEdit, onChanged }) {
+function heldRows(table, latest, editing) {
+  const present = byPath(table, latest);
+  return editing.rows.map((row) => {
+    const path = rowPath(table, row);
+    return path === null || path === editing.path ? row : present.get(path) ?? row;
+  });
+}
+
+/**
+ * Highlights for a moment the rows that are new or have changed, unless the user has asked for others.
+ * @type {(body: {current: HTMLTableSectionElement | null}, table: Table, rows: Row[], query: string) => void}
+ */
+function useHighlights(body, table, rows, query) {
+  const former = useRef(null);
+  useEffect(() => {
+    const seen = former.current?.query === query && former.current.rows;
+    former.current = { query, rows: byPath(table, rows) };
+    rows.forEach((row, y) => {
+      const path = rowPath(table, row);
+      if (seen && path !== null && !isSame(seen.get(path), row))
+        body.current?.rows[y]?.animate([{ backgroundColor: "var(--busy-soft)", offset: 0 }], HIGHLIGHT_MS);
+    });
+  }, [rows]);
+}
+
+/**
+ * `query` tells which rows these are. `onEdit` opens the form for a whole row.
+ * @param {{table: Table, rows: Row[], query: string, order: string | null, canEdit: boolean,
+ *          onOrder: (order: string | null) => void, onEdit: (path: string, label: string) => void,
+ *          onChanged: () => void}} properties
+ */
+export function RowGrid({ table, rows: latest, query, order, canEdit, onOrder, onEdit, onChanged }) {
   const body = useRef(null);
-  // {path, name} of the cell that is edited.
+  // {path, name} of the cell that is edited, with the `query` and its `rows` at that time.
   const [editing, setEditing] = useState(null);
+  /** @type {Row[]} */
+  const rows = editing?.query === query ? heldRows(table, latest, editing) : latest;
+  useEffect(() => {
+    setEditing((/** @type {{query: string} | null} */ now) => (now?.query === query ? now : null));
+  }, [query]);
+  useHighlights(body, table, rows, query);
   const [problem, setProblem] = useState(null);
   const columns = shownColumns(table);
   /** @type {(y: number, x: number) => void} */
@@ -78,7 +118,7 @@ export function RowGrid({ table, rows, order, canEdit, onOrder, onEdit, onChange
       const unsaved = body.current.querySelector(".cell-editor[data-changed=true] > *");
       if (unsaved) unsaved.focus();
       else if (isEditable && fieldOf(column, value).kind === "keep") onEdit(path, label);
-      else if (isEditable) setEditing({ path, name: column.name });
+      else if (isEditable) setEditing({ path, name: column.name, query, rows });
     };
     /** @param {KeyboardEvent} event */
     const onKeyDown = (event) => {

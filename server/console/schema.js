@@ -14,7 +14,7 @@ import { isNumber, valueText } from "./values.js";
  *
  * @typedef {{name: string, kind: string, versioned: boolean, columns: Column[]}} Table
  * @typedef {Record<string, unknown>} Row
- * @typedef {{isAdmin: boolean, isPostgres: boolean}} Session
+ * @typedef {{isAdmin: boolean, isPostgres: boolean, cluster: {nodes: {id: string, url?: string}[]}}} Session
  */
 
 /** @type {(name: string, options?: URLSearchParams) => string} */

@@ -1,18 +1,22 @@
 // The list of tables, and the rows of one.
-import { useState } from "./preact_hooks.js";
+import { useEffect, useState } from "./preact_hooks.js";
 import { get, readQuery, request, saveCsv } from "./api.js";
 import { CsvImport } from "./csv_import.js";
 import { Filters } from "./filters.js";
+import { hasHistory, readSettings, TableHistory } from "./history_settings.js";
+import { changesOfTable, LiveMark, Unreachable, useLive, useRefreshed } from "./live.js";
 import { NewTable } from "./new_table.js";
 import { readRow, RowEditor } from "./row_editor.js";
 import { RowGrid } from "./row_grid.js";
-import { addressOf } from "./schema.js";
+import { addressOf, visibleColumns } from "./schema.js";
 import { Columns, Indexes } from "./structure.js";
 import { html, Loading, plural, ProblemBox, ResultTable, useAction, useLoaded } from "./ui.js";
-import { quoted, tablePath } from "./values.js";
+import { keyColumns, quoted, tablePath } from "./values.js";
 
 const PAGE_ROWS = 50;
 const VIEW_ROWS = 200;
+// Counting reads the whole table, so on a busy server it gets only a small share of the time.
+const COUNT_REST = 8;
 
 const selectAll = (table) => `SELECT * FROM ${quoted(table.name)}`;
 
@@ -33,17 +37,17 @@ async function readRights(session, table, signal) {
 // --- rows ---
 
 // Counting may take long, so the rows do not wait for it.
-function Total({ table, filters, round }) {
+function Total({ table, filters, round, live }) {
   const query = new URLSearchParams([["count", "exact"], ["limit", 1], ...filters.map((each) => ["where", each])]);
-  const { value, problem, isLoading } = useLoaded(
+  const { value, problem, isLoading } = useRefreshed(
     async (signal) => ({ query: String(query), page: await get(`${tablePath(table.name)}/rows?${query}`, signal) }),
-    [String(query), round]);
+    [String(query), round], live.round, COUNT_REST);
   if (problem && !isLoading) return html`<span title=${problem.detail}>The rows could not be counted</span>`;
   if (value?.query !== String(query)) return "Counting…";
   return html`<strong>${plural(value.page.total, filters.length > 0 ? "matching row" : "row")} in all</strong>`;
 }
 
-function Rows({ table, tables, rights, options, onChange }) {
+function Rows({ session, table, tables, rights, hasVersions, options, onChange, onRedefined }) {
   const filters = options.getAll("where");
   const order = options.get("order");
   const query = new URLSearchParams([["limit", PAGE_ROWS], ...filters.map((each) => ["where", each])]);
@@ -56,8 +60,16 @@ function Rows({ table, tables, rights, options, onChange }) {
   if (cursors.length > 0) query.set("cursor", cursors.at(-1));
   const [round, setRound] = useState(0);
   const reload = () => setRound((former) => former + 1);
-  const { value, problem, isLoading } =
-    useLoaded((signal) => get(`${tablePath(table.name)}/rows?${query}`, signal), [String(query), round]);
+  const live = useLive(changesOfTable(session, table));
+  const { value, problem, isLoading } = useRefreshed(
+    async (signal) => ({ ...await get(`${tablePath(table.name)}/rows?${query}`, signal), query: String(query) }),
+    [String(query), round], live.round);
+  // Rows with other columns than the known ones mean that the table has been altered.
+  const names = Object.keys(value?.rows[0] ?? {});
+  useEffect(() => {
+    const known = new Set([...keyColumns(table), ...visibleColumns(table).map(({ name }) => name)]);
+    if (names.length > 0 && (names.length !== known.size || names.some((name) => !known.has(name)))) onRedefined();
+  }, [JSON.stringify(names)]);
   const [editing, setEditing] = useState(null);
   const opening = useAction();
   const edit = (path, label) =>
@@ -67,18 +79,21 @@ function Rows({ table, tables, rights, options, onChange }) {
     <div class="toolbar">
       <${Filters} table=${table} filters=${filters} onChange=${(next) => onChange("where", next)} />
       <div class="actions">
+        <${LiveMark} live=${live} />
         <button type="button" onClick=${reload}>Reload</button>
         ${canWrite && html`
           <button type="button" class="is-main" onClick=${() => setEditing({ read: null })}>Insert a row…</button>`}
       </div>
     </div>
+    <${Unreachable} live=${live} session=${session} />
     <${ProblemBox} problem=${problem} onRetry=${reload} />
     <${ProblemBox} problem=${opening.problem}><p>Reload to see the present rows.</p><//>
     ${value && !problem && html`
-      <${RowGrid} key=${cursors.length} table=${table} rows=${value.rows} order=${order} canEdit=${canWrite}
-                  onEdit=${edit} onChanged=${reload} onOrder=${(next) => onChange("order", next ? [next] : [])} />`}
+      <${RowGrid} key=${cursors.length} table=${table} rows=${value.rows} query=${value.query} order=${order}
+                  canEdit=${canWrite} onEdit=${edit} onChanged=${reload}
+                  onOrder=${(next) => onChange("order", next ? [next] : [])} />`}
     <div class="actions pager">
-      <span><${Total} table=${table} filters=${filters} round=${round} /></span>
+      <span><${Total} table=${table} filters=${filters} round=${round} live=${live} /></span>
       <span class="quiet hint">
         ${rights && (canWrite ? "Double-click a cell to edit it." : "You may read this table, but not change it.")}
       </span>
@@ -91,27 +106,34 @@ function Rows({ table, tables, rights, options, onChange }) {
     </div>
     ${editing && html`
       <${RowEditor} table=${table} tables=${tables} ...${editing} onClose=${() => setEditing(null)} onChanged=${reload}
-                    onTakeTheirs=${(read) => setEditing({ ...editing, read })} />`}`;
+                    hasVersions=${hasVersions} onTakeTheirs=${(read) => setEditing({ ...editing, read })} />`}`;
 }
 
 // For views and other tables whose rows have no key.
-function FirstRows({ table }) {
-  const { value, problem, reload } =
-    useLoaded((signal) => readQuery({ sql: selectAll(table), max_rows: VIEW_ROWS }, signal), []);
+function FirstRows({ session, table }) {
+  const [round, setRound] = useState(0);
+  const reload = () => setRound((former) => former + 1);
+  const live = useLive(changesOfTable(session, table));
+  const { value, problem } =
+    useRefreshed((signal) => readQuery({ sql: selectAll(table), max_rows: VIEW_ROWS }, signal), [round], live.round);
   if (problem) return html`<${ProblemBox} problem=${problem} onRetry=${reload} />`;
   if (!value) return html`<${Loading} what="the rows" />`;
   return html`
+    <${Unreachable} live=${live} session=${session} />
     <${ResultTable} label=${`Rows of ${table.name}`} columns=${value.columns} rows=${value.rows} />
     <p class="quiet">
       ${value.truncated ? "The first " : ""}${plural(value.rows.length, "row")}. They have no key, so use${" "}
-      <a href=${`#/sql?${new URLSearchParams({ sql: selectAll(table) })}`}>SQL</a> to filter or change them.</p>`;
+      <a href=${`#/sql?${new URLSearchParams({ sql: selectAll(table) })}`}>SQL</a> to filter or change them.
+      ${" "}<${LiveMark} live=${live} /></p>`;
 }
 
 // --- the page ---
 
-function Table({ session, table, tables, options, onImport }) {
+function Table({ session, table, tables, options, onImport, onRedefined }) {
   const view = options.get("view") ?? "rows";
   const rights = useLoaded((signal) => readRights(session, table, signal), []).value;
+  const canHaveHistory = !session.isPostgres && table.kind === "table";
+  const history = useLoaded(async (signal) => (canHaveHistory ? readSettings(signal) : null), []);
   const download = useAction();
   const change = (name, values) => {
     const next = new URLSearchParams(options);
@@ -131,6 +153,9 @@ function Table({ session, table, tables, options, onImport }) {
         ${tab("rows", "Rows")}${tab("columns", "Columns")}${table.kind === "table" && tab("indexes", "Indexes")}
       </div>
       <div class="actions">
+        ${history.value && html`
+          <${TableHistory} table=${table.name} settings=${history.value} canChange=${session.isAdmin}
+                           onChanged=${history.reload} />`}
         ${rights?.canWrite && table.kind === "table" && html`
           <button type="button" onClick=${onImport}>Import rows…</button>`}
         <button type="button" title="All rows, whatever the filters" onClick=${download.isBusy ? download.stop : save}>
@@ -141,8 +166,10 @@ function Table({ session, table, tables, options, onImport }) {
     ${view === "columns" ? html`<${Columns} table=${table} tables=${tables} />`
       : view === "indexes" ? html`<${Indexes} session=${session} table=${table} canWrite=${rights?.canWrite} />`
       : hasKey ? html`
-        <${Rows} table=${table} tables=${tables} rights=${rights} options=${options} onChange=${change} />`
-      : html`<${FirstRows} table=${table} />`}`;
+        <${Rows} session=${session} table=${table} tables=${tables} rights=${rights} options=${options}
+                 hasVersions=${history.value && hasHistory(history.value, table.name)} onChange=${change}
+                 onRedefined=${onRedefined} />`
+      : html`<${FirstRows} session=${session} table=${table} />`}`;
 }
 
 export function Tables({ session, address }) {
@@ -180,7 +207,8 @@ export function Tables({ session, address }) {
         ${table ? html`
           <a class="back" href="#/tables">← All tables</a>
           <${Table} key=${`${changes} ${table.name}`} session=${session} table=${table} tables=${tables}
-                    options=${address.options} onImport=${() => setDialog({ kind: "import", into: table.name })} />`
+                    options=${address.options} onRedefined=${reload}
+                    onImport=${() => setDialog({ kind: "import", into: table.name })} />`
         : html`<h1>Tables</h1><p>${address.name ? missing : advice}</p>`}
       </section>
     </div>

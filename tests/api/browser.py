@@ -88,9 +88,11 @@ class Browser:
             elif message.get("sessionId") in self.pages:
                 self.pages[message["sessionId"]].take_event(message["method"], message["params"])
 
-    def open(self, url, width=1200, height=800, is_dark=False):
-        context = self.call("Target.createBrowserContext")["browserContextId"]
-        target = self.call("Target.createTarget", url="about:blank", browserContextId=context)["targetId"]
+    def open(self, url, width=1200, height=800, is_dark=False, beside=None):
+        """`beside` is a page with which the new one shares its connections, as another window of one user does."""
+        context = beside.context if beside else self.call("Target.createBrowserContext")["browserContextId"]
+        target = self.call("Target.createTarget", url="about:blank", browserContextId=context,
+                           newWindow=True)["targetId"]
         session = self.call("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
         page = Page(self, session, context)
         self.pages[session] = page

@@ -64,9 +64,9 @@ def test_cells_are_edited_with_the_mouse_and_the_keyboard(server, shop):
 def test_a_cell_does_not_overwrite_what_the_user_has_not_seen(server, shop):
     page = shop("tables/customer")
     page.wait_text("Double-click a cell", "Ada")
-    server.must_write("UPDATE customer SET name = 'Theirs' WHERE id = 1")
     page.double_click(cell(0, 1))
     page.fill("New value of name", "Mine")
+    server.must_write("UPDATE customer SET name = 'Theirs' WHERE id = 1")
     page.key("Enter")
     page.wait_text("Somebody else has changed this row", "name is now Theirs")
     assert server.rows("SELECT name FROM customer WHERE id = 1") == [["Theirs"]]
