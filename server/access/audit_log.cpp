@@ -38,6 +38,9 @@ void AuditLog::record(const AuditEvent& event) const {
   if (JsonTree answer = JsonTree::parse(event.answer, nullptr, false); answer.is_object()) {
     answer.erase("token");
     answer.erase("secret");
+    // An undo lists rows, which do not belong in a log.
+    answer.erase("changes");
+    answer.erase("conflicts");
     json["answer"] = std::move(answer);
   }
   const std::string line = to_text(json);
