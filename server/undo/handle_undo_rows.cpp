@@ -39,7 +39,11 @@ boost::asio::awaitable<Result<ScriptFile>> receive_blocks(const Services& servic
     const Result<std::string> chunk = co_await request.upload->next();
     if (!chunk) co_return fail(chunk);
     if (chunk->empty()) break;
-    if (auto written = file->append(*chunk); !written) co_return fail(written);
+    const Result<void> written = file->append(*chunk);
+    if (!written && written.error().code == ErrorCode::disk_full)
+      co_return fail(ErrorCode::disk_full,
+                     "The server's disk has no room for the rows. Free some disk space.");
+    if (!written) co_return fail(written);
   }
   co_return file;
 }

@@ -101,8 +101,8 @@ Error explained(Error error) {
   error.statement.reset();
   if (error.code == ErrorCode::statement_timeout) {
     error.message =
-        "The undo ran longer than its time limit. That limit does not apply to a user who may "
-        "write to all tables and has no statement time of their own.";
+        "The undo ran longer than its time limit. For a user who may write to all tables, only "
+        "timeout_ms and their own statement time limit it.";
   }
   return error;
 }

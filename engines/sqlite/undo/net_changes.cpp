@@ -17,9 +17,14 @@ const std::string kChangeColumns = "SELECT c.id, c.tbl, c.before, c.after, ";
 const std::string kIsToBeUndone =
     "c.before <> c.after AND NOT EXISTS (SELECT 1 FROM conflicts WHERE id = c.id)";
 
-SQLite::Database open_scratch() {
+SQLite::Database open_scratch(RequestGuard& guard) {
+  constexpr int kInstructionsBetweenLooks = 1'000;
   SQLite::Database scratch("", SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX);
   scratch.exec(kScratchSchema);
+  const auto is_over = [](void* context) {
+    return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
+  };
+  sqlite3_progress_handler(scratch.getHandle(), kInstructionsBetweenLooks, is_over, &guard);
   return scratch;
 }
 
@@ -55,8 +60,8 @@ std::string pass_sql(NetChanges::Rows rows) {
 
 }  // namespace
 
-NetChanges::NetChanges()
-    : scratch_(open_scratch()),
+NetChanges::NetChanges(RequestGuard& guard)
+    : scratch_(open_scratch(guard)),
       add_(scratch_.getHandle(),
            "INSERT OR FAIL INTO changes (tbl, key, before, after) VALUES (?, ?, ?, ?) "
            "ON CONFLICT (tbl, key) DO UPDATE SET after = excluded.after"),

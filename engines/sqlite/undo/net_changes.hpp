@@ -17,6 +17,7 @@
 #include "core/history/history_block.hpp"
 #include "core/util/error.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/base/request_limits.hpp"
 
 namespace quorate {
 
@@ -48,7 +49,8 @@ class NetChanges {
   enum class Rows : std::uint8_t { all, inserted, updated, deleted, not_deleted, set_aside };
   using Visitor = std::function<void(const NetChange&)>;
 
-  NetChanges();
+  // The guard can interrupt everything here. It must outlive the changes.
+  explicit NetChanges(RequestGuard& guard);
 
   // Adds the reader's current row. Error: malformed_request, if its table had another layout in an
   // earlier one.

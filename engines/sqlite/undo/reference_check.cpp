@@ -24,6 +24,11 @@ std::string columns_of(const ForeignKey& key, Side side) {
                     [side](auto& part, auto&&) { return "t." + quoted_name(part.*side); });
 }
 
+std::string orphans_sql(const ForeignKey& key) {
+  return "SELECT " + columns_of(key, &ForeignKey::Part::child) + " FROM main." +
+         quoted_name(key.child) + " AS t WHERE " + key.dangles();
+}
+
 std::string scratch_columns(const ForeignKey& key) {
   return join_parts(key, ", ", [](auto&, const std::string& number) { return "v" + number; });
 }
@@ -58,15 +63,11 @@ void pass_values(const RawStatement& from, RawStatement& to, std::size_t count) 
 
 ReferenceCheck::ReferenceCheck(SQLite::Database& database, NetChanges& changes,
                                std::span<TableWriter> writers, const SharedValue<Rights>& rights)
-    : database_(database),
-      changes_(changes),
-      writers_(writers),
-      outgoing_(writers.size()),
-      incoming_(writers.size()) {
+    : database_(database), changes_(changes), writers_(writers), outgoing_(writers.size()) {
   const auto shown = [&rights](const std::string& table) {
     return !rights || rights->on(table) >= Access::read ? table : "another table";
   };
-  std::size_t scratch_tables = 0;
+  changes.scratch().exec("CREATE TABLE referenced (id INTEGER PRIMARY KEY, key_number)");
   for (const ForeignKey& key : list_foreign_keys(database)) {
     for (std::size_t i = 0; i < writers.size(); ++i) {
       const TableMatch& match = writers[i].match();
@@ -79,11 +80,13 @@ ReferenceCheck::ReferenceCheck(SQLite::Database& database, NetChanges& changes,
              .dangles = {.sql = "SELECT 1" + from + key.dangles() + " AND"}});
       }
       if (!equal_ignoring_case(match.name, key.parent)) continue;
-      incoming_[i].push_back(
+      incoming_.push_back(
           {.key = key,
            .places = recorded_places(match, key, &ForeignKey::Part::parent),
            .conflict = {"referenced", "A row of " + shown(key.child) + " refers to the row."},
-           .removed = "removed_" + std::to_string(++scratch_tables),
+           .number = incoming_.size(),
+           .table = i,
+           .removed = "removed_" + std::to_string(incoming_.size()),
            .read_values = {.sql = "SELECT " + columns_of(key, &ForeignKey::Part::parent) + from},
            .needs_scan = !key.has_same_affinities});
     }
@@ -91,8 +94,9 @@ ReferenceCheck::ReferenceCheck(SQLite::Database& database, NetChanges& changes,
 }
 
 void ReferenceCheck::note_present(const NetChange& change) {
-  for (Incoming& incoming : incoming_[change.table]) {
-    if (may_differ(change, incoming.places)) note_values(incoming, change);
+  for (Incoming& incoming : incoming_) {
+    if (incoming.table == change.table && may_differ(change, incoming.places))
+      note_values(incoming, change);
   }
 }
 
@@ -129,18 +133,59 @@ void ReferenceCheck::find_conflicts(bool is_backwards, const OnConflict& on_conf
   };
   if (std::ranges::any_of(outgoing_, [](const auto& keys) { return !keys.empty(); }))
     changes_.for_each(NetChanges::Rows::all, is_backwards, check_parents);
-  for (std::vector<Incoming>& keys : incoming_) {
-    for (Incoming& incoming : keys) {
-      if (!incoming.add_values) continue;
-      if (!incoming.needs_scan) look_up_children(incoming, is_backwards, on_conflict);
-      if (incoming.needs_scan) scan_children(incoming, on_conflict);
-    }
+  for (Incoming& incoming : incoming_) {
+    if (!incoming.add_values) continue;
+    if (!incoming.needs_scan) look_up_children(incoming, is_backwards, on_conflict);
+    if (incoming.needs_scan) scan_children(incoming);
+    report_referenced(on_conflict);
   }
 }
 
+// A row that stays may refer to others that the reversal has removed.
 void ReferenceCheck::report(const Incoming& incoming, std::int64_t id,
                             const OnConflict& on_conflict) {
-  changes_.for_row(id, [&](const NetChange& change) { on_conflict(change, incoming.conflict); });
+  changes_.for_row(id, [&](const NetChange& change) {
+    on_conflict(change, incoming.conflict);
+    TableWriter& table = writers_[change.table];
+    for (Incoming& next : incoming_) {
+      if (!next.add_values || next.key.child != table.match().name) continue;
+      if (next.dangling_values.sql.empty())
+        next.dangling_values.sql = orphans_sql(next.key) + " AND";
+      RawStatement& values = table.at_row(next.dangling_values, change.after);
+      if (values.step()) note_referenced(next, values);
+      values.reset();
+    }
+  });
+}
+
+void ReferenceCheck::report_referenced(const OnConflict& on_conflict) {
+  RawStatement first(changes_.scratch().getHandle(), "SELECT id, key_number FROM referenced");
+  RawStatement remove(changes_.scratch().getHandle(), "DELETE FROM referenced WHERE id = ?");
+  while (first.step()) {
+    const std::int64_t id = sqlite3_column_int64(first.handle(), 0);
+    const auto number = static_cast<std::size_t>(sqlite3_column_int64(first.handle(), 1));
+    first.reset();
+    remove.bind(1, id);
+    remove.run();
+    report(incoming_[number], id, on_conflict);
+  }
+}
+
+void ReferenceCheck::note_referenced(Incoming& incoming, const RawStatement& values) {
+  const ForeignKey& key = incoming.key;
+  if (!incoming.note_referenced) {
+    const std::string terms = join_parts(key, " AND ", [](auto&, const std::string& number) {
+      return "v" + number + " = ?" + number;
+    });
+    changes_.scratch().exec("CREATE INDEX " + incoming.removed + "_values ON " + incoming.removed +
+                            " (" + scratch_columns(key) + ")");
+    incoming.note_referenced.emplace(changes_.scratch().getHandle(),
+                                     "INSERT OR IGNORE INTO referenced SELECT id, " +
+                                         std::to_string(incoming.number) + " FROM " +
+                                         incoming.removed + " WHERE " + terms);
+  }
+  pass_values(values, *incoming.note_referenced, key.parts.size());
+  incoming.note_referenced->run();
 }
 
 // Gives up as soon as SQLite turns out to have no index for it.
@@ -168,27 +213,9 @@ void ReferenceCheck::look_up_children(Incoming& incoming, bool is_backwards,
   }
 }
 
-void ReferenceCheck::scan_children(const Incoming& incoming, const OnConflict& on_conflict) {
-  const ForeignKey& key = incoming.key;
-  SQLite::Database& scratch = changes_.scratch();
-  scratch.exec("CREATE INDEX IF NOT EXISTS " + incoming.removed + "_values ON " + incoming.removed +
-               " (" + scratch_columns(key) +
-               "); CREATE TABLE IF NOT EXISTS referenced (id INTEGER PRIMARY KEY);"
-               "DELETE FROM referenced");
-  RawStatement note(scratch.getHandle(),
-                    "INSERT OR IGNORE INTO referenced SELECT id FROM " + incoming.removed +
-                        " WHERE " + join_parts(key, " AND ", [](auto&, const std::string& number) {
-                          return "v" + number + " = ?" + number;
-                        }));
-  RawStatement orphans(database_.getHandle(),
-                       "SELECT " + columns_of(key, &ForeignKey::Part::child) + " FROM main." +
-                           quoted_name(key.child) + " AS t WHERE " + key.dangles());
-  while (orphans.step()) {
-    pass_values(orphans, note, key.parts.size());
-    note.run();
-  }
-  for (RawStatement ids(scratch.getHandle(), "SELECT id FROM referenced"); ids.step();)
-    report(incoming, sqlite3_column_int64(ids.handle(), 0), on_conflict);
+void ReferenceCheck::scan_children(Incoming& incoming) {
+  for (RawStatement orphans(database_.getHandle(), orphans_sql(incoming.key)); orphans.step();)
+    note_referenced(incoming, orphans);
 }
 
 }  // namespace quorate

@@ -34,8 +34,8 @@ class ReferenceCheck {
 
   // Must be called for each row that exists, before anything is reversed.
   void note_present(const NetChange& change);
-  // Looks at the database after the reversal. Along a chain of references, conflicts are found in
-  // one call if the rows were changed in the direction of reading.
+  // Looks at the database after the reversal. One call finds all parents that must stay with a row
+  // in conflict, and the children that depend on it if they come later in the direction of reading.
   void find_conflicts(bool is_backwards, const OnConflict& on_conflict);
 
  private:
@@ -53,24 +53,33 @@ class ReferenceCheck {
     ForeignKey key;
     Places places;
     RowConflict conflict;
+    // Its place in `incoming_`, and that of its parent among the tables.
+    std::size_t number = 0;
+    std::size_t table = 0;
     // The scratch table with the values that the reversal may remove, and the rows that had them.
     std::string removed;
     RowStatement read_values;
     std::optional<RawStatement> add_values = {};
     bool needs_scan = false;
+    // Adds the row that had the bound values to the scratch table `referenced`.
+    std::optional<RawStatement> note_referenced = {};
+    // For a child among the reversed tables: returns its values if they lead nowhere.
+    RowStatement dangling_values = {};
   };
 
   void note_values(Incoming& incoming, const NetChange& change);
   void look_up_children(Incoming& incoming, bool is_backwards, const OnConflict& on_conflict);
-  void scan_children(const Incoming& incoming, const OnConflict& on_conflict);
+  void scan_children(Incoming& incoming);
+  void note_referenced(Incoming& incoming, const RawStatement& values);
+  void report_referenced(const OnConflict& on_conflict);
   void report(const Incoming& incoming, std::int64_t id, const OnConflict& on_conflict);
 
   SQLite::Database& database_;
   NetChanges& changes_;
   std::span<TableWriter> writers_;
+  std::vector<Incoming> incoming_;
   // For each table.
   std::vector<std::vector<Outgoing>> outgoing_;
-  std::vector<std::vector<Incoming>> incoming_;
 };
 
 }  // namespace quorate

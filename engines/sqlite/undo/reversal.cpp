@@ -92,7 +92,6 @@ class Reversal {
 
   void each(Rows rows, bool is_backwards, void (Reversal::*step)(const NetChange&, TableWriter&)) {
     changes_.for_each(rows, is_backwards, [&](const NetChange& change) {
-      stop_if_over(context_.connection);
       (this->*step)(change, writers_[change.table]);
     });
   }
@@ -183,11 +182,6 @@ class Reversal {
 };
 
 }  // namespace
-
-void stop_if_over(Connection& connection) {
-  RequestGuard& guard = connection.guard();
-  if (guard.is_over_throttled()) throw ThrownError(*guard.refusal());
-}
 
 Result<void> reverse_changes(NetChanges& changes, const ReversalContext& context) {
   sqlite3* const database = context.connection.handle();

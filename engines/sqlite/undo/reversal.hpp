@@ -29,7 +29,4 @@ struct ReversalContext {
 // or the conflicts depend on each other too deeply), version_conflict.
 Result<void> reverse_changes(NetChanges& changes, const ReversalContext& context);
 
-// Throws ThrownError if the connection's request must stop.
-void stop_if_over(Connection& connection);
-
 }  // namespace quorate

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
 #include "engines/sqlite/undo/reversal.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
@@ -27,10 +28,11 @@ struct Recorded {
 template <typename Visit>
 void for_each_block(const UndoContext& context, HistoryPlace from, std::uint64_t through,
                     const Visit& visit) {
+  RequestGuard& guard = context.connection.guard();
   for (bool has_more = true; has_more;) {
     const HistoryPage page = context.stored.read({.from = from, .max_bytes = kReadBytes}, through);
     for (const HistoryBlock& block : page.blocks) {
-      stop_if_over(context.connection);
+      if (guard.is_over_throttled()) throw ThrownError(*guard.refusal());
       if (!visit(block)) return;
       from = block.place.next();
     }
@@ -129,7 +131,7 @@ void rebuild_text_indexes(const UndoOptions& options, const UndoContext& context
 }  // namespace
 
 Result<void> stage_undo(std::string_view block, const UndoContext& context) {
-  if (!context.staged) context.staged = std::make_shared<NetChanges>();
+  if (!context.staged) context.staged = std::make_shared<NetChanges>(context.connection.guard());
   HistoryBlockReader reader(block);
   for (Record record = reader.next(); record != Record::end; record = reader.next()) {
     if (record == Record::begin || record == Record::commit) continue;
@@ -142,7 +144,7 @@ Result<void> stage_undo(std::string_view block, const UndoContext& context) {
 
 Result<UndoReport> run_undo(const UndoCommand& command, const UndoContext& context) {
   std::shared_ptr<NetChanges> changes = std::exchange(context.staged, nullptr);
-  if (!changes) changes = std::make_shared<NetChanges>();
+  if (!changes) changes = std::make_shared<NetChanges>(context.connection.guard());
   Recorded recorded;
   if (command.target) {
     recorded = read_transaction(*command.target, context, *changes);
