@@ -117,20 +117,27 @@ add_library(quorate_server STATIC
   backup/s3_store.cpp
   cli/account_commands.cpp
   cli/backup_commands.cpp
+  cli/backup_difference.cpp
   cli/backup_history.cpp
+  cli/backup_source.cpp
   cli/certs_command.cpp
+  cli/changes_command.cpp
   cli/cli.cpp
   cli/config_command.cpp
   cli/demo_command.cpp
   cli/health_command.cpp
   cli/help_files.cpp
+  cli/history_command.cpp
   cli/migrate_command.cpp
   cli/migrate_preview.cpp
   cli/recover_command.cpp
   cli/serve_command.cpp
   cli/sql_command.cpp
+  cli/undo_command.cpp
+  cli/undo_preview.cpp
   cli/vacuum_command.cpp
   client/api_client.cpp
+  client/change_reader.cpp
   client/client_command.cpp
   client/result_lines.cpp
   client/script_upload.cpp

@@ -1,43 +1,25 @@
 #include "server/cli/backup_commands.hpp"
 
 #include <spdlog/spdlog.h>
-#include <sys/stat.h>
 
 #include <CLI/CLI.hpp>
 #include <cstdlib>
-#include <ctime>
 #include <filesystem>
-#include <iomanip>
 #include <iostream>
 #include <limits>
 #include <memory>
-#include <sstream>
 
 #include "server/backup/backup_restore.hpp"
 #include "server/backup/restore_check.hpp"
 #include "server/cli/backup_history.hpp"
-#include "server/shell/progress.hpp"
+#include "server/cli/backup_source.hpp"
 
 namespace quorate {
 namespace {
 
 namespace fs = std::filesystem;
 
-// Unlike fs::temp_directory_path(), this does not fail if there is no such directory: most commands
-// need none.
-std::string temporary_directory() {
-  for (const char* const variable : {"TMPDIR", "TMP", "TEMP", "TEMPDIR"}) {
-    if (const char* const named = std::getenv(variable); named != nullptr && *named != '\0')
-      return named;
-  }
-  return "/tmp";
-}
-
-struct BackupFlags {
-  std::string from;
-  std::string key_file;
-  std::string cluster_id;
-  std::string to;
+struct BackupFlags : BackupPlace {
   std::string since;
   std::string table;
   std::string database;
@@ -48,76 +30,6 @@ struct BackupFlags {
 int fail_with(const std::string& message) {
   std::cerr << "quorate: " << message << "\n";
   return EXIT_FAILURE;
-}
-
-std::string no_backup(const BackupFlags& flags) {
-  return "There is no backup at " + flags.from +
-         ", or none that this user may read. A server that has just started needs a moment for its "
-         "first one.";
-}
-
-// An index, or a time in UTC such as 2026-05-01T12:30:00Z.
-Result<BackupMoment> parse_moment(const std::string& text) {
-  BackupMoment moment;
-  if (text.empty()) return moment;
-  if (text.find_first_not_of("0123456789") == std::string::npos) {
-    moment.index = std::strtoull(text.c_str(), nullptr, 10);
-    return moment;
-  }
-  std::string form = text;
-  std::ranges::replace(form, 'T', ' ');
-  std::istringstream input(form);
-  std::tm time{};
-  input >> std::get_time(&time, "%Y-%m-%d %H:%M:%S");
-  std::string rest;
-  if (!input.fail()) std::getline(input, rest);
-  if (input.fail() && !input.eof())
-    return fail(ErrorCode::malformed_request,
-                text + " is neither an index nor a time in UTC like 2026-05-01T12:30:00Z.");
-  if (rest.ends_with('Z')) rest.pop_back();
-  // To the end of that second, if it has no fraction.
-  int ms = 999;
-  if (rest.starts_with('.') && rest.find_first_not_of("0123456789", 1) == std::string::npos) {
-    rest.resize(4, '0');
-    ms = std::atoi(rest.c_str() + 1);
-    rest.clear();
-  }
-  if (!rest.empty())
-    return fail(ErrorCode::malformed_request,
-                text + " is no time in UTC like 2026-05-01T12:30:00Z.");
-  const int day = time.tm_mday;
-  moment.time_ms = static_cast<std::int64_t>(::timegm(&time)) * 1'000 + ms;
-  if (time.tm_mday != day) return fail(ErrorCode::malformed_request, text + " is no valid date.");
-  return moment;
-}
-
-struct Source {
-  std::unique_ptr<BackupStore> store;
-  BackupCatalog catalog;
-  BackupMoment moment;
-};
-
-Result<Source> open_source(const BackupFlags& flags) {
-  // What is restored has the hashes of passwords, too.
-  ::umask(0077);
-  const Result<BackupMoment> moment = parse_moment(flags.to);
-  if (!moment) return fail(moment);
-  auto store = BackupStore::open(flags.from, flags.key_file);
-  if (!store) return fail(store);
-  auto catalogs = read_catalogs(**store);
-  if (!catalogs) return fail(catalogs);
-  if (!flags.cluster_id.empty())
-    std::erase_if(*catalogs, [&](const auto& each) { return each.cluster_id != flags.cluster_id; });
-  if (catalogs->empty()) return fail(ErrorCode::not_found, no_backup(flags));
-  if (catalogs->size() > 1) {
-    std::string ids;
-    for (const BackupCatalog& each : *catalogs) ids += " " + each.cluster_id;
-    return fail(ErrorCode::malformed_request,
-                "There are backups of several clusters. Choose one with --cluster-id:" + ids);
-  }
-  if (auto fits = check_key(**store, catalogs->front()); !fits) return fail(fits);
-  return Source{
-      .store = std::move(*store), .catalog = std::move(catalogs->front()), .moment = *moment};
 }
 
 void warn_of_gaps(const BackupCatalog& catalog) {
@@ -165,7 +77,7 @@ int list_backups(const BackupFlags& flags) {
 int show_history(const BackupFlags& flags) {
   const Result<BackupMoment> since = parse_moment(flags.since);
   if (!since) return fail_with(since.error().message);
-  const Result<Source> source = open_source(flags);
+  const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);
   if (since->index || source->moment.index)
     return fail_with("--since and --to must be times here.");
@@ -185,28 +97,11 @@ int show_history(const BackupFlags& flags) {
   return EXIT_SUCCESS;
 }
 
-// Shows how far restore_node() or verify_backup() is, and warns if the backup may lack something.
-template <typename Work>
-Result<RestoredNode> show_progress(const char* what, const Work& work) {
-  Progress progress(what, 100);
-  Result<RestoredNode> restored = work(
-      [&progress](std::uint64_t done, std::uint64_t total) { progress.show(done * 100 / total); });
-  progress.clear();
-  if (restored && !restored->damage.empty())
-    std::cerr << "quorate: " << restored->damage << " An older snapshot was used instead.\n";
-  if (restored && restored->is_after_end) {
-    std::cerr << "quorate: The backup has nothing after index " << restored->index
-              << ". If that is surprising, try again in a few seconds: what is written follows "
-                 "later.\n";
-  }
-  return restored;
-}
-
 int verify(const BackupFlags& flags) {
   const std::jthread guard =
       flags.is_for_server ? run_as_restore_check(flags.directory) : std::jthread();
   spdlog::set_level(spdlog::level::off);
-  const Result<Source> source = open_source(flags);
+  const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);
   const auto restored = show_progress("reading", [&](const OnRead& on_read) {
     return verify_backup(*source->store, source->catalog, source->moment, flags.directory, on_read);
@@ -233,7 +128,7 @@ int restore(const BackupFlags& flags) {
       return fail_with(file + " exists. Give a path where there is nothing yet.");
   }
   spdlog::set_level(spdlog::level::off);
-  const Result<Source> source = open_source(flags);
+  const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);
   if (const fs::path directory = fs::path(flags.database).parent_path(); !directory.empty()) {
     std::error_code error;

@@ -74,49 +74,53 @@ std::string describe(const BatchSummary& summary, const std::string& only) {
   return text;
 }
 
-struct Done {
-  std::int64_t time_ms = 0;
-  std::string text = {};
-};
+void take_summary(const BatchSummary& summary, const std::string& table, LoggedEntry& entry) {
+  entry.text = describe(summary, table);
+  entry.has_definitions = !summary.definitions.empty();
+  for (const auto& [name, rows] : summary.tables) {
+    if (rows.inserted + rows.changed + rows.deleted != 0) entry.tables.push_back(name);
+  }
+}
 
 // `changes` has those of the transaction's entries before this one. The text is empty if the entry
 // completes nothing that is to be shown.
-Result<Done> done_by(const Entry& entry, std::string& changes, const std::string& table) {
+Result<LoggedEntry> done_by(const Entry& entry, std::string& changes, const std::string& table) {
   if (entry.kind == EntryKind::restore) {
     const auto record = decode_restore(*entry.payload);
     if (!record) return fail(record);
     const auto clock_us = clock_of_restore(*entry.payload);
     if (!clock_us) return fail(clock_us);
-    return Done{.time_ms = *clock_us / 1'000,
-                .text = record->end ? "a file took the place of everything" : ""};
+    return LoggedEntry{.index = entry.index,
+                       .first = entry.index,
+                       .time_ms = *clock_us / 1'000,
+                       .text = record->end ? "a file took the place of everything" : ""};
   }
-  if (entry.kind != EntryKind::batch) return Done{};
+  if (entry.kind != EntryKind::batch) return LoggedEntry{};
   const auto batch = decode_batch(*entry.payload);
   if (!batch) return fail(batch);
   if (batch->part == 0) changes.clear();
-  Done done{.time_ms = batch->clock_us / 1'000};
+  LoggedEntry done{
+      .index = entry.index, .first = entry.index - batch->part, .time_ms = batch->clock_us / 1'000};
   if (batch->has_rows) {
     changes += batch->changes;
-    if (batch->is_last) done.text = describe(summary_of_rows(std::exchange(changes, {})), table);
+    if (batch->is_last) take_summary(summary_of_rows(std::exchange(changes, {})), table, done);
   } else if (batch->is_last && !batch->changes.empty()) {
     const Result<BatchSummary> summary = summary_in(batch->changes);
     if (!summary) return fail(summary);
-    done.text = describe(*summary, table);
+    take_summary(*summary, table, done);
   }
   return done;
 }
 
-}  // namespace
-
-Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catalog,
-                                  std::int64_t since_ms, std::int64_t until_ms,
-                                  const std::string& table, std::ostream& out) {
+// Passes on the entries of the files that are wanted, until `take` returns false.
+template <typename IsWanted, typename Take>
+Result<void> read_entries(BackupStore& store, const BackupCatalog& catalog,
+                          const std::string& table, const IsWanted& is_wanted, const Take& take) {
   // Of a transaction in several entries.
   std::string changes;
   Index seen = 0;
-  std::size_t lines = 0;
   for (const BackupLog& log : catalog.logs) {
-    if (log.time_ms < since_ms) continue;
+    if (!is_wanted(log)) continue;
     const Result<std::string> bytes = read_file(store, catalog, name_of(log));
     if (!bytes) return fail(bytes);
     const Result<LogFrame> frame = decode_log_frame(0, *bytes);
@@ -125,15 +129,50 @@ Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catal
       // Two leaders may have written the same entries.
       if (entry.index <= seen) continue;
       seen = entry.index;
-      Result<Done> done = done_by(entry, changes, table);
+      const Result<LoggedEntry> done = done_by(entry, changes, table);
       if (!done) return fail(done);
-      if (done->time_ms > until_ms) return lines;
-      if (done->time_ms < since_ms || done->text.empty()) continue;
-      out << time_text(done->time_ms) << "  index " << entry.index << "  "
-          << on_one_line(done->text) << "\n";
-      ++lines;
+      if (!take(*done)) return {};
     }
   }
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<LoggedEntry>> find_entries(BackupStore& store, const BackupCatalog& catalog,
+                                              const BackupMoment& moment) {
+  const std::int64_t since_ms = moment.time_ms.value_or(0) / 1'000 * 1'000;
+  const auto is_wanted = [&](const BackupLog& log) {
+    return moment.index ? log.first <= *moment.index && *moment.index <= log.last
+                        : log.time_ms >= since_ms;
+  };
+  std::vector<LoggedEntry> entries;
+  const Result<void> read =
+      read_entries(store, catalog, "", is_wanted, [&](const LoggedEntry& done) {
+        if (moment.time_ms && done.time_ms >= since_ms + 1'000) return false;
+        const bool is_it = moment.index ? done.index == *moment.index : done.time_ms >= since_ms;
+        if (is_it && !done.text.empty()) entries.push_back(done);
+        return true;
+      });
+  if (!read) return fail(read);
+  return entries;
+}
+
+Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catalog,
+                                  std::int64_t since_ms, std::int64_t until_ms,
+                                  const std::string& table, std::ostream& out) {
+  std::size_t lines = 0;
+  const auto is_wanted = [since_ms](const BackupLog& log) { return log.time_ms >= since_ms; };
+  const Result<void> read =
+      read_entries(store, catalog, table, is_wanted, [&](const LoggedEntry& done) {
+        if (done.time_ms > until_ms) return false;
+        if (done.time_ms < since_ms || done.text.empty()) return true;
+        out << time_text(done.time_ms) << "  index " << done.index << "  " << on_one_line(done.text)
+            << "\n";
+        ++lines;
+        return true;
+      });
+  if (!read) return fail(read);
   return lines;
 }
 

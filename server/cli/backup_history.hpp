@@ -3,10 +3,28 @@
 
 #include <ostream>
 #include <string>
+#include <vector>
 
-#include "server/backup/backup_catalog.hpp"
+#include "server/backup/backup_restore.hpp"
 
 namespace quorate {
+
+// A log entry that has changed something.
+struct LoggedEntry {
+  // A large one has several parts, from `first` to `index`.
+  Index index = 0;
+  Index first = 0;
+  std::int64_t time_ms = 0;
+  // As print_history() shows it.
+  std::string text = {};
+  // Those whose rows it has changed.
+  std::vector<std::string> tables = {};
+  bool has_definitions = false;
+};
+
+// Returns the one with the moment's index, or those within the second of its time.
+Result<std::vector<LoggedEntry>> find_entries(BackupStore& store, const BackupCatalog& catalog,
+                                              const BackupMoment& moment);
 
 // Prints a line for each log entry that changed something between two times: its time, its index,
 // and how many rows of which tables. With `table`, only those that changed this table. Returns

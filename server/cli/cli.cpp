@@ -19,14 +19,17 @@
 #include "server/cli/account_commands.hpp"
 #include "server/cli/backup_commands.hpp"
 #include "server/cli/certs_command.hpp"
+#include "server/cli/changes_command.hpp"
 #include "server/cli/config_command.hpp"
 #include "server/cli/demo_command.hpp"
 #include "server/cli/health_command.hpp"
 #include "server/cli/help_files.hpp"
+#include "server/cli/history_command.hpp"
 #include "server/cli/migrate_command.hpp"
 #include "server/cli/recover_command.hpp"
 #include "server/cli/serve_command.hpp"
 #include "server/cli/sql_command.hpp"
+#include "server/cli/undo_command.hpp"
 #include "server/cli/vacuum_command.hpp"
 #include "server/shell/cluster_table.hpp"
 
@@ -331,6 +334,9 @@ int run_command_line(int argc, char** argv) {
   add_status_command(app, client_command);
   add_backup_commands(app, client_command);
   add_vacuum_command(app, client_command);
+  add_history_command(app, client_command);
+  add_changes_command(app, client_command);
+  add_undo_command(app, client_command);
   add_help_commands(app, client_command);
   const CLI::App& demo = *app.add_subcommand(
       "demo",

@@ -70,6 +70,19 @@ Result<std::vector<std::string>> parse_urls(const std::string& list) {
   return urls;
 }
 
+// The request fails if the file cannot be read.
+void give_file(const std::string& name, FetchRequest& request) {
+  constexpr std::size_t kChunkBytes = 256UL * 1024;
+  request.is_repeatable = false;
+  request.give_body =
+      [file = std::make_shared<std::ifstream>(name, std::ios::binary),
+       chunk = std::string(kChunkBytes, '\0')]() mutable -> std::optional<std::string_view> {
+    file->read(chunk.data(), kChunkBytes);
+    if (file->fail() && !file->eof()) return std::nullopt;
+    return std::string_view(chunk).substr(0, static_cast<std::size_t>(file->gcount()));
+  };
+}
+
 }  // namespace
 
 std::string url_encoded(std::string_view text) {
@@ -90,6 +103,18 @@ Result<JsonTree> ApiClient::send_script(const std::string& path, const std::stri
                .body = sql,
                .content_type = "application/sql",
                .idempotency_key = path.contains("dry_run") ? "" : new_key()});
+}
+
+Result<JsonTree> ApiClient::send_file(const std::string& path, const std::string& file) {
+  return send({.path = path,
+               .body = {},
+               .content_type = "application/octet-stream",
+               .idempotency_key = new_key(),
+               .file = file});
+}
+
+void ApiClient::prefer_next_node() {
+  if (!urls_.empty()) std::ranges::rotate(urls_, urls_.begin() + 1);
 }
 
 Result<JsonTree> ApiClient::send_transaction(std::string json, const std::string& key) {
@@ -125,6 +150,7 @@ Result<JsonTree> ApiClient::send(const Request& request) {
   bool may_be_applied = false;
   while (true) {
     Answer answer = try_once(request);
+    last_problem_ = std::move(answer.problem);
     if (answer.json) return std::move(answer.json);
     if (request.lines != nullptr && request.lines->has_begun()) return std::move(answer.json);
     Error& error = answer.json.error();
@@ -142,7 +168,7 @@ Result<JsonTree> ApiClient::send(const Request& request) {
       std::cerr << "quorate: " << answer.json.error().message << " Trying for " << kPatience.count()
                 << " s.\n";
     }
-    std::ranges::rotate(urls_, urls_.begin() + 1);
+    prefer_next_node();
     std::this_thread::sleep_for(kPause);
   }
 }
@@ -160,7 +186,9 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
                     .is_cancelled = &is_cancelled};
   if (!options.authorization.empty())
     sent.headers.push_back("Authorization: " + options.authorization);
-  if (!request.body.empty()) sent.headers.push_back("Content-Type: " + request.content_type);
+  if (!request.file.empty()) give_file(request.file, sent);
+  if (!request.body.empty() || sent.give_body)
+    sent.headers.push_back("Content-Type: " + request.content_type);
   if (!request.idempotency_key.empty())
     sent.headers.push_back("Idempotency-Key: " + request.idempotency_key);
   if (request.lines != nullptr) {
@@ -200,10 +228,11 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
                         is_unknown ? Outcome::unknown : Outcome::not_applied);
     if (json["params_index"].is_number_unsigned())
       failure.error().params_index = json["params_index"].get<std::size_t>();
-    return {.json = std::move(failure),
-            .may_repeat = may_repeat && json.value("retryable", false),
-            .is_decided =
-                response->status == 400 || response->status == 409 || response->status == 422};
+    return {
+        .json = std::move(failure),
+        .may_repeat = may_repeat && json.value("retryable", false),
+        .is_decided = response->status == 400 || response->status == 409 || response->status == 422,
+        .problem = std::move(json)};
   }
   std::string said = response->body.substr(0, kMostSaid);
   said.erase(said.find_last_not_of("\r\n ") + 1);

@@ -41,6 +41,8 @@ class ApiClient {
   // unknown, the message says so.
   Result<JsonTree> send_once(const std::string& path, const JsonTree& body);
   Result<JsonTree> send_script(const std::string& path, const std::string& sql);
+  // The same for the bytes of a file, in constant memory.
+  Result<JsonTree> send_file(const std::string& path, const std::string& file);
   // Sends the JSON of a transaction with the caller's idempotency key.
   Result<JsonTree> send_transaction(std::string json, const std::string& key);
   // Runs a query of any size, and passes on its result as it arrives. Once that has begun, no other
@@ -52,6 +54,10 @@ class ApiClient {
   Result<JsonTree> learn_nodes();
   // The node that answered last.
   const std::string& url() const { return urls_.front(); }
+  // For a node that has failed in another way than send() can see.
+  void prefer_next_node();
+  // The problem with which the last request has failed, or null.
+  const JsonTree& last_problem() const { return last_problem_; }
 
   // Once this is true, a request that is running is given up.
   std::atomic<bool> is_cancelled = false;
@@ -66,6 +72,8 @@ class ApiClient {
     std::string idempotency_key = {};
     // Takes a streamed result.
     ResultLines* lines = nullptr;
+    // Replaces `body` unless it is empty.
+    std::string file = {};
   };
   struct Answer {
     Result<JsonTree> json;
@@ -73,6 +81,7 @@ class ApiClient {
     bool may_repeat = false;
     // The request got as far as its idempotency key, so the answer holds for earlier attempts too.
     bool is_decided = false;
+    JsonTree problem = {};
   };
 
   Result<JsonTree> send(const Request& request);
@@ -80,6 +89,7 @@ class ApiClient {
 
   // The one in use first.
   std::vector<std::string> urls_;
+  JsonTree last_problem_;
   // When to ask for the nodes again.
   std::chrono::steady_clock::time_point ask_again_ = std::chrono::steady_clock::time_point::max();
 };

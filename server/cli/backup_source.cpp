@@ -1,0 +1,103 @@
+#include "server/cli/backup_source.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <ctime>
+#include <iomanip>
+#include <iostream>
+#include <sstream>
+
+#include "server/shell/progress.hpp"
+
+namespace quorate {
+
+std::string temporary_directory() {
+  for (const char* const variable : {"TMPDIR", "TMP", "TEMP", "TEMPDIR"}) {
+    if (const char* const named = std::getenv(variable); named != nullptr && *named != '\0')
+      return named;
+  }
+  return "/tmp";
+}
+
+std::string no_backup(const BackupPlace& place) {
+  return "There is no backup at " + place.from +
+         ", or none that this user may read. A server that has just started needs a moment for its "
+         "first one.";
+}
+
+Result<BackupMoment> parse_moment(const std::string& text) {
+  BackupMoment moment;
+  if (text.empty()) return moment;
+  if (text.find_first_not_of("0123456789") == std::string::npos) {
+    moment.index = std::strtoull(text.c_str(), nullptr, 10);
+    return moment;
+  }
+  std::string form = text;
+  std::ranges::replace(form, 'T', ' ');
+  std::istringstream input(form);
+  std::tm time{};
+  input >> std::get_time(&time, "%Y-%m-%d %H:%M:%S");
+  std::string rest;
+  if (!input.fail()) std::getline(input, rest);
+  if (input.fail() && !input.eof())
+    return fail(ErrorCode::malformed_request,
+                text + " is neither an index nor a time in UTC like 2026-05-01T12:30:00Z.");
+  if (rest.ends_with('Z')) rest.pop_back();
+  // To the end of that second, if it has no fraction.
+  int ms = 999;
+  if (rest.starts_with('.') && rest.find_first_not_of("0123456789", 1) == std::string::npos) {
+    rest.resize(4, '0');
+    ms = std::atoi(rest.c_str() + 1);
+    rest.clear();
+  }
+  if (!rest.empty())
+    return fail(ErrorCode::malformed_request,
+                text + " is no time in UTC like 2026-05-01T12:30:00Z.");
+  const int day = time.tm_mday;
+  moment.time_ms = static_cast<std::int64_t>(::timegm(&time)) * 1'000 + ms;
+  if (time.tm_mday != day) return fail(ErrorCode::malformed_request, text + " is no valid date.");
+  return moment;
+}
+
+Result<OpenBackup> open_backup(const BackupPlace& place) {
+  // What is restored has the hashes of passwords, too.
+  ::umask(0077);
+  const Result<BackupMoment> moment = parse_moment(place.to);
+  if (!moment) return fail(moment);
+  auto store = BackupStore::open(place.from, place.key_file);
+  if (!store) return fail(store);
+  auto catalogs = read_catalogs(**store);
+  if (!catalogs) return fail(catalogs);
+  if (!place.cluster_id.empty())
+    std::erase_if(*catalogs, [&](const auto& each) { return each.cluster_id != place.cluster_id; });
+  if (catalogs->empty()) return fail(ErrorCode::not_found, no_backup(place));
+  if (catalogs->size() > 1) {
+    std::string ids;
+    for (const BackupCatalog& each : *catalogs) ids += " " + each.cluster_id;
+    return fail(ErrorCode::malformed_request,
+                "There are backups of several clusters. Choose one with --cluster-id:" + ids);
+  }
+  if (auto fits = check_key(**store, catalogs->front()); !fits) return fail(fits);
+  return OpenBackup{
+      .store = std::move(*store), .catalog = std::move(catalogs->front()), .moment = *moment};
+}
+
+Result<RestoredNode> show_progress(const char* what,
+                                   const std::function<Result<RestoredNode>(const OnRead&)>& work) {
+  Progress progress(what, 100);
+  Result<RestoredNode> restored = work(
+      [&progress](std::uint64_t done, std::uint64_t total) { progress.show(done * 100 / total); });
+  progress.clear();
+  if (restored && !restored->damage.empty())
+    std::cerr << "quorate: " << restored->damage << " An older snapshot was used instead.\n";
+  if (restored && restored->is_after_end) {
+    std::cerr << "quorate: The backup has nothing after index " << restored->index
+              << ". If that is surprising, try again in a few seconds: what is written follows "
+                 "later.\n";
+  }
+  return restored;
+}
+
+}  // namespace quorate
