@@ -100,6 +100,8 @@ info:
     | run time for one chunk of a streamed result; a stream in all | 10 s; 10 min | 422 `statement_timeout`, or cut |
     | time for a client to accept one chunk of a streamed result | 30 s | cut |
     | streamed results at once, per node | 100 | 429 `overloaded` |
+    | feeds, long polls and live queries at once, per process | 20,000 | 429 `overloaded` |
+    | webhooks; tables of one (fixed) | 64; 100 | 413 `limit_exceeded` |
     | waiting transactions, waiting reads | 20,000 each | 429 `overloaded` |
     | large bodies being received, together | 256 MiB | 429 `overloaded` |
     | time for which a client takes nothing of its response while others need the memory | 1 s | closed |
@@ -1802,7 +1804,7 @@ paths:
       summary: The transactions in the history, newest first
       description: |
         Tells who changed how many rows of which table, and when. Only tables that you may read appear. To get the next page,
-        send `next_before` as `before`, until it is null.
+        send `next_before` as `before`, until it is null. A page before the last may be short, or empty.
       parameters:
         - $ref: '#/components/parameters/Before'
         - name: table
@@ -1817,6 +1819,8 @@ paths:
           schema:
             type: integer
             minimum: 1
+            maximum: 1000
+            default: 100
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
       responses:
@@ -1876,7 +1880,8 @@ paths:
       x-permission: user
       summary: The changes of one row, newest first
       description: |
-        To get the next page, send `next_before` as `before`, until it is null. The row need not exist any more.
+        To get the next page, send `next_before` as `before`, until it is null. A page before the last may be short, or
+        empty. The row need not exist any more. A version is the net change of one transaction at this key.
       parameters:
         - $ref: '#/components/parameters/TableName'
         - $ref: '#/components/parameters/RowId'
@@ -1886,6 +1891,8 @@ paths:
           schema:
             type: integer
             minimum: 1
+            maximum: 1000
+            default: 100
         - $ref: '#/components/parameters/Before'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
