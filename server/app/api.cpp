@@ -180,7 +180,9 @@ bool is_long_poll(const HttpRequest& request) {
     return value != nullptr && *value != off;
   };
   if (request.path == "/v1/shape") return has("live", "false");
-  return request.path == "/v1/changes" && has("wait_ms", "0") && !has("rows", "false");
+  const std::string* const wait_ms = request.find_query("wait_ms");
+  return request.path == "/v1/changes" && wait_ms != nullptr &&
+         wait_ms->find_first_not_of('0') != std::string::npos && !has("rows", "false");
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ constexpr milliseconds kAccountsEvery{1'000};
 // After this many pages in a row that concern nobody, the tail pauses between pages. It then reads
 // several entries at once, which costs the writers less.
 constexpr unsigned kDullPages = 16;
-constexpr milliseconds kDullPause{5};
+constexpr milliseconds kDullPause{2};
 
 // The response to a read, which may arrive after its reader has given up.
 struct TailReply {

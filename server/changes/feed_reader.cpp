@@ -71,6 +71,7 @@ FeedReader::FeedReader(const Services& services, const HttpRequest& request, Fee
       own_interest_(std::move(start.interest)),
       interest_(subscription == nullptr ? own_interest_ : subscription->interest()),
       start_index_(start.index),
+      checked_index_(start.checked_index),
       known_index_(start.index),
       rows_(std::move(start.rows)),
       next_{.index = start.position.entry},
@@ -104,7 +105,7 @@ awaitable<OrProblem<bool>> FeedReader::read(std::string& out) {
 OrProblem<std::optional<bool>> FeedReader::read_recent(std::string& out) {
   const News news = subscription_->look(next_);
   move_to(news.from);
-  if (news.head && news.head->through >= start_index_) {
+  if (news.head && news.head->through > checked_index_) {
     if (auto usable = check_head(*news.head); !usable)
       return std::unexpected(std::move(usable.error()));
   }

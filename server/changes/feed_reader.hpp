@@ -52,6 +52,7 @@ class FeedReader {
   const Interest own_interest_;
   const Interest& interest_;
   const std::uint64_t start_index_;
+  const std::uint64_t checked_index_;
   std::uint64_t known_index_;
   std::unique_ptr<CurrentRows> rows_;
   // The number of tables whose rows have begun.

@@ -141,7 +141,8 @@ awaitable<OrProblem<FeedStart>> start_feed(const Services& services, const HttpR
   if (!head) co_return problem_of(head.error(), request);
   FeedStart start{.interest = {.has_all_tables = feed.tables.empty(), .tables = feed.tables},
                   .position = feed.after.value_or(FeedPosition::after(head->through)),
-                  .index = head->through};
+                  .index = head->through,
+                  .checked_index = head->through};
   if (start.position.index() > head->through) {
     const std::string detail = "The position " + to_string(start.position) +
                                " is in the future: this cluster is at index " +

@@ -18,6 +18,8 @@ struct FeedStart {
   FeedPosition position = {};
   // Every write that was acknowledged before the request is at this index or before.
   std::uint64_t index = 0;
+  // The settings of the history were checked at this index, which may be before that of the rows.
+  std::uint64_t checked_index = 0;
   // Null unless the feed begins with rows, and there is a table.
   std::unique_ptr<CurrentRows> rows = {};
 };

@@ -1,6 +1,7 @@
 """GET /v1/changes: pages, long polls and streams have every transaction once, whole and in order."""
 
 import concurrent.futures
+import contextlib
 import json
 import threading
 
@@ -106,6 +107,23 @@ def test_a_row_that_crosses_a_filter_is_an_insert_or_a_delete(server, table):
         changes = changes_of([events.take() for _ in range(4)])
     assert [change["op"] for change in changes] == ["insert", "update", "delete", "insert"]
     assert (changes[0]["before"], changes[2]["after"], changes[2]["before"]["value"]) == (None, None, "open")
+
+
+def test_those_who_want_one_row_of_a_large_transaction_get_the_same_events(server, table):
+    start = now(server)
+    filters = [{"tables": table, "id": f"eq.{number}"} for number in (1, 5000, 10_001, 15_000, 20_000)]
+    with contextlib.ExitStack() as stack:
+        streams = [stack.enter_context(caught_up(server, **each)) for each in filters]
+        server.must_write(
+            insert_many(table, 10_000, "i, hex(zeroblob(20)), 1"),
+            f"CREATE TABLE {table}_other (x)",
+            insert_many(table, 10_000, "10000 + i, hex(zeroblob(20)), 1"),
+            f"ALTER TABLE {table} ADD more",
+        )
+        for each, events in zip(filters, streams):
+            seen = events.until("definition")
+            assert [f"eq.{number}" for number in ids_of(seen)] == [each["id"]]
+            assert seen == page(server, after=start, **each)["events"]
 
 
 def test_rows_are_those_of_one_moment_and_the_feed_continues_from_it(server, table):

@@ -53,7 +53,7 @@ def test_subscribers_that_do_not_read_are_cut_off_and_delay_nobody(make_server):
 def test_subscribers_are_counted_and_limited_and_do_not_delay_a_stop(make_server):
     flags = ["--max-subscribers", 3, "--stream-write-timeout-ms", 600_000, "--shutdown-timeout-ms", 600_000]
     server = start(make_server, *flags)
-    with caught_up(server) as feed, live(server, "SELECT 1") as query:
+    with caught_up(server, tables="item", id="eq.0") as feed, live(server, "SELECT 1") as query:
         with caught_up(server):
             assert metric(server, "quorate_subscribers") == 3
             problem = assert_problem(server.get("/v1/changes?wait_ms=10"), 429, "overloaded")
@@ -66,7 +66,6 @@ def test_subscribers_are_counted_and_limited_and_do_not_delay_a_stop(make_server
         with deaf_subscriber(server, "/v1/changes"):
             eventually(lambda: metric(server, "quorate_subscribers") == 3)
             server.must_write(insert_many("item", 80, "i, hex(randomblob(50000))"))
-            feed.take()
             assert server.stop() == 0
         for events in (feed, query):
             error = events.until("error")[-1]
