@@ -10,6 +10,11 @@ command_bench() {
   case ${1:-} in
     curves) set -- --curves "${@:2}" ;;
     compare) set -- --compare "${@:2}" ;;
+    history)
+      commit=$(git describe --always --dirty 2>/dev/null || echo unknown)
+      build release quorate quorate-bench
+      exec build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" --history "${@:2}"
+      ;;
     stream)
       install_packages "${TEST_PACKAGES[@]}"
       install_postgres

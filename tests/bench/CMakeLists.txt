@@ -21,6 +21,8 @@ add_library(bench_kit STATIC
   failover_curve.cpp
   instructions.cpp
   compare.cpp
+  event_feed.cpp
+  history.cpp
   running_server.cpp
   competitors/peer_target.cpp
   competitors/key_value.cpp
@@ -71,7 +73,8 @@ if(TARGET quorate)
   set(smoke_of_table)
   set(smoke_of_curves --curves)
   set(smoke_of_compare --compare $<TARGET_FILE:quorate> --with io-threads=1)
-  foreach(kind IN ITEMS table curves compare)
+  set(smoke_of_history --history --subscribers 100)
+  foreach(kind IN ITEMS table curves compare history)
     add_test(NAME bench_smoke_of_${kind}
              COMMAND quorate-bench --quick ${smoke_of_${kind}} --server $<TARGET_FILE:quorate>
              --folder ${CMAKE_CURRENT_BINARY_DIR}/smoke)

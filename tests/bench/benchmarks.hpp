@@ -35,6 +35,8 @@ struct BenchOptions {
   std::filesystem::path earlier;
   // Additional flags for the current binary's servers in a comparison.
   std::vector<std::string> flags;
+  // Idle subscribers in the benchmark of the history.
+  std::size_t subscribers = 10'000;
   // Port of a running server on 127.0.0.1.
   std::uint16_t load_port = 0;
   std::uint64_t load_transactions = 200'000;
@@ -58,6 +60,10 @@ bool measure_instructions(const BenchOptions& options);
 // burst of each load in immediate succession, so a disturbance affects them all. The earlier binary
 // takes part twice, to show how much results vary by chance.
 bool compare(const BenchOptions& options);
+
+// Measures what the history of rows and idle subscribers cost, on clusters that take turns as in
+// compare(), and how soon a subscriber has a write.
+bool measure_history(const BenchOptions& options);
 
 // Inserts load_transactions rows through the server at load_port, one per transaction. Prints a
 // line of JSON each second and at the end: the operations and errors so far, and the longest time

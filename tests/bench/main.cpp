@@ -15,6 +15,7 @@ int run(int argc, char** argv) {
   long run_time_ms = options.run_time.count();
   long warm_up_ms = options.warm_up.count();
   bool want_curves = false;
+  bool want_history = false;
   std::vector<std::string> settings;
 
   CLI::App app(
@@ -50,6 +51,13 @@ int run(int argc, char** argv) {
   app.add_option("--with", settings,
                  "A setting of this program that the earlier one has not, as io-threads=1")
       ->needs(earlier);
+  CLI::Option* const history = app.add_flag(
+      "--history", want_history,
+      "What the history of rows and subscribers cost instead, in 30 rounds of 1000 ms");
+  app.add_option("--subscribers", options.subscribers, "How many are idle")
+      ->check(CLI::Range(1, 100'000))
+      ->needs(history)
+      ->capture_default_str();
   CLI::Option* const load = app.add_option(
       "--load", options.load_port, "Insert rows through the server that runs at this port instead");
   app.add_option("--transactions", options.load_transactions, "How many")->capture_default_str();
@@ -64,7 +72,8 @@ int run(int argc, char** argv) {
     throw std::runtime_error("name the binary with --server, or a port with --load");
 
   if (earlier->count() > 0 && rounds->count() == 0) options.rounds = 20;
-  if (earlier->count() > 0 && run_ms->count() == 0) run_time_ms = 1'000;
+  if (want_history && rounds->count() == 0) options.rounds = 30;
+  if ((earlier->count() > 0 || want_history) && run_ms->count() == 0) run_time_ms = 1'000;
   for (const std::string& setting : settings) options.flags.push_back("--" + setting);
   options.run_time = std::chrono::milliseconds(options.quick ? 100 : run_time_ms);
   options.warm_up = std::chrono::milliseconds(options.quick ? 0 : warm_up_ms);
@@ -73,6 +82,7 @@ int run(int argc, char** argv) {
   if (want_curves) benchmark = quorate::bench::measure_curves;
   if (cpu->count() > 0) benchmark = quorate::bench::measure_instructions;
   if (earlier->count() > 0) benchmark = quorate::bench::compare;
+  if (want_history) benchmark = quorate::bench::measure_history;
   return benchmark(options) ? 0 : 1;
 }
 
