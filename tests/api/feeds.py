@@ -26,7 +26,9 @@ def page(server: Server, **params: Any) -> Event:
 
 
 def stream(server: Server, headers: dict[str, str] | None = None, **params: Any) -> EventStream:
-    return EventStream(server.url + "/v1/changes", params, headers, check=lambda e: contract.check_event("/v1/changes", e))
+    return EventStream(
+        server.url + "/v1/changes", params, headers, check=lambda e: contract.check_event("/v1/changes", e)
+    )
 
 
 def caught_up(server: Server, headers: dict[str, str] | None = None, **params: Any) -> EventStream:
@@ -38,7 +40,9 @@ def caught_up(server: Server, headers: dict[str, str] | None = None, **params: A
 
 def live(server: Server, sql: str, headers: dict[str, str] | None = None, **fields: Any) -> EventStream:
     body = {"sql": sql, **fields}
-    return EventStream(server.url + "/v1/live", None, headers, body, check=lambda e: contract.check_event("/v1/live", e))
+    return EventStream(
+        server.url + "/v1/live", None, headers, body, check=lambda e: contract.check_event("/v1/live", e)
+    )
 
 
 def changes_of(events: list[Event]) -> list[Event]:
@@ -47,12 +51,16 @@ def changes_of(events: list[Event]) -> list[Event]:
 
 def insert_many(table: str, count: int, values: str) -> str:
     """An INSERT of so many rows; `values` may use their number, i."""
-    return f"INSERT INTO {table} WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {count}) " \
+    return (
+        f"INSERT INTO {table} WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {count}) "
         f"SELECT {values} FROM n"
+    )
 
 
 def metric(server: Server, name: str) -> float:
-    return next(float(line.split()[1]) for line in server.get("/metrics").text.splitlines() if line.startswith(name + " "))
+    return next(
+        float(line.split()[1]) for line in server.get("/metrics").text.splitlines() if line.startswith(name + " ")
+    )
 
 
 def eventually(condition: Callable[[], bool]) -> None:

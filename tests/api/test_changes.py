@@ -120,7 +120,7 @@ def test_those_who_want_one_row_of_a_large_transaction_get_the_same_events(serve
             insert_many(table, 10_000, "10000 + i, hex(zeroblob(20)), 1"),
             f"ALTER TABLE {table} ADD more",
         )
-        for each, events in zip(filters, streams):
+        for each, events in zip(filters, streams, strict=True):
             seen = events.until("definition")
             assert [f"eq.{number}" for number in ids_of(seen)] == [each["id"]]
             assert seen == page(server, after=start, **each)["events"]
@@ -137,7 +137,10 @@ def test_rows_are_those_of_one_moment_and_the_feed_continues_from_it(server, tab
     done = threading.Event()
 
     def write():
-        statements = [{"sql": f"INSERT INTO {table} (value) VALUES ('later')"}, {"sql": f"UPDATE {other} SET n = n + 1"}]
+        statements = [
+            {"sql": f"INSERT INTO {table} (value) VALUES ('later')"},
+            {"sql": f"UPDATE {other} SET n = n + 1"},
+        ]
         while not done.wait(0.002):
             requests.post(server.url + "/v1/transactions", json={"statements": statements}, timeout=60)
 

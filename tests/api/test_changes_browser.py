@@ -22,7 +22,9 @@ def test_an_event_source_continues_where_it_was(make_server, tmp_path):
         url = f"{server.url}/v1/changes?rows=true&access_token={new_token(server, 'admin')['token']}"
         page = browser.open(origin)
         page.wait(f"location.origin === {json.dumps(origin)}")
-        page.evaluate(f"events = []; new EventSource({json.dumps(url)}).onmessage = (m) => events.push(JSON.parse(m.data))")
+        page.evaluate(
+            f"events = []; new EventSource({json.dumps(url)}).onmessage = (m) => events.push(JSON.parse(m.data))"
+        )
         page.wait("events.at(-1).type === 'progress'")
         server.must_write("INSERT INTO item VALUES (2)")
         page.wait("events.at(-1).type === 'transaction'")

@@ -21,12 +21,68 @@ COLUMNS = {
     "anything": "ANY",
 }
 STRICT_COLUMNS = {"anything": "ANY", "trimmed": "ANY COLLATE RTRIM"}
-NUMBERS = [0, 1, -1, 5, 10, 2**53, 2**53 + 1, 2**63 - 1, -(2**63), 0.1, 1.5, 5.0, -0.0, 1e15, 1e100, 2.0**53, 2.0**63, 1 / 3]
-TEXTS = ["", " ", "a", "A", "a  ", "ab", "aB", "a_", "a%b", "a\\b", "é", "É", "éa", "a\0b", "A\0c", "z", "true", "false"]
+NUMBERS = [
+    0,
+    1,
+    -1,
+    5,
+    10,
+    2**53,
+    2**53 + 1,
+    2**63 - 1,
+    -(2**63),
+    0.1,
+    1.5,
+    5.0,
+    -0.0,
+    1e15,
+    1e100,
+    2.0**53,
+    2.0**63,
+    1 / 3,
+]
+TEXTS = [
+    "",
+    " ",
+    "a",
+    "A",
+    "a  ",
+    "ab",
+    "aB",
+    "a_",
+    "a%b",
+    "a\\b",
+    "é",
+    "É",
+    "éa",
+    "a\0b",
+    "A\0c",
+    "z",
+    "true",
+    "false",
+]
 TEXTS += ["5", "05", " 5 ", "5.0", "1e1", "1E1", "+1", "0x10", "1.5", ".1", "9007199254740993", "9223372036854775808"]
 VALUES = [None, {"base64": "YQ=="}, {"base64": ""}, {"real": "Infinity"}, *NUMBERS, *TEXTS]
 CONSTANTS = [*map(str, NUMBERS), *TEXTS, "1e999", "1.0e+100", "0.333333333333333"]
-PATTERNS = ["*", "a*", "*B", "*a*b*", "A", "a_", "*%*", "a\\*", "*é*", "É*", "5*", "*.0", "*e+*", "0.3*3", "*f", "", "a*a"]
+PATTERNS = [
+    "*",
+    "a*",
+    "*B",
+    "*a*b*",
+    "A",
+    "a_",
+    "*%*",
+    "a\\*",
+    "*é*",
+    "É*",
+    "5*",
+    "*.0",
+    "*e+*",
+    "0.3*3",
+    "*f",
+    "",
+    "a*a",
+]
 
 
 def random_condition(rng, operators):
@@ -71,6 +127,6 @@ def test_filters_agree_with_the_rows_api(server, columns, options, count):
             events = session.get(url, params={"tables": table, "after": start, **condition}).json()["events"]
             assert [change["key"]["id"] for change in changes_of(events)] == expected(condition), condition
         server.must_write(f"ALTER TABLE {table} ADD last ANY")
-        for condition, events in zip(indexed, streams):
+        for condition, events in zip(indexed, streams, strict=True):
             seen = changes_of(events.until("definition"))
             assert [change["key"]["id"] for change in seen] == expected(condition), condition

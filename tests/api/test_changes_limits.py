@@ -6,7 +6,18 @@ import pytest
 import requests
 from conftest import assert_problem
 from event_stream import EventStream, Refused
-from feeds import caught_up, changes_of, deaf_subscriber, eventually, insert_many, keep_history, live, metric, page, stream
+from feeds import (
+    caught_up,
+    changes_of,
+    deaf_subscriber,
+    eventually,
+    insert_many,
+    keep_history,
+    live,
+    metric,
+    page,
+    stream,
+)
 
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, body)"
 MIB = 1 << 20

@@ -104,10 +104,10 @@ def test_subscribers_are_not_requests_in_progress(server):
     set_user(server, "modest", role="read", limits={"concurrent_requests": 1})
     token = new_token(server, "modest")
     eventually(lambda: metric(server, "quorate_subscribers") == 0)
-    with caught_up(server, bearer(token)), live(server, "SELECT 1", bearer(token)):
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            poll = pool.submit(get, server, token, "/v1/changes?wait_ms=60000")
-            eventually(lambda: metric(server, "quorate_subscribers") == 3)
-            assert get(server, token, "/v1/tables").status_code == 200
-            server.must_write(*WRITE)
-            assert len(poll.result().json()["events"]) == 1
+    pool = concurrent.futures.ThreadPoolExecutor()
+    with pool, caught_up(server, bearer(token)), live(server, "SELECT 1", bearer(token)):
+        poll = pool.submit(get, server, token, "/v1/changes?wait_ms=60000")
+        eventually(lambda: metric(server, "quorate_subscribers") == 3)
+        assert get(server, token, "/v1/tables").status_code == 200
+        server.must_write(*WRITE)
+        assert len(poll.result().json()["events"]) == 1

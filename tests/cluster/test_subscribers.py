@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import itertools
+import json
 import random
 import sqlite3
 import threading
@@ -53,12 +54,15 @@ class Writer(Client):
 
     def step(self, node):
         names = [f"{self.seed}/{next(self.numbers)}" for _ in range(3)]
-        line = """{"statements":[{"sql":"INSERT INTO item VALUES ('@', %d)"},{"sql":"INSERT INTO twin VALUES ('@')"}]}\n"""
-        body = "".join((line % self.seed).replace("@", name) for name in names)
+        inserts = (f"INSERT INTO item VALUES (?, {self.seed})", "INSERT INTO twin VALUES (?)")
+        lines = [{"statements": [{"sql": sql, "params": [name]} for sql in inserts]} for name in names]
+        body = "".join(json.dumps(line) + "\n" for line in lines)
         headers = {"Content-Type": "application/x-ndjson"}
         response = requests.post(node.url + "/v1/transactions", body, headers=headers, timeout=SILENCE_S)
         if response.status_code == 200:
-            self.acknowledged += [name for name, outcome in zip(names, response.iter_lines()) if b'"results"' in outcome]
+            self.acknowledged += [
+                name for name, outcome in zip(names, response.iter_lines(), strict=False) if b'"results"' in outcome
+            ]
 
 
 class Subscriber(Client):
@@ -171,8 +175,10 @@ def test_subscribers_miss_nothing_through_kills_pauses_and_a_restore(make_cluste
         for writer in writers:
             writer.stop()
         # A request that its writer has given up on may still be committed, but not after this.
-        last = cluster.wait_writable(cluster["n1"], "CREATE TRIGGER IF NOT EXISTS closed BEFORE INSERT ON item "
-                                     "BEGIN SELECT raise(ABORT, 'closed'); END")["index"]
+        last = cluster.wait_writable(
+            cluster["n1"],
+            "CREATE TRIGGER IF NOT EXISTS closed BEFORE INSERT ON item BEGIN SELECT raise(ABORT, 'closed'); END",
+        )["index"]
         assert wait_until(lambda: all(each.has_passed(last) for each in [*subscribers, selective]), PATIENCE_S)
     events = subscribers[0].events
     assert subscribers[1].events == events
@@ -183,7 +189,9 @@ def test_subscribers_miss_nothing_through_kills_pauses_and_a_restore(make_cluste
     for writer in writers:
         acknowledged = set(writer.acknowledged)
         assert [name for name in names if name in acknowledged] == writer.acknowledged
-    assert all([change["table"] for change in event["changes"]] == ["item", "twin"] for event in events if "changes" in event)
+    assert all(
+        [change["table"] for change in event["changes"]] == ["item", "twin"] for event in events if "changes" in event
+    )
     restore = max(number for number, event in enumerate(events) if event["type"] == "restore")
     stored = ask(cluster["n1"], "POST", "/v1/query", json={"sql": "SELECT name FROM item"}).json()["rows"]
     assert sorted(restored + names_in(events[restore:])) == sorted(name for [name] in stored)
