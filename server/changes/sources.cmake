@@ -19,6 +19,5 @@ list(APPEND HISTORY_SOURCES
   changes/recent_changes.cpp
   changes/row_matcher.cpp
   changes/subscription.cpp
-  changes/table_wait.cpp
   changes/watch_index.cpp
 )
