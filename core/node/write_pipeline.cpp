@@ -45,11 +45,13 @@ void WritePipeline::submit(Submission&& submission) {
 
 void WritePipeline::maintain() {
   const Term term = node_.leadership.term;
-  if (term == maintained_term_ || !may_prepare() || !node_.options.engine->needs_batch()) return;
-  maintained_term_ = term;
+  if (term == *maintained_term_ || !may_prepare() || !node_.options.engine->needs_batch()) return;
+  *maintained_term_ = term;
   submit({.transaction = {.id = "maintenance-" + std::to_string(term)},
           .deadline_us = std::numeric_limits<std::int64_t>::max() / 2,
-          .done = [](const Result<WriteReceipt>&) {}});
+          .done = [maintained = maintained_term_](const Result<WriteReceipt>& receipt) {
+            if (receipt) *maintained = 0;
+          }});
 }
 
 bool WritePipeline::may_prepare() const {

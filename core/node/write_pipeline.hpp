@@ -43,7 +43,8 @@ class WritePipeline {
 
   // Runs queued transactions and closes batches, as far as the node can now.
   void process_queue();
-  // As leader: submits an empty transaction, once per term, if the engine needs a batch.
+  // As leader: submits an empty transaction if the engine needs a batch. One that fails is not
+  // repeated in the same term.
   void maintain();
 
   BatchDecider& decider() { return decider_; }
@@ -92,8 +93,10 @@ class WritePipeline {
   std::atomic<bool> is_scheduled_ = false;
   // When the next timer fires; 0 if none is set.
   std::int64_t timer_us_ = 0;
-  // The last term in which the engine got a batch that it had asked for.
-  Term maintained_term_ = 0;
+  // The term in which a batch that the engine has asked for is under way, or has failed. Its
+  // callback may outlive the pipeline.
+  const std::shared_ptr<std::atomic<Term>> maintained_term_ =
+      std::make_shared<std::atomic<Term>>(0);
 };
 
 }  // namespace quorate

@@ -161,7 +161,11 @@ void SqliteEngine::drop_draft() noexcept {
 }
 
 bool SqliteEngine::needs_batch() const {
-  return copy_ != nullptr && copy_->row().sqlite_version != SQLITE_VERSION_NUMBER;
+  if (copy_ == nullptr) return false;
+  const Result<bool> is_overdue = guarded([this]() -> Result<bool> {
+    return copy_->committed()->is_level && copy_->history().is_overdue();
+  });
+  return copy_->row().sqlite_version != SQLITE_VERSION_NUMBER || is_overdue.value_or(false);
 }
 
 template <typename Change>

@@ -18,6 +18,7 @@ std::string entries(std::uint64_t count) {
 }
 
 std::string name_of(const std::string& table) {
+  if (table == "_cluster_history") return "(the history of rows)";
   return table == "_cluster_keys" ? "(outcomes kept for retries)" : table;
 }
 

@@ -1,7 +1,7 @@
 """The settings of the history, its timeline, and the past of rows."""
 
 import datetime
-import itertools
+import time
 
 import pytest
 import requests
@@ -25,7 +25,7 @@ def recording(server):
 
 def every_page(server, path, member, **options):
     items = []
-    for _ in itertools.count():
+    while True:
         page = ok(server.get(path, params=options))
         items += page[member]
         if page["next_before"] is None:
@@ -53,6 +53,18 @@ def test_settings_are_changed_one_by_one_and_outlast_a_restart(make_server):
     (listed,) = ok(server.get("/v1/history/transactions"))["transactions"]
     assert (listed["transaction_id"], listed["index"]) == (written["transaction_id"], written["index"])
     assert server.verify()["equal"]
+
+
+def test_history_expires_on_a_server_that_nobody_writes_to(make_server):
+    server = make_server()
+    server.must_write("CREATE TABLE t (a)")
+    ok(server.put("/v1/history", {"all_tables": True, "keep_seconds": 1}))
+    index = server.must_write("INSERT INTO t VALUES (1)")["index"]
+    deadline = time.monotonic() + 60
+    while ok(server.get("/v1/history"))["stored_bytes"] != 0:
+        assert time.monotonic() < deadline
+        time.sleep(0.2)
+    assert_problem(server.get(f"/v1/changes?after={index - 1}"), 410, "history_gone", oldest_index=index)
 
 
 def test_sql_cannot_pass_for_a_command(server):

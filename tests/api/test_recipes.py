@@ -7,7 +7,7 @@ import pytest
 from conftest import ROOT
 
 PAGE = ROOT / "docs/curl.md"
-GUIDES = ["transactions", "queries", "rows", "loading"]
+GUIDES = ["transactions", "queries", "rows", "loading", "history"]
 DEFAULT_URL = "http://127.0.0.1:8080"
 SEPARATOR = "--- next recipe ---"
 

@@ -17,6 +17,8 @@ enum class HistoryItem : char {
   note = 'N',
   // A key.
   removed_note = 'X',
+  // Nothing. It makes a batch go into the log, so that its clock lets history expire.
+  tick = 'T',
 };
 
 inline void append_item(std::string& items, HistoryItem kind, std::string_view bytes) {

@@ -1,6 +1,7 @@
 #include "engines/sqlite/pages/history_keeper.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "core/history/history_block.hpp"
@@ -22,6 +23,7 @@ CREATE TABLE history (
   time_us INTEGER NOT NULL,
   bytes_before INTEGER NOT NULL,  -- the sum of the sizes of earlier blocks
   is_last INTEGER NOT NULL,       -- of its entry
+  checksum INTEGER NOT NULL,      -- of the block
   block BLOB NOT NULL
 );
 CREATE TABLE history_notes (key TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;
@@ -33,6 +35,7 @@ constexpr std::int64_t kSecondUs = 1'000'000;
 constexpr std::uint64_t kSlackShare = 64;
 constexpr std::uint64_t kMostSlackBytes = 256UL * 1024;
 constexpr std::int64_t kSlackUs = kSecondUs;
+constexpr std::chrono::seconds kOverdueTime{5};
 // An entry removes no more than this beyond twice its own size, so that it does not hold up others.
 constexpr std::uint64_t kRemovedBytes = 1024UL * 1024;
 
@@ -63,7 +66,7 @@ void HistoryKeeper::create_tables() {
   }
   // Rows that have expired may be what somebody wanted gone.
   state_.exec("PRAGMA secure_delete = ON");
-  insert_.emplace(state_.getHandle(), "INSERT INTO history VALUES (?, ?, ?, ?, ?)");
+  insert_.emplace(state_.getHandle(), "INSERT INTO history VALUES (?, ?, ?, ?, ?, ?)");
 }
 
 void HistoryKeeper::store_head() {
@@ -91,7 +94,8 @@ void HistoryKeeper::store_block(HistoryPlace place, std::int64_t time_us, bool i
   insert_->bind(2, time_us);
   insert_->bind(3, static_cast<std::int64_t>(begin));
   insert_->bind(4, std::int64_t{is_last ? 1 : 0});
-  insert_->bind(5, BlobView{bytes});
+  insert_->bind(5, block_checksum(bytes));
+  insert_->bind(6, BlobView{bytes});
   insert_->run();
   last_ = {.place = place, .time_us = time_us, .begin = begin, .end = begin + bytes.size()};
   if (!first_) first_ = last_;
@@ -130,7 +134,7 @@ void HistoryKeeper::add(std::string_view items, std::uint64_t index, std::int64_
       store_note(key, note.get_view());
     } else if (kind == HistoryItem::removed_note) {
       store_note(bytes, std::nullopt);
-    } else {
+    } else if (kind != HistoryItem::tick) {
       throw_malformed_history();
     }
   }
@@ -158,6 +162,12 @@ bool HistoryKeeper::is_expired(const StoredBlock& block, std::int64_t now_us,
 
 bool HistoryKeeper::has_expired(std::int64_t now_us) const {
   return first_ && is_expired(*first_, now_us, true);
+}
+
+bool HistoryKeeper::is_overdue() const {
+  if (!first_) return false;
+  const auto then = std::chrono::system_clock::now().time_since_epoch() - kOverdueTime;
+  return has_expired(std::chrono::duration_cast<std::chrono::microseconds>(then).count());
 }
 
 void HistoryKeeper::end_entry(std::int64_t now_us) {

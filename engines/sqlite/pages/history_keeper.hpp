@@ -22,6 +22,8 @@ class HistoryKeeper {
   const HistorySettings& settings() const { return head_.settings; }
   // Whether end_entry() has something to remove. Cheap.
   bool has_expired(std::int64_t now_us) const;
+  // Whether that has been so for a while by this machine's clock, because nothing is written.
+  bool is_overdue() const;
 
   // Stores what one part of an entry carries: see append_item().
   void add(std::string_view items, std::uint64_t index, std::int64_t now_us);

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "core/data/bytes.hpp"
+#include "core/util/digest.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
 
 namespace quorate {
@@ -14,7 +15,7 @@ constexpr std::uint64_t kLastPart = (1U << kPartBits) - 1;
 constexpr std::uint64_t kLastIndex = std::numeric_limits<std::int64_t>::max() >> kPartBits;
 
 const std::string kHeads = "SELECT place, time_us, bytes_before, length(block) FROM history ";
-const std::string kBlocks = "SELECT place, time_us, is_last, block FROM history ";
+const std::string kBlocks = "SELECT place, time_us, is_last, block, checksum FROM history ";
 const std::string kForwards = "WHERE place >= ? ORDER BY place";
 const std::string kBackwards = "WHERE place <= ? ORDER BY place DESC";
 
@@ -35,6 +36,8 @@ std::int64_t integer_at(const RawStatement& row, int column) {
 }
 
 HistoryBlock block_in(const RawStatement& row) {
+  if (block_checksum(row.bytes(3)) != integer_at(row, 4))
+    throw_damage("the history of rows in its state database does not match its checksum");
   return {.place = place_of_number(integer_at(row, 0)),
           .is_last = integer_at(row, 2) != 0,
           .time_us = integer_at(row, 1),
@@ -51,6 +54,10 @@ std::int64_t place_number(HistoryPlace place) {
 HistoryPlace place_of_number(std::int64_t number) {
   const auto bits = static_cast<std::uint64_t>(number);
   return {.index = bits >> kPartBits, .part = static_cast<std::uint32_t>(bits & kLastPart)};
+}
+
+std::int64_t block_checksum(std::string_view block) {
+  return static_cast<std::int64_t>(digest_of(block).low);
 }
 
 std::string record_of(const HistoryBlock& block) {

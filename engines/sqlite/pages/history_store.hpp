@@ -1,7 +1,8 @@
 // Reads the history of rows in a state database. Its tables are created when they are first needed,
 // by HistoryKeeper.
 //
-// Threads: the database's. Everything here throws SQLite::Exception.
+// Threads: the database's. Everything here throws SQLite::Exception, with SQLITE_CORRUPT for a
+// block that does not match its checksum.
 #pragma once
 
 #include <SQLiteCpp/Database.h>
@@ -19,6 +20,8 @@ namespace quorate {
 // The row id of a block. It has room for 64 GiB of blocks in one entry.
 std::int64_t place_number(HistoryPlace place);
 HistoryPlace place_of_number(std::int64_t number);
+
+std::int64_t block_checksum(std::string_view block);
 
 // What the history has besides blocks and notes.
 struct HistoryHead {

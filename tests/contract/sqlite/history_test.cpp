@@ -1,4 +1,6 @@
 // Tests what the history of rows records, and that every copy keeps the same.
+#include <SQLiteCpp/Database.h>
+
 #include "core/data/turn_step.hpp"
 #include "core/history/history_commands.hpp"
 #include "engines/registry.hpp"
@@ -156,6 +158,30 @@ TEST_CASE("sqlite: the history expires by size and by age, in whole entries") {
   recorded_by(engine, {}, 128 * kSecond + 1);
   CHECK(records_after(*engine, 0) == Lines{"insert t 29", "insert t 30"});
   CHECK(history_of(*engine, {}).oldest == first + 27);
+}
+
+TEST_CASE("sqlite: without writes, the engine asks for a batch that lets the history expire") {
+  TestEngine engine("sqlite");
+  switch_history_on(engine);
+  recorded_by(engine, batch({"INSERT INTO t VALUES (1, 1)"}), 1);
+  REQUIRE(engine->needs_batch());
+  PreparedBatch empty = expect_value(prepare_batch(*engine, {transaction({})}, {}));
+  CHECK_FALSE(take_changes(empty).front().empty());
+  engine->drop_draft();
+  recorded_by(engine, {}, 1'000'000'000'000'000);
+  CHECK_FALSE(engine->needs_batch());
+}
+
+TEST_CASE("sqlite: history that the disk has changed is neither read nor passed on") {
+  TestEngine engine("sqlite");
+  engine.detach_follower();
+  switch_history_on(engine);
+  engine.apply({"INSERT INTO t VALUES (1, 'abc')"});
+  SQLite::Database(engine.file().string() + "-state", SQLite::OPEN_READWRITE)
+      .exec("UPDATE history SET block = block || x'43' WHERE length(block) > 0");
+  const auto reader = expect_value(engine->open_reader());
+  CHECK(reader->read_history({.max_bytes = kAllHistory}).error().code == ErrorCode::corrupt);
+  CHECK(engine->snapshot(engine.directory() / "snapshot").error().code == ErrorCode::corrupt);
 }
 
 TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore") {
