@@ -104,8 +104,7 @@ void ShapeMessages::update(std::string& out, const RowImage& before, const RowIm
     if (before[i] != after[i]) changed.push_back(i);
     if (before[i] != after[i] || std::ranges::count(shape_.key, i) != 0) with_key.push_back(i);
   }
-  // An update that has changed no column at all is sent, because a client may wait for its index.
-  if (changed.empty() && before != after) return;
+  if (changed.empty()) return;
   begin_row(out, after, shape_.sends_whole_rows ? shape_.sent : with_key);
   if (shape_.sends_whole_rows) append_values(out += R"(,"old_value":)", before, changed);
   end_row(out, RowOperation::update, index);

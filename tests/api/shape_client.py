@@ -1,11 +1,16 @@
 """Follows a shape as Electric's client does, and refuses messages that do not fit the rows it has."""
 
 import json
+from collections.abc import Iterator
 from typing import Any
 
 import requests
 
 UP_TO_DATE = "up-to-date"
+
+
+def events_of(response: requests.Response) -> Iterator[dict[str, Any]]:
+    return (json.loads(line[6:]) for line in response.iter_lines(None) if line.startswith(b"data: "))
 
 
 class Shape:
@@ -21,6 +26,9 @@ class Shape:
     def get(self, stream: bool = False, **more: str) -> requests.Response:
         return self.server.get("/v1/shape", params={**self.parameters, **self.position, **more}, auth=self.auth,
                                stream=stream)
+
+    def listen(self) -> requests.Response:
+        return self.get(stream=True, live="true", live_sse="true")
 
     def apply(self, message: dict[str, Any]) -> None:
         operation = message["headers"].get("operation")

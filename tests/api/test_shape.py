@@ -1,13 +1,12 @@
 """GET /v1/shape: Electric's protocol. tests/sdk/test_electric.py runs its real clients."""
 
 import concurrent.futures
-import json
 import threading
 
 import pytest
 
 from conftest import Server, assert_problem
-from shape_client import Shape
+from shape_client import Shape, events_of
 
 TODOS = "CREATE TABLE {} (id INTEGER PRIMARY KEY, title TEXT NOT NULL, done BOOLEAN)"
 NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {})"
@@ -128,10 +127,10 @@ def test_a_quiet_long_poll_moves_on_with_another_cursor(db):
 
 def test_events_carry_changes_and_end_when_the_table_is_redefined(db):
     shape = Shape(db, "todos").synced()
-    with shape.get(stream=True, live="true", live_sse="true") as response:
+    with shape.listen() as response:
         assert response.headers["Content-Type"].startswith("text/event-stream")
         assert response.headers["electric-offset"] == shape.position["offset"] and response.headers["electric-cursor"]
-        events = (json.loads(line[6:]) for line in response.iter_lines(None) if line.startswith(b"data: "))
+        events = events_of(response)
         index = db.must_write("INSERT INTO todos VALUES (1, 'a', 0)")["index"]
         assert next(event for event in events if "key" in event)["headers"]["txids"] == [index]
         assert next(events) == {"headers": {"control": "up-to-date", "global_last_seen_lsn": str(index)}}
@@ -175,6 +174,21 @@ def test_a_restore_expiry_and_a_pause_of_the_history_end_a_handle(own):
     shape.refetch()
 
 
+def test_a_waiting_shape_outlasts_the_expiry_of_other_tables_but_not_the_end_of_its_history(own):
+    assert own.put("/v1/history", {"keep_bytes": 1024}).status_code == 200
+    shape = Shape(own, "todos", where="id = 1").synced()
+    with shape.listen() as response, Shape(own, "other").synced().listen() as busy:
+        events, others = events_of(response), events_of(busy)
+        assert next(events)["headers"]["control"] == "up-to-date"
+        for key in range(5):
+            own.must_write(f"INSERT INTO other VALUES ({key}, hex(randomblob(1000)), 0)")
+            assert next(event for event in others if "key" in event)
+        own.must_write("UPDATE todos SET done = 1")
+        assert next(event for event in events if "key" in event)["value"] == {"id": "1", "done": "true"}
+        assert own.put("/v1/history", {"tables": ["other"]}).status_code == 200
+        assert not [event for event in events if "key" in event]
+
+
 def test_rights_apply_also_to_those_who_wait_and_nobody_holds_up_a_shutdown(own):
     assert own.put("/v1/users/admin", {"role": "admin", "password": PASSWORD}).status_code == 201
     own.session.auth = ("admin", PASSWORD)
@@ -187,12 +201,12 @@ def test_rights_apply_also_to_those_who_wait_and_nobody_holds_up_a_shutdown(own)
         own.must_write("UPDATE todos SET done = 1")
         assert polled.result() == [("update", {"id": "1", "done": "true"})]
         polled = pool.submit(shape.get, live="true")
-        with shape.get(stream=True, live="true", live_sse="true") as events:
+        with shape.listen() as events:
             assert own.put("/v1/users/app", {"role": "none", "tables": {}}).ok
             own.must_write("UPDATE todos SET title = 'hidden'")
             assert "hidden" not in events.text + polled.result().text
     assert_problem(shape.get(), 403, "not_permitted")
-    with Shape(own, "todos").synced().get(stream=True, live="true", live_sse="true") as events:
+    with Shape(own, "todos").synced().listen() as events:
         assert own.stop() == 0
         assert "up-to-date" in events.text and "not finished in time" not in own.log()
 

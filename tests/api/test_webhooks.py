@@ -1,6 +1,7 @@
 """Webhooks: what is sent, in which order, and what happens when a receiver fails or the history expires."""
 
 import base64
+import concurrent.futures
 import contextlib
 import itertools
 import time
@@ -10,7 +11,8 @@ import pytest
 from conftest import POSTGRES, PostgresServer, Server, assert_problem
 from webhook_receiver import PATIENCE_S, Receiver
 
-FLAGS = ["--webhook-hosts", "127.0.0.1", "--webhook-max-pause-ms", "50", "--webhook-timeout-ms", "600000"]
+HOSTS = "127.0.0.1,*.hooks.localhost"
+FLAGS = ["--webhook-hosts", HOSTS, "--webhook-max-pause-ms", "50", "--webhook-timeout-ms", "600000"]
 SECRET = "whsec_" + base64.b64encode(bytes(range(24))).decode()
 NUMBERS = itertools.count()
 
@@ -103,6 +105,23 @@ def test_each_transaction_is_one_signed_message_like_the_feeds_event(hooks, rece
         assert message.is_signed_by(made["secret"])
         assert (message.path, message.headers["content-type"]) == ("/in?a=1", "application/json")
         assert "." not in message.id
+
+
+def test_every_position_within_an_entry_continues_exactly(hooks, make_receiver):
+    table, receiver = hooks.table(), make_receiver()
+    start = hooks.put("all", receiver.url)["position"]
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        list(pool.map(lambda key: hooks.insert(table, key), range(60)))
+    hooks.server.must_write(f"INSERT INTO {table} VALUES (60, 0)", "CREATE TABLE one (a)", "CREATE TABLE two (a)")
+    events = hooks.server.get("/v1/changes", params={"after": start}).json()["events"]
+    positions = [event["position"] for event in events]
+    assert [message.payload["data"]["position"] for message in receiver.wait_accepted(63)] == positions
+    within = [number for number, position in enumerate(positions) if "-" in position]
+    for number in within[-5:]:
+        again = make_receiver()
+        hooks.put("all", again.url, after=positions[number])
+        assert [(message.id, message.body) for message in again.wait_accepted(62 - number)] == [
+            (message.id, message.body) for message in receiver.accepted[number + 1:]]
 
 
 def test_a_failed_message_is_retried_with_its_id_before_any_other(hooks, receiver):
@@ -198,6 +217,9 @@ def test_secrets_are_in_no_list_and_no_log(hooks, receiver):
     ({"url": "http://localhost:PORT"}, "--webhook-hosts"),
     ({"url": "http://localhost:PORT/127.0.0.1"}, "--webhook-hosts"),
     ({"url": "http://localhost:PORT#@127.0.0.1"}, "--webhook-hosts"),
+    ({"url": "http://hooks.localhost:PORT"}, "--webhook-hosts"),
+    ({"url": "http://nohooks.localhost:PORT"}, "--webhook-hosts"),
+    ({"url": "http://%C3%A4.hooks.localhost:PORT"}, "ASCII"),
     ({"url": "http://user:word@127.0.0.1:PORT"}, "password"),
     ({"url": "http://127.0.0.1:PORT\\@localhost"}, "backslashes"),
     ({"url": "http://127.0.0.1:PORT/\r\nX: y"}, "ASCII"),
@@ -219,7 +241,7 @@ def test_names_and_the_number_of_webhooks_are_limited(hooks, receiver):
     for number in range(64):
         hooks.put(f"w{number}", receiver.url)
     assert_problem(hooks.server.put("/v1/webhooks/more", {"url": receiver.url}), 413, "limit_exceeded")
-    hooks.put("w0", receiver.url)
+    hooks.put("w0", receiver.url.replace("127.0.0.1", "a.b.HOOKS.localhost"))
 
 
 def test_a_hanging_receiver_holds_up_nothing_and_a_restart_checks_the_host_again(make_server, make_receiver):
@@ -233,7 +255,7 @@ def test_a_hanging_receiver_holds_up_nothing_and_a_restart_checks_the_host_again
     hooks.insert(table, 2)
     hooks.wait("well", position=str(well.wait_accepted(2)[1].payload["data"]["index"]))
     assert hooks.server.stop() == 0
-    hooks.server.flags = ["--webhook-hosts", f"127.0.0.1:{well.server_port},*.0.0.1:1"]
+    hooks.server.flags = ["--webhook-hosts", f"127.0.0.1:{well.server_port}"]
     hooks.server.start()
     assert "--webhook-hosts" in hooks.wait("hanging", state="retrying")["last_error"]
     hooks.insert(table, 3)

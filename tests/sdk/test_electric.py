@@ -9,7 +9,8 @@ import languages
 import processes
 import pytest
 
-PACKAGES = {"@electric-sql/client": "1.5.28", "@tanstack/db": "0.15.2", "@tanstack/electric-db-collection": "0.4.10",
+# The version of @tanstack/db is the one that the collection depends on.
+PACKAGES = {"@electric-sql/client": "1.5.28", "@tanstack/db": "0.9.2", "@tanstack/electric-db-collection": "0.4.10",
             "standardwebhooks": "1.1.1"}
 FOLDER = languages.ROOT / "build/sdk/electric"
 
@@ -35,4 +36,4 @@ def test_the_published_packages_work_on_all_nodes_by_turns(nodes, scenario):
     program = shutil.copy(pathlib.Path(__file__).with_name("electric_clients.mjs"), FOLDER)
     done = subprocess.run(["node", program, scenario, *(node.url for node in nodes)], capture_output=True, text=True,
                           timeout=120)
-    assert (done.returncode, done.stdout, done.stderr) == (0, "done\n", "")
+    assert (done.returncode, done.stdout, done.stderr) == (0, "done\n", ""), done.stderr
