@@ -79,7 +79,8 @@ def test_values_are_text_that_the_clients_parser_takes(db):
     assert [list(row.values()) for row in shape.rows.values()] == [
         ["1", "2", "9223372036854775807", "3", '{"a":1}', "\\x00ff", "1.5", "1"],
         ["2", "many", None, "Infinity", '"no JSON"', None, "\\x01", "2"]]
-    assert [column["type"] for column in shape.schema.values()] == "int4 int4 int8 float8 json bytea text text".split()
+    assert [column["type"] for column in shape.schema.values()] == [
+        "int4", "int4", "int8", "float8", "json", "bytea", "text", "text"]
     assert "not_null" not in shape.schema["big"]
 
 
@@ -87,8 +88,9 @@ def test_values_are_text_that_the_clients_parser_takes(db):
 def test_different_rows_have_different_keys(db, definition):
     db.must_write(f"CREATE TABLE t {definition}")
     shape = Shape(db, "t").synced()
-    db.must_write("INSERT INTO t VALUES (1, 1), ('1', 1), (x'31', 1), ('\\x31', 1), (NULL, 1), (NULL, 1), ('a\"/\"b', 1),"
-                  " (CAST(x'fe' AS TEXT), 1), (CAST(x'ff' AS TEXT), 1)", "UPDATE t SET a = upper(a) WHERE a LIKE 'a%'")
+    db.must_write("INSERT INTO t VALUES (1, 1), ('1', 1), (x'31', 1), ('\\x31', 1), (NULL, 1), (NULL, 1),"
+                  " ('a\"/\"b', 1), (CAST(x'fe' AS TEXT), 1), (CAST(x'ff' AS TEXT), 1)",
+                  "UPDATE t SET a = upper(a) WHERE a LIKE 'a%'")
     shape.sync()
     assert len(shape.rows) == 9 and shape.rows == Shape(db, "t").synced().rows
 

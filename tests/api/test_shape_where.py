@@ -10,7 +10,8 @@ from shape_client import Shape
 TABLE = "(id INTEGER PRIMARY KEY, n INT, r REAL, s TEXT, c TEXT COLLATE NOCASE, done BOOLEAN, b BLOB, u)"
 ROWS = [[1, 1, 1.5, "apple", "apple", 1, {"base64": "AP8="}, 5], [2, 10, -2, "Apple", "Apple", 0, None, "5"],
         [3, None, None, None, None, None, None, None], [4, "many", 0, "5%_*[é", "b", "true", None, "x"]]
-LOOSE = [None, 0, 1, 5, -1, 1.0, 1.5, 2**53 + 1, "", "5", " 5", "1.0", "a", "A", "a ", "ab", "é", "true", {"base64": "YQ=="}]
+LOOSE = [None, 0, 1, 5, -1, 1.0, 1.5, 2**53 + 1, "", "5", " 5", "1.0", "a", "A", "a ", "ab", "é", "true",
+         {"base64": "YQ=="}]
 CONSTANTS = ["0", "1", "5", "-1", "1.0", "1.5", "9007199254740992.0", "''", "'5'", "'1.0'", "'a'", "'A'", "'é'", "true"]
 PATTERNS = ["'a%'", "'A_'", "'_'", "'%5'", "'1.%'", "'%'"]
 

@@ -170,9 +170,10 @@ def test_a_large_transaction_comes_in_numbered_parts(hooks, receiver):
     table = hooks.table()
     receiver.respond = lambda _: 503 if len(receiver.messages) == 1 else 200
     hooks.put("large", receiver.url, tables=[table])
-    fill = "WITH RECURSIVE n(i) AS (SELECT {} UNION ALL SELECT i + 1 FROM n WHERE i < {}) INSERT INTO {} SELECT i, {} FROM n"
-    hooks.server.must_write(fill.format(1, 3000, table, "hex(randomblob(500))"))
-    hooks.server.must_write(fill.format(3001, 3300, table, "hex(randomblob(500))"))
+    fill = ("WITH RECURSIVE n(i) AS (SELECT {} UNION ALL SELECT i + 1 FROM n WHERE i < {})"
+            " INSERT INTO {} SELECT i, hex(randomblob(500)) FROM n")
+    hooks.server.must_write(fill.format(1, 3000, table))
+    hooks.server.must_write(fill.format(3001, 3300, table))
     receiver.wait(lambda: any(3300 in message.keys for message in receiver.accepted[-1:]))
     *parts, whole = receiver.accepted
     data = [part.payload["data"] for part in parts]
@@ -206,7 +207,7 @@ def test_secrets_are_in_no_list_and_no_log(hooks, receiver):
     hooks.wait("given", state="retrying")
     audit = (hooks.server.folder / "audit").read_text()
     assert "PUT /v1/webhooks/given" in audit and secrets[1] == SECRET
-    shown = audit + hooks.server.log() + hooks.server.get("/v1/webhooks").text + hooks.server.get("/v1/webhooks/made").text
+    shown = audit + hooks.server.log() + "".join(hooks.server.get(f"/v1/webhooks{end}").text for end in ("", "/made"))
     assert not [secret for secret in secrets if secret.removeprefix("whsec_") in shown]
 
 
