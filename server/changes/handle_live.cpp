@@ -38,7 +38,10 @@ HandlerResult answer_live(const Services& services, const HttpRequest& request,
   Result<LiveDefinition> definition = decode_live(services, request, *body);
   if (!definition) co_return fail(definition);
   if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
-  if (!choose_media(request.headers.joined("Accept"), std::array{kEventStreamType})) {
+  const std::string accept = request.headers.joined("Accept");
+  // This is what `curl --json` sends with a body.
+  const bool is_curl = request.method == HttpMethod::post && accept == "application/json";
+  if (!is_curl && !choose_media(accept, std::array{kEventStreamType})) {
     co_return problem_response(HttpProblem::not_acceptable, "There is only text/event-stream.",
                                request.context.id);
   }

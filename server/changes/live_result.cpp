@@ -72,7 +72,7 @@ Result<std::shared_ptr<const LiveResult>> make_live_result(const LiveDefinition&
                                                            const QueryResponse& response,
                                                            SubscriberMemory& memory) {
   const std::size_t most_bytes = memory.limit() / 4;
-  const auto live = std::make_shared<LiveResult>(memory);
+  auto live = std::make_shared<LiveResult>(memory);
   std::string& out = live->event;
   out += R"(data: {"type":"result",)";
   if (definition.request.is_list) out += R"("results":[{)";

@@ -99,6 +99,11 @@ def test_it_is_only_a_stream(server):
     assert_problem(server.get("/v1/live?sql=SELECT 1", headers={"Accept": "application/json"}), 406, "not_acceptable")
 
 
+def test_it_answers_curl_with_a_json_body(server):
+    with live(server, "SELECT 1", {"Accept": "application/json"}) as events:
+        assert events.take()["rows"] == [[1]]
+
+
 def test_a_quiet_query_reports_progress(make_server):
     server = make_server("--feed-progress-ms", 20)
     with live(server, "SELECT 1") as events:
