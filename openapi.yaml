@@ -5677,6 +5677,8 @@ components:
         op:
           type: string
           enum: [insert, update, delete]
+          # If two enums share a name, oapi-codegen renames the constants of both, also those of earlier releases.
+          x-enumNames: [OpInsert, OpUpdate, OpDelete]
           description: What happened to the row.
         key:
           type: object
@@ -5959,6 +5961,7 @@ components:
         op:
           type: string
           enum: [insert, update, delete]
+          x-enumNames: [OpInsert, OpUpdate, OpDelete]
           description: What happened to the row.
         key:
           type: object
@@ -6430,6 +6433,7 @@ components:
           description: The new value of SQLite's `PRAGMA auto_vacuum`. Without it, the database keeps its own.
           type: string
           enum: [none, full, incremental]
+          x-enumNames: [VacuumNone, VacuumFull, VacuumIncremental]
 
     VacuumResult:
       type: object
@@ -6526,6 +6530,7 @@ components:
           description: It is `none` until the first check has ended.
           type: string
           enum: [none, passed, failed]
+          x-enumNames: [CheckNone, CheckPassed, CheckFailed]
         detail:
           description: Why it has failed.
           type: string
