@@ -46,7 +46,7 @@ Result<void> take_table(ShapeRequest& shape, const std::string& text) {
 template <typename Number>
 bool read_whole_number(std::string_view text, Number& number) {
   const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, number);
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
   return read.ec == std::errc() && read.ptr == end;
 }
 

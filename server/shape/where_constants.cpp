@@ -88,11 +88,11 @@ Result<ShapeCondition> pattern_test(const std::string& column, bool ignores_case
 std::optional<Value> number_in(std::string_view text) {
   const char* const end = text.data() + text.size();
   std::int64_t integer = 0;
-  if (const auto read = std::from_chars(text.data(), end, integer);
+  if (const auto read = std::from_chars(text.data(), text.data() + text.size(), integer);
       read.ec == std::errc() && read.ptr == end)
     return integer;
   double real = 0;
-  const auto read = std::from_chars(text.data(), end, real);
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), real);
   if (read.ec != std::errc() || read.ptr != end || !std::isfinite(real)) return std::nullopt;
   return real;
 }
