@@ -1,4 +1,3 @@
-include(sqlite/undo/sources.cmake)
 add_library(quorate_engines STATIC
   registry.cpp
   common/statement_reach.cpp
@@ -64,7 +63,6 @@ add_library(quorate_engines STATIC
   sqlite/history/past_tables.cpp
   sqlite/history/recorded_tables.cpp
   sqlite/history/row_recorder.cpp
-  ${UNDO_SOURCES}
   sqlite/import/database_copy.cpp
   sqlite/import/foreign_database.cpp
   sqlite/import/node_database.cpp
@@ -117,6 +115,16 @@ add_library(quorate_engines STATIC
   sqlite/statement/schema_reads.cpp
   sqlite/statement/statement_cache.cpp
   sqlite/statement/statement_program.cpp
+  sqlite/undo/foreign_key.cpp
+  sqlite/undo/net_changes.cpp
+  sqlite/undo/reference_check.cpp
+  sqlite/undo/reversal.cpp
+  sqlite/undo/row_difference.cpp
+  sqlite/undo/table_match.cpp
+  sqlite/undo/table_writer.cpp
+  sqlite/undo/text_indexes.cpp
+  sqlite/undo/undo_report.cpp
+  sqlite/undo/undo_runner.cpp
   sqlite/values/conversions.cpp
   sqlite/vectors/nearest_vectors.cpp
   sqlite/vectors/vector.cpp

@@ -32,12 +32,7 @@ add_library(quorate_legacy STATIC
 )
 target_link_libraries(quorate_legacy PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH)
 
-foreach(PART changes history shape undo webhooks)
-  include(${PART}/sources.cmake)
-endforeach()
-
 add_library(quorate_server STATIC
-  ${HISTORY_SOURCES}
   access/audit_log.cpp
   access/audit_notes.cpp
   access/authenticator.cpp
@@ -115,6 +110,27 @@ add_library(quorate_server STATIC
   backup/restore_check.cpp
   backup/restore_upload.cpp
   backup/s3_store.cpp
+  changes/change_hub.cpp
+  changes/current_rows.cpp
+  changes/decoded_block.cpp
+  changes/event_stream.cpp
+  changes/event_writer.cpp
+  changes/feed_page.cpp
+  changes/feed_position.cpp
+  changes/feed_reader.cpp
+  changes/feed_request.cpp
+  changes/feed_start.cpp
+  changes/feed_stream.cpp
+  changes/handle_changes.cpp
+  changes/handle_live.cpp
+  changes/like_pattern.cpp
+  changes/live_queries.cpp
+  changes/live_result.cpp
+  changes/live_stream.cpp
+  changes/recent_changes.cpp
+  changes/row_matcher.cpp
+  changes/subscription.cpp
+  changes/watch_index.cpp
   cli/account_commands.cpp
   cli/backup_commands.cpp
   cli/backup_difference.cpp
@@ -167,6 +183,12 @@ add_library(quorate_server STATIC
   csv/csv_rows.cpp
   csv/csv_sample.cpp
   csv/csv_survey.cpp
+  history/backward_scan.cpp
+  history/change_json.cpp
+  history/handle_history.cpp
+  history/handle_timeline.cpp
+  history/history_access.cpp
+  history/past_rows.cpp
   http/accepted_media.cpp
   http/client_network.cpp
   http/connection_registry.cpp
@@ -243,6 +265,7 @@ add_library(quorate_server STATIC
   peer/peer_table.cpp
   rows/handle_row_batch.cpp
   rows/handle_row_changes.cpp
+  rows/handle_row_versions.cpp
   rows/handle_rows.cpp
   rows/handle_tables.cpp
   rows/row_access.cpp
@@ -268,6 +291,18 @@ add_library(quorate_server STATIC
   scripts/script_load.cpp
   scripts/script_reader.cpp
   scripts/script_text.cpp
+  shape/handle_shape.cpp
+  shape/shape_bodies.cpp
+  shape/shape_condition.cpp
+  shape/shape_definition.cpp
+  shape/shape_follower.cpp
+  shape/shape_messages.cpp
+  shape/shape_request.cpp
+  shape/shape_responses.cpp
+  shape/shape_values.cpp
+  shape/where_constants.cpp
+  shape/where_parser.cpp
+  shape/where_pattern.cpp
   shell/cluster_table.cpp
   shell/csv_file.cpp
   shell/csv_import.cpp
@@ -299,6 +334,21 @@ add_library(quorate_server STATIC
   tls/certificates.cpp
   tls/received_bytes.cpp
   tls/tls_context.cpp
+  undo/handle_undo.cpp
+  undo/handle_undo_rows.cpp
+  undo/staged_undo.cpp
+  undo/transaction_search.cpp
+  undo/undo_response.cpp
+  webhooks/blocking_calls.cpp
+  webhooks/handle_webhooks.cpp
+  webhooks/webhook_connection.cpp
+  webhooks/webhook_delivery.cpp
+  webhooks/webhook_messages.cpp
+  webhooks/webhook_notes.cpp
+  webhooks/webhook_request.cpp
+  webhooks/webhook_sender.cpp
+  webhooks/webhook_signature.cpp
+  webhooks/webhook_target.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/docs_script.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
 )

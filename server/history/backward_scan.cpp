@@ -58,7 +58,7 @@ class BackwardList {
       : listing_(listing), reached_(before), left_(limit), integers_(integers) {}
 
   // Blocks must come newest first. Returns false if one is malformed.
-  bool take(const HistoryBlock& block);
+  bool take(const HistoryBlock& block, const HistorySettings& settings);
   bool is_full() const { return !later_ && (left_ == 0 || items_.size() >= kMostListedBytes); }
   // No transaction is half read, and at least one has been passed.
   bool can_end() const { return !later_ && has_moved_; }
@@ -85,8 +85,9 @@ class BackwardList {
   std::string items_;
 };
 
-bool BackwardList::take(const HistoryBlock& block) {
+bool BackwardList::take(const HistoryBlock& block, const HistorySettings& settings) {
   using Record = HistoryBlockReader::Record;
+  const std::uint64_t index = block.place.index;
   std::vector<Part> parts;
   HistoryBlockReader reader(block.bytes);
   for (Record record = reader.next(); record != Record::end; record = reader.next()) {
@@ -96,7 +97,9 @@ bool BackwardList::take(const HistoryBlock& block) {
       parts.emplace_back();
     } else if (record == Record::malformed || parts.empty() || !parts.back().summary) {
       return false;
-    } else {
+    } else if (record == Record::commit ||
+               settings.since(reader.table_name()).value_or(index) < index) {
+      // What was recorded before a table's history was last switched off may have a gap after it.
       parts.back().summary->add(record, reader);
     }
   }
@@ -172,7 +175,8 @@ boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& serv
     options.consistency = ReadConsistency::local;
     if (options.min_index == 0) options.min_index = page->through;
     for (const HistoryBlock& block : page->blocks) {
-      if (!list.take(block)) co_return fail(ErrorCode::corrupt, "The history is malformed.");
+      if (!list.take(block, page->settings))
+        co_return fail(ErrorCode::corrupt, "The history is malformed.");
       query.from = block.place.previous();
     }
     if (page->has_more && !list.is_full() && (scanned < kMostScannedBytes || !list.can_end()))

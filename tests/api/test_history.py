@@ -67,6 +67,17 @@ def test_history_expires_on_a_server_that_nobody_writes_to(make_server):
     assert_problem(server.get(f"/v1/changes?after={index - 1}"), 410, "history_gone", oldest_index=index)
 
 
+def test_what_was_recorded_before_a_gap_is_not_listed(recording, make_table):
+    make_table("CREATE TABLE {} (id INTEGER PRIMARY KEY, v)", "gap")
+    recording.must_write("INSERT INTO gap VALUES (1, 'a')")
+    ok(recording.put("/v1/history", {"tables": []}))
+    recording.must_write("UPDATE gap SET v = 'b'")
+    ok(recording.put("/v1/history", {"all_tables": True}))
+    recording.must_write("UPDATE gap SET v = 'c'")
+    assert [v["before"]["v"] for v in every_page(recording, "/v1/tables/gap/rows/1/versions", "versions")] == ["b"]
+    assert len(every_page(recording, "/v1/history/transactions", "transactions", table="gap")) == 1
+
+
 def test_sql_cannot_pass_for_a_command(server):
     assert_problem(server.write(("set_history_note", ["key", "value"])), 422, "sql_error")
 
