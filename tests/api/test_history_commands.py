@@ -46,7 +46,8 @@ def test_settings(db: Server) -> None:
 @pytest.mark.parametrize(("arguments", "status", "words"), [
     ("history on", 1, "--all"), ("history on nothing", 1, "no table"), ("history off orders", 1, "has no history"),
     ("history keep --time 7", 2, "such as 7d"), ("history list --limit 0", 2, "--limit"), ("changes", 1, "history"),
-    ("changes open", 2, "status=eq.open"), ("undo", 2, "required"), ("undo x --table t", 2, "--from"), ("undo x", 1, "history")])
+    ("changes open", 2, "status=eq.open"), ("undo", 2, "required"), ("undo x --table t", 2, "--from"),
+    ("undo x", 1, "history")])
 def test_mistakes(db: Server, arguments: str, status: int, words: str) -> None:
     done = run(*arguments.split(), "--url", db.url)
     assert done.returncode == status and words in done.stderr, done
@@ -60,7 +61,8 @@ def test_from_the_list_to_the_undo(db: Server) -> None:
     line = output(db, "history", "list", "--table", "orders", "--limit", 2).splitlines()[-1]
     assert line.endswith(f"{deleted}  orders: 2 deleted")
     preview = output(db, "undo", deleted, "--dry-run")
-    assert all(words in preview for words in ('state="open"', "key_taken", "The changes to items stay", "nothing was changed"))
+    for words in ('state="open"', "key_taken", "The changes to items stay", "nothing was changed"):
+        assert words in preview
     refused = run("undo", deleted, "--url", db.url)
     assert refused.returncode == 1 and "id=2" in refused.stdout and "--skip-conflicts" in refused.stderr
     assert "orders: 1 inserted" in output(db, "undo", deleted, "--skip-conflicts")

@@ -22,7 +22,8 @@ def db(server: Server) -> Server:
 def test_a_dry_run_shows_what_the_undo_then_does(db: Server) -> None:
     write(db, PLAIN, THREE)
     before = contents(db, "t")
-    done = db.must_write("DELETE FROM t WHERE id = 1", "UPDATE t SET v = 'x' WHERE id = 2", "INSERT INTO t VALUES (4, 1.5)")
+    done = db.must_write("DELETE FROM t WHERE id = 1", "UPDATE t SET v = 'x' WHERE id = 2",
+                         "INSERT INTO t VALUES (4, 1.5)")
     after, position = contents(db, "t"), db.position()
     preview = must_undo(db, done["transaction_id"], dry_run=True, index=done["index"])
     assert contents(db, "t") == after
@@ -35,14 +36,16 @@ def test_a_dry_run_shows_what_the_undo_then_does(db: Server) -> None:
         {"table": "t", "op": "delete", "key": {"id": 4}, "before": {"id": 4, "v": 1.5}, "after": None}]
     undone = must_undo(db, done["transaction_id"])
     assert undone["changes"] == preview["changes"] and contents(db, "t") == before
-    assert conflicts_in(refusal(db, done["transaction_id"])) == [("t", 1, "key_taken"), ("t", 2, "changed"), ("t", 4, "gone")]
+    assert conflicts_in(refusal(db, done["transaction_id"])) == [
+        ("t", 1, "key_taken"), ("t", 2, "changed"), ("t", 4, "gone")]
     must_undo(db, undone["transaction_id"])
     assert contents(db, "t") == after
 
 
 def test_triggers_and_foreign_keys_rest_only_during_the_undo(db: Server) -> None:
     write(db, PARENT, CHILD, "CREATE TABLE log (what)",
-          "CREATE TRIGGER noted AFTER INSERT ON c BEGIN INSERT INTO log VALUES (new.id); END", "INSERT INTO p VALUES (1)")
+          "CREATE TRIGGER noted AFTER INSERT ON c BEGIN INSERT INTO log VALUES (new.id); END",
+          "INSERT INTO p VALUES (1)")
     insert = "INSERT INTO c VALUES (?, ?)"
     write(db, (insert, [1, 1]))
     deleted = write(db, "DELETE FROM p")
@@ -58,36 +61,43 @@ def test_triggers_and_foreign_keys_rest_only_during_the_undo(db: Server) -> None
 CONFLICTS: dict[str, tuple[Any, ...]] = {
     "another type": ([PLAIN, THREE], "UPDATE t SET v = id", ["UPDATE t SET v = 1.0 WHERE id = 1"],
                      [("t", 1, "changed")], "SELECT v FROM t ORDER BY id", [[1.0], ["b"], ["c"]]),
-    "another case": (["CREATE TABLE t (k TEXT COLLATE NOCASE PRIMARY KEY) WITHOUT ROWID"], "INSERT INTO t VALUES ('a'), ('b')",
+    "another case": (["CREATE TABLE t (k TEXT COLLATE NOCASE PRIMARY KEY) WITHOUT ROWID"],
+                     "INSERT INTO t VALUES ('a'), ('b')",
                      ["UPDATE t SET k = 'A' WHERE k = 'a'"], [("t", "a", "changed")], "SELECT k FROM t", [["A"]]),
     "a row with a new key is not doubled": (
         [PLAIN, THREE], "UPDATE t SET id = id + 10", ["UPDATE t SET v = 'x' WHERE id = 11"],
         [("t", 11, "changed")], "SELECT id FROM t ORDER BY id", [[2], [3], [11]]),
     "a unique value": (
-        ["CREATE TABLE t (id INTEGER PRIMARY KEY ON CONFLICT REPLACE, v UNIQUE ON CONFLICT REPLACE)", THREE], "DELETE FROM t",
+        ["CREATE TABLE t (id INTEGER PRIMARY KEY ON CONFLICT REPLACE, v UNIQUE ON CONFLICT REPLACE)", THREE],
+        "DELETE FROM t",
         ["INSERT INTO t VALUES (9, 'a'), (2, 'x')"], [("t", 1, "unique_taken"), ("t", 2, "key_taken")],
         "SELECT id FROM t ORDER BY id", [[2], [3], [9]]),
     "values that have moved up": (
-        [PLAIN, "INSERT INTO t VALUES (1, 3), (2, 2), (3, 1), (4, 7)"], "UPDATE t SET v = v + 1", ["INSERT INTO t VALUES (9, 1)"],
+        [PLAIN, "INSERT INTO t VALUES (1, 3), (2, 2), (3, 1), (4, 7)"], "UPDATE t SET v = v + 1",
+        ["INSERT INTO t VALUES (9, 1)"],
         [("t", n, "unique_taken") for n in (1, 2, 3)], "SELECT v FROM t ORDER BY id", [[4], [3], [2], [7], [1]]),
     "a new check": ([PLAIN, THREE], "DELETE FROM t", ["ALTER TABLE t ADD COLUMN w CHECK (v <> 'b')"],
                     [("t", 2, "constraint")], "SELECT id FROM t ORDER BY id", [[1], [3]]),
-    "a parent is gone": ([PARENT, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)"], "DELETE FROM c",
+    "a parent is gone": ([PARENT, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)"],
+                         "DELETE FROM c",
                          ["DELETE FROM p WHERE id = 1"], [("c", 1, "parent_missing")], "SELECT * FROM c", [[2, 2]]),
     "a new child": ([PARENT, CHILD], "INSERT INTO p VALUES (1), (2), (3)", ["INSERT INTO c VALUES (1, 2), (2, 3)"],
                     [("p", 2, "referenced"), ("p", 3, "referenced")], "SELECT * FROM p", [[2], [3]]),
     "a new child in an index": (
-        [PARENT, CHILD, "CREATE INDEX by_parent ON c (p)"], "INSERT INTO p VALUES (1), (2)", ["INSERT INTO c VALUES (1, 2)"],
+        [PARENT, CHILD, "CREATE INDEX by_parent ON c (p)"], "INSERT INTO p VALUES (1), (2)",
+        ["INSERT INTO c VALUES (1, 2)"],
         [("p", 2, "referenced")], "SELECT * FROM p", [[2]]),
     "a new child of another affinity": (
         [PARENT, "CREATE TABLE c (p REFERENCES p)", "CREATE INDEX by_parent ON c (p)"], "INSERT INTO p VALUES (1), (2)",
         ["INSERT INTO c VALUES ('2')"], [("p", 2, "referenced")], "SELECT * FROM p", [[2]]),
     "a new child by generated columns": (
         ["CREATE TABLE p (id INTEGER PRIMARY KEY, a, k TEXT COLLATE NOCASE AS (a || 'x') UNIQUE)",
-         "CREATE TABLE c (a, k AS (a || 'X') REFERENCES p (k))", "INSERT INTO p VALUES (1, 'old')"], "UPDATE p SET a = 'new'",
+         "CREATE TABLE c (a, k AS (a || 'X') REFERENCES p (k))", "INSERT INTO p VALUES (1, 'old')"],
+        "UPDATE p SET a = 'new'",
         ["INSERT INTO c VALUES ('NEW')"], [("p", 1, "referenced")], "SELECT a FROM p", [["new"]]),
     "children follow the key that must stay": (
-        [PARENT, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)"], "UPDATE p SET id = id + 10",
+        [PARENT, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)"],
+        "UPDATE p SET id = id + 10",
         ["INSERT INTO c VALUES (3, 11)"], [("c", 1, "parent_missing"), ("p", 11, "referenced")],
         "SELECT p FROM c ORDER BY id", [[11], [2], [11]]),
     "an added column was set": (
@@ -128,8 +138,8 @@ def test_a_long_chain_of_references_is_followed(db: Server, index: list[str]) ->
 
 
 def test_references_that_led_nowhere_before_do_not_count(db: Server) -> None:
-    dump = ("PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n" + PARENT + ";\nCREATE TABLE c (p INTEGER REFERENCES p, v);\n"
-            "INSERT INTO c VALUES(7,'old');\nCOMMIT;\n")
+    dump = ("PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n" + PARENT + ";\n"
+            "CREATE TABLE c (p INTEGER REFERENCES p, v);\nINSERT INTO c VALUES(7,'old');\nCOMMIT;\n")
     assert db.post_raw("/v1/scripts", dump, "application/sql").status_code == 200
     must_undo(db, write(db, "UPDATE c SET v = 'new'", "INSERT INTO p VALUES (1)"))
     assert db.rows("SELECT * FROM c") == [[7, "old"]] and db.rows("SELECT * FROM p") == []
@@ -176,7 +186,8 @@ def test_a_table_that_is_too_different_now(db: Server, since: list[str], words: 
 
 def test_definitions_and_restores_are_not_undone(db: Server) -> None:
     assert "created, altered" in refusal(db, write(db, PLAIN, THREE))["detail"]
-    assert "created, altered" in refusal(db, write(db, "DELETE FROM t", "ALTER TABLE t ADD w", "INSERT INTO t (id) VALUES (1)"))["detail"]
+    altered = write(db, "DELETE FROM t", "ALTER TABLE t ADD w", "INSERT INTO t (id) VALUES (1)")
+    assert "created, altered" in refusal(db, altered)["detail"]
     deleted = write(db, "DELETE FROM t")
     assert db.post_raw("/v1/restore", db.get("/v1/backup").content, "application/octet-stream").status_code == 200
     db.wait_caught_up()
@@ -214,7 +225,8 @@ def test_a_retry_gets_the_original_response(db: Server) -> None:
 
 
 def test_bad_requests(db: Server) -> None:
-    for body in ({}, {"transaction_id": 7}, {"transaction_id": "a", "force": True}, {"transaction_id": "a", "dry_run": 1}):
+    for body in ({}, {"transaction_id": 7}, {"transaction_id": "a", "force": True},
+                 {"transaction_id": "a", "dry_run": 1}):
         assert_problem(db.post("/v1/undo", body), 400, "malformed_request")
     assert_problem(undo(db, "unknown"), 404, "not_found")
     assert_problem(undo(db, "unknown", {"Idempotency-Key": "unknown"}), 404, "not_found")
@@ -234,7 +246,8 @@ def test_rights(make_server: Any) -> None:
     password = "correct horse battery staple"
     assert server.put("/v1/users/root", {"password": password, "role": "admin"}).ok
     server.session.auth = ("root", password)
-    assert server.put("/v1/users/ada", {"password": password, "role": "none", "tables": {"p": "write", "shown": "read"}}).ok
+    rights = {"role": "none", "tables": {"p": "write", "shown": "read"}}
+    assert server.put("/v1/users/ada", {"password": password, **rights}).ok
     server.session.auth = ("ada", password)
     for transaction, status in ((hidden, 404), (mixed, 403), (shown, 403), (own, 409)):
         response = undo(server, transaction)
@@ -246,10 +259,12 @@ def test_rights(make_server: Any) -> None:
 
 
 def test_a_large_cascade_comes_back_while_others_write(db: Server) -> None:
-    write(db, "CREATE TABLE p (id INTEGER PRIMARY KEY, name TEXT UNIQUE, loud AS (upper(name)))", "CREATE TABLE other (a)",
+    write(db, "CREATE TABLE p (id INTEGER PRIMARY KEY, name TEXT UNIQUE, loud AS (upper(name)))",
+          "CREATE TABLE other (a)",
           "CREATE TABLE c (id INTEGER PRIMARY KEY, p INTEGER REFERENCES p ON DELETE CASCADE, price REAL, "
           "tax AS (price / 5) STORED, label AS ('#' || id))", "CREATE INDEX by_parent ON c (p)",
-          "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 1000) INSERT INTO p SELECT i, 'p' || i FROM n",
+          "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 1000) "
+          "INSERT INTO p SELECT i, 'p' || i FROM n",
           "INSERT INTO c (p, price) SELECT a.id, a.id * 0.25 + b.id FROM p a, p b WHERE b.id < 200")
     summary = ("SELECT count(*), total(c.id * tax), total(c.id * p), total(length(label || loud)) "
                "FROM c JOIN p ON p.id = c.p")

@@ -37,14 +37,16 @@ def from_backup(server: Server, *arguments: Any) -> subprocess.CompletedProcess[
 
 
 def test_a_delete_without_where(db: Server) -> None:
-    write(db, "CREATE TABLE orders (id INTEGER PRIMARY KEY, note TEXT, loud AS (upper(note)) STORED)", "CREATE TABLE log (a)",
+    write(db, "CREATE TABLE orders (id INTEGER PRIMARY KEY, note TEXT, loud AS (upper(note)) STORED)",
+          "CREATE TABLE log (a)",
           "CREATE TABLE items (of INT REFERENCES orders ON DELETE CASCADE, n, data, PRIMARY KEY (of, n)) WITHOUT ROWID",
           "CREATE VIRTUAL TABLE notes USING fts5 (note, content=orders, content_rowid=id)",
           "CREATE TRIGGER added AFTER INSERT ON orders BEGIN INSERT INTO log VALUES (new.id); "
           "INSERT INTO notes (rowid, note) VALUES (new.id, new.note); END",
           "CREATE TRIGGER gone AFTER DELETE ON orders BEGIN "
           "INSERT INTO notes (notes, rowid, note) VALUES ('delete', old.id, old.note); END",
-          "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 500) INSERT INTO orders SELECT i, 'n' || i FROM n",
+          "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 500) "
+          "INSERT INTO orders SELECT i, 'n' || i FROM n",
           "INSERT INTO items SELECT id, 1.0, randomblob(10000) FROM orders")
     before = contents(db, "orders", "items", "log")
     index = db.must_write("DELETE FROM orders")["index"]

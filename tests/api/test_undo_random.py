@@ -26,14 +26,16 @@ SCHEMA = [f"CREATE TABLE {name} {columns}" for name, columns in TABLES.items()] 
     "CREATE UNIQUE INDEX lowered ON typed (lower(b)) WHERE c > 2",
     "CREATE TRIGGER noted AFTER DELETE ON clustered BEGIN INSERT INTO keyless (a, c) VALUES (old.a, old.b); END",
     "CREATE TRIGGER counted AFTER INSERT ON nullable BEGIN UPDATE tree SET c = ifnull(c, 0) + 1; END"]
-VALUES = [*"1 2 3 4 5 6".split() * 3, "NULL", "NULL", "2.0", "-0.0", "1e100", "'a'", "'A'", "'1'", "''", "x''", "x'00ff'"]
+VALUES = [*"1 2 3 4 5 6".split() * 3, "NULL", "NULL", "2.0", "-0.0", "1e100",
+          "'a'", "'A'", "'1'", "''", "x''", "x'00ff'"]
 
 
 def random_statements(chance: random.Random) -> list[str]:
     table, (one, other) = chance.choice(list(TABLES)), chance.sample("abc", 2)
     action = chance.choice(["IGNORE", "REPLACE"])
     where = f"WHERE {chance.choice('abc')} {chance.choice(['IS', '>', '<', 'IS NOT'])} {chance.choice(VALUES)}"
-    rows = ", ".join(f"({chance.choice(VALUES[:20])}, {chance.choice(VALUES)}, {chance.choice(VALUES)})" for _ in range(3))
+    rows = ", ".join(f"({chance.choice(VALUES[:20])}, {chance.choice(VALUES)}, {chance.choice(VALUES)})"
+                     for _ in range(3))
     parent = "(SELECT {}(a) FROM {})".format(chance.choice(["min", "max"]), "tree" if table == "tree" else "numbered")
     if table in ("child", "tree"):
         rows = f"({chance.randint(1, 9)}, {parent}, (SELECT max(a) FROM typed))"

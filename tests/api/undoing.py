@@ -52,8 +52,8 @@ def contents(server: Server, *tables: str) -> dict[str, list[str]]:
 
 
 def drop_all(server: Server) -> None:
-    objects = server.rows("SELECT type, name FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' "
-                          "AND name NOT GLOB '_cluster_*' ORDER BY rootpage")
+    objects = server.rows("SELECT type, name FROM sqlite_schema WHERE type IN ('table', 'view') "
+                          "AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '_cluster_*' ORDER BY rootpage")
     if objects:
         server.must_write(*(f'DROP {kind} IF EXISTS "{name}"' for kind, name in objects), foreign_keys="check_at_end")
 
