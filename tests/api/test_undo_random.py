@@ -26,7 +26,7 @@ SCHEMA = [f"CREATE TABLE {name} {columns}" for name, columns in TABLES.items()] 
     "CREATE UNIQUE INDEX lowered ON typed (lower(b)) WHERE c > 2",
     "CREATE TRIGGER noted AFTER DELETE ON clustered BEGIN INSERT INTO keyless (a, c) VALUES (old.a, old.b); END",
     "CREATE TRIGGER counted AFTER INSERT ON nullable BEGIN UPDATE tree SET c = ifnull(c, 0) + 1; END"]
-VALUES = [*"1 2 3 4 5 6".split() * 3, "NULL", "NULL", "2.0", "-0.0", "1e100",
+VALUES = [*"123456" * 3, "NULL", "NULL", "2.0", "-0.0", "1e100",
           "'a'", "'A'", "'1'", "''", "x''", "x'00ff'"]
 
 
