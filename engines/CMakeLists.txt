@@ -58,7 +58,6 @@ add_library(quorate_engines STATIC
   sqlite/functions/regexp.cpp
   sqlite/functions/repeatable.cpp
   sqlite/history/batch_history.cpp
-  sqlite/history/command_runner.cpp
   sqlite/history/past_table.cpp
   sqlite/history/past_tables.cpp
   sqlite/history/recorded_tables.cpp
@@ -131,6 +130,7 @@ add_library(quorate_engines STATIC
   sqlite/vectors/vector_distance.cpp
   sqlite/vectors/vector_functions.cpp
   sqlite/vectors/vector_index.cpp
+  sqlite/write/command_runner.cpp
   sqlite/write/definition_checks.cpp
   sqlite/write/draft_session.cpp
   sqlite/write/draft_space.cpp

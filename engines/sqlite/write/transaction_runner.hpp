@@ -8,9 +8,9 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/functions/functions.hpp"
-#include "engines/sqlite/history/command_runner.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
+#include "engines/sqlite/write/command_runner.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
 #include "engines/sqlite/write/session_state.hpp"
 

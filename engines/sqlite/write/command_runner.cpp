@@ -1,4 +1,4 @@
-#include "engines/sqlite/history/command_runner.hpp"
+#include "engines/sqlite/write/command_runner.hpp"
 
 #include <utility>
 
