@@ -5609,7 +5609,7 @@ components:
     Position:
       type: string
       description: Opaque, and the same on every node. As `after`, it continues exactly after its event.
-      example: '4711'
+      example: 4711_5be0c7a1
     HistoryRequest:
       type: object
       description: The settings to change.

@@ -115,6 +115,7 @@ add_library(quorate_engines STATIC
   sqlite/statement/statement_cache.cpp
   sqlite/statement/statement_program.cpp
   sqlite/undo/foreign_key.cpp
+  sqlite/undo/later_events.cpp
   sqlite/undo/net_changes.cpp
   sqlite/undo/reference_check.cpp
   sqlite/undo/reversal.cpp

@@ -11,7 +11,17 @@ std::optional<std::uint64_t> HistorySettings::since(std::string_view table) cons
   return found == tables.end() ? all_since : found->second;
 }
 
+bool HistorySettings::shows(const Rights& rights, std::string_view table,
+                            std::uint64_t index) const {
+  if (rights.on(table) < Access::read) return false;
+  if (rights.tables.contains(table) || rights.everywhere(Access::read)) return true;
+  const auto found = gone.find(table);
+  return since(table).value_or(index + 1) <= index &&
+         (found == gone.end() || found->second < index);
+}
+
 HistorySettings HistorySettings::changed_to(HistorySettings wanted, std::uint64_t index) const {
+  wanted.gone = gone;
   if (wanted.all_since) {
     wanted.all_since = all_since.value_or(index);
     wanted.tables = tables;
@@ -26,9 +36,12 @@ std::string encode(const HistorySettings& settings) {
   out.put(settings.keep_bytes);
   out.put(settings.all_since.has_value());
   out.put(settings.all_since.value_or(0));
-  for (const auto& [table, since] : settings.tables) {
-    out.put(std::string_view(table));
-    out.put(since);
+  for (const auto* names : {&settings.tables, &settings.gone}) {
+    out.put(static_cast<std::uint32_t>(names->size()));
+    for (const auto& [table, index] : *names) {
+      out.put(std::string_view(table));
+      out.put(index);
+    }
   }
   return out.take();
 }
@@ -40,9 +53,11 @@ std::optional<HistorySettings> decode_history_settings(std::string_view bytes) {
   const bool has_all = in.get_bool();
   const auto all_since = in.get<std::uint64_t>();
   if (has_all) settings.all_since = all_since;
-  while (!in.at_end() && !in.failed()) {
-    std::string table = in.get_string();
-    settings.tables[std::move(table)] = in.get<std::uint64_t>();
+  for (auto* names : {&settings.tables, &settings.gone}) {
+    for (std::uint32_t left = in.get_count(1); left != 0 && !in.failed(); --left) {
+      std::string table = in.get_string();
+      (*names)[std::move(table)] = in.get<std::uint64_t>();
+    }
   }
   if (in.failed()) return std::nullopt;
   return settings;

@@ -22,11 +22,18 @@ struct HistorySettings {
   std::optional<std::uint64_t> all_since = {};
   std::int64_t keep_seconds = kUsualKeepSeconds;
   std::uint64_t keep_bytes = kUsualKeepBytes;
+  // Not a setting: for names that a transaction has left without a table, the index of the last
+  // such transaction.
+  std::map<std::string, std::uint64_t, TableNameOrder> gone = {};
   bool operator==(const HistorySettings&) const = default;
 
   bool is_on() const { return all_since || !tables.empty(); }
   // Returns nullopt if the table has no history.
   std::optional<std::uint64_t> since(std::string_view table) const;
+  // Whether these rights allow reading what was recorded under this name at this index. Somebody
+  // who may read all tables but some does not see the past of a name that is gone, because its rows
+  // may now be in one of those.
+  bool shows(const Rights& rights, std::string_view table, std::uint64_t index) const;
   // Returns the settings once `wanted` is committed at this index. Its own indexes do not count.
   HistorySettings changed_to(HistorySettings wanted, std::uint64_t index) const;
 };

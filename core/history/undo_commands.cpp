@@ -31,6 +31,11 @@ Statement undo_statement(const UndoCommand& command) {
     out.put(target->place.part);
     out.put(target->searched_through);
     out.put(target->is_before_restore);
+    for (const auto& [name, table] : target->definitions.tables) {
+      out.put(std::string_view(name));
+      out.put(table.count);
+      out.put(table.was_gone);
+    }
   }
   return statement_with_bytes(kUndoCommand, out.take());
 }
@@ -45,6 +50,10 @@ std::optional<UndoCommand> undo_command_in(const Statement& statement) {
                       .place = {.index = in.get<std::uint64_t>(), .part = in.get<std::uint32_t>()},
                       .searched_through = in.get<std::uint64_t>(),
                       .is_before_restore = in.get_bool()};
+    while (!in.at_end() && !in.failed()) {
+      LaterDefinitions::Table& table = command.target->definitions.tables[in.get_string()];
+      table = {.count = in.get<std::uint64_t>(), .was_gone = in.get_bool()};
+    }
   }
   if (in.failed() || !in.at_end()) return std::nullopt;
   return command;

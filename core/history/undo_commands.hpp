@@ -19,6 +19,7 @@
 #include "core/data/maintenance.hpp"
 #include "core/data/transaction.hpp"
 #include "core/history/history_query.hpp"
+#include "core/history/later_definitions.hpp"
 
 namespace quorate {
 
@@ -38,6 +39,8 @@ struct UndoTarget {
   // The last entry that was searched, and whether a restore came between the two.
   std::uint64_t searched_through = 0;
   bool is_before_restore = false;
+  // Those of the entries in between, without its own.
+  LaterDefinitions definitions = {};
 };
 
 struct UndoCommand {

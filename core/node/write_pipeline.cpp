@@ -44,6 +44,8 @@ void WritePipeline::submit(Submission&& submission) {
 }
 
 void WritePipeline::maintain() {
+  // A restore from a backup compares its digest, which any batch would change.
+  if (node_.options.keeps_format) return;
   const Term term = node_.leadership.term;
   if (term == *maintained_term_ || !may_prepare() || !node_.options.engine->needs_batch()) return;
   *maintained_term_ = term;

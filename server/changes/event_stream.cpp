@@ -64,8 +64,9 @@ HttpResponse event_stream_response(std::unique_ptr<CountedBody> body, std::uint6
           .stream = std::move(body)};
 }
 
-void append_progress_event(std::string& out, const FeedPosition& position) {
-  const std::string text = to_string(position);
+void append_progress_event(std::string& out, const FeedPosition& position,
+                           const std::string& mark) {
+  const std::string text = to_string(position) + mark;
   out.append(R"(data: {"type":"progress","index":)").append(std::to_string(position.index()));
   out.append(R"(,"position":")").append(text).append("\"}\nid: ").append(text).append("\n\n");
 }

@@ -66,7 +66,8 @@ HttpResponse event_stream_response(std::unique_ptr<CountedBody> body, std::uint6
 
 // Tells an EventSource to reconnect after a second. It is not an event.
 inline constexpr std::string_view kEventStreamStart = "retry: 1000\n\n";
-void append_progress_event(std::string& out, const FeedPosition& position);
+void append_progress_event(std::string& out, const FeedPosition& position,
+                           const std::string& mark = {});
 void append_error_event(std::string& out, const HttpResponse& problem);
 
 }  // namespace quorate

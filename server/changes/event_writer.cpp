@@ -6,8 +6,8 @@
 
 namespace quorate {
 
-bool EventWriter::wants(std::string_view table) const {
-  return interest_.has_table(table) && (!rights_ || rights_->on(table) >= Access::read);
+bool EventWriter::wants(std::string_view table, std::uint64_t index) const {
+  return interest_.has_table(table) && (!rights_ || settings_->shows(*rights_, table, index));
 }
 
 Result<void> EventWriter::write(const DecodedBlock& block, std::string& out) {
@@ -24,7 +24,7 @@ Result<void> EventWriter::write(const DecodedBlock& block, std::string& out) {
       case Kind::row:
         if (Result<void> written = write_row(block, i, rows, out); !written) return written;
         break;
-      case Kind::definition: note_definition(record); break;
+      case Kind::definition: note_definition(record, stored.place.index); break;
       case Kind::commit:
         write_commit(stored, stored.is_last && i + 1 == records.size(), out);
         break;
@@ -45,7 +45,7 @@ Result<void> EventWriter::write_row(const DecodedBlock& block, std::size_t numbe
   const DecodedBlock::Record& record = block.records()[number];
   if (record.table != rows.table) {
     rows.table = record.table;
-    rows.is_wanted = wants(rows.table->name);
+    rows.is_wanted = wants(rows.table->name, before.entry);
     if (rows.is_wanted) {
       Result<BoundFilters> filters = interest_.matcher.bind(*rows.table);
       if (!filters) return fail(filters);
@@ -83,9 +83,11 @@ void EventWriter::begin_change(const HistoryBlock& block, std::string& out) {
   out += R"(,"changes":[)";
 }
 
-void EventWriter::note_definition(const DecodedBlock::Record& record) {
+void EventWriter::note_definition(const DecodedBlock::Record& record, std::uint64_t index) {
   ++definition_count_;
-  if (!wants(record.first)) return;
+  // That a table is gone is shown to all who could read it.
+  constexpr std::uint64_t kAfterAll = std::numeric_limits<std::int64_t>::max();
+  if (!wants(record.first, record.second.empty() ? kAfterAll : index)) return;
   definitions_.push_back({.number = definition_count_,
                           .table = std::string(record.first),
                           .sql = std::string(record.second)});
@@ -143,7 +145,7 @@ void EventWriter::begin_event(std::string_view type, std::string& out) {
 }
 
 void EventWriter::end_event(FeedPosition position, std::string& out) {
-  const std::string text = to_string(position);
+  const std::string text = to_string(position) + format_.mark;
   out.append(R"(,"position":")").append(text).append("\"}");
   if (format_.is_stream) out.append("\nid: ").append(text).append("\n\n");
   position_ = position;

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <limits>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,6 +22,8 @@ struct EventFormat {
   IntegerStyle integers = IntegerStyle::number;
   // Events with a position.
   std::size_t limit = std::numeric_limits<std::size_t>::max();
+  // Follows each position: see mark_of_cluster().
+  std::string mark = {};
 };
 
 class EventWriter {
@@ -28,7 +31,10 @@ class EventWriter {
   // Leaves out everything up to `after`. The interest must outlive it.
   EventWriter(const Interest& interest, SharedValue<Rights> rights, EventFormat format,
               FeedPosition after)
-      : interest_(interest), rights_(std::move(rights)), format_(format), position_(after) {}
+      : interest_(interest),
+        rights_(std::move(rights)),
+        format_(std::move(format)),
+        position_(after) {}
 
   // Appends the events of the next block. It must get all blocks of an entry, from the first one
   // on. It stops for good once it is_full(). Errors: those of RowMatcher::bind(); corrupt.
@@ -53,6 +59,10 @@ class EventWriter {
   const EventFormat& format() const { return format_; }
   const SharedValue<Rights>& rights() const { return rights_; }
   void set_rights(SharedValue<Rights> rights) { rights_ = std::move(rights); }
+  // Must be called before write(), with settings that are no older than its block.
+  void set_settings(std::shared_ptr<const HistorySettings> settings) {
+    settings_ = std::move(settings);
+  }
 
  private:
   struct Definition {
@@ -69,11 +79,11 @@ class EventWriter {
     RowImages images = {};
   };
 
-  bool wants(std::string_view table) const;
+  bool wants(std::string_view table, std::uint64_t index) const;
   Result<void> write_row(const DecodedBlock& block, std::size_t number, Rows& rows,
                          std::string& out);
   void begin_change(const HistoryBlock& block, std::string& out);
-  void note_definition(const DecodedBlock::Record& record);
+  void note_definition(const DecodedBlock::Record& record, std::uint64_t index);
   void write_commit(const HistoryBlock& block, bool ends_entry, std::string& out);
   void write_restore(const HistoryBlock& block, std::string& out);
   void begin_event(std::string_view type, std::string& out);
@@ -81,6 +91,7 @@ class EventWriter {
 
   const Interest& interest_;
   SharedValue<Rights> rights_;
+  std::shared_ptr<const HistorySettings> settings_;
   const EventFormat format_;
   FeedPosition position_;
   std::size_t events_ = 0;

@@ -76,7 +76,7 @@ awaitable<OrProblem<bool>> FeedPage::fill() {
   if (continues && *continues) co_return true;
   if (!continues && (!has_events() || !writer.take_back_open_event(text_))) co_return continues;
   const bool has_more = !continues || writer.position().done() < reader_.known_index();
-  text_.append(R"(],"next":")").append(to_string(writer.position()));
+  text_.append(R"(],"next":")").append(to_string(writer.position())).append(writer.format().mark);
   text_.append(has_more ? R"(","has_more":true,"index":)" : R"(","has_more":false,"index":)");
   text_.append(std::to_string(reader_.known_index())).append("}");
   co_return false;

@@ -2,8 +2,13 @@
 
 #include <charconv>
 
+#include "core/util/digest.hpp"
+
 namespace quorate {
 namespace {
+
+// An underscore and hexadecimal digits.
+constexpr std::size_t kMarkBytes = 9;
 
 template <typename Number>
 bool take_position_number(std::string_view& text, Number& number) {
@@ -21,7 +26,18 @@ std::string to_string(const FeedPosition& position) {
   return text;
 }
 
+std::string mark_of_cluster(std::string_view cluster_id) {
+  return '_' + to_string(digest_of(cluster_id)).substr(0, kMarkBytes - 1);
+}
+
+std::string_view mark_in(std::string_view position) {
+  if (position.size() < kMarkBytes) return {};
+  const std::string_view mark = position.substr(position.size() - kMarkBytes);
+  return mark.starts_with('_') ? mark : std::string_view();
+}
+
 std::optional<FeedPosition> parse_feed_position(std::string_view text) {
+  text.remove_suffix(mark_in(text).size());
   std::int64_t index = 0;
   if (text.starts_with('-') || !take_position_number(text, index)) return std::nullopt;
   if (text.empty()) return FeedPosition::after(static_cast<std::uint64_t>(index));

@@ -28,7 +28,14 @@ struct FeedPosition {
 
 // Returns INDEX, INDEX-TRANSACTIONS or INDEX-TRANSACTIONS-EVENTS.
 std::string to_string(const FeedPosition& position);
-// Returns nullopt if the text is no position.
+// Ignores a mark. Returns nullopt if the text is no position.
 std::optional<FeedPosition> parse_feed_position(std::string_view text);
+
+// Returns what a cluster appends to the positions of its events, such as "_5be0c7a1". A cluster
+// that is restored from a backup, or recovered, gives later indexes to other transactions than the
+// former one did, so it must not take that one's positions.
+std::string mark_of_cluster(std::string_view cluster_id);
+// Returns the mark at the end of a position; empty if it has none, like a plain index.
+std::string_view mark_in(std::string_view position);
 
 }  // namespace quorate

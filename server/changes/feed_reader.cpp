@@ -75,7 +75,7 @@ FeedReader::FeedReader(const Services& services, const HttpRequest& request, Fee
       known_index_(start.index),
       rows_(std::move(start.rows)),
       next_{.index = start.position.entry},
-      writer_(interest_, request.context.rights, format, start.position) {}
+      writer_(interest_, request.context.rights, std::move(format), start.position) {}
 
 awaitable<OrProblem<bool>> FeedReader::read(std::string& out) {
   if (std::exchange(must_yield_, false)) co_await boost::asio::post(boost::asio::use_awaitable);
@@ -112,6 +112,7 @@ OrProblem<std::optional<bool>> FeedReader::read_recent(std::string& out) {
   if (news.must_read) return std::nullopt;
   // The tail may be behind the index that the request began at.
   if (news.blocks.empty()) return has_caught_up() ? std::optional(false) : std::nullopt;
+  writer_.set_settings({news.head, &news.head->settings});
   std::size_t bytes = 0;
   for (const auto& block : news.blocks) {
     bytes += block->stored().bytes.size();
@@ -149,6 +150,7 @@ awaitable<OrProblem<bool>> FeedReader::read_stored(std::string& out) {
     co_return std::unexpected(std::move(usable.error()));
   const HistoryPlace end = HistoryPlace::after(std::max(page->through, next_.index));
   known_index_ = std::max(known_index_, page->through);
+  writer_.set_settings(std::make_shared<const HistorySettings>(std::move(page->settings)));
   for (HistoryBlock& stored : page->blocks) {
     const Result<void> written = write(DecodedBlock(std::move(stored), memory, false), out);
     if (!written) co_return problem_of(written.error(), request_);

@@ -37,6 +37,7 @@ Result<void> decode_feed_start(const HttpRequest& request, FeedRequest& feed) {
   feed.wants_rows = rows != nullptr && *rows == "true";
   if (const std::string* const after = request.find_query("after")) {
     feed.after = parse_feed_position(*after);
+    feed.after_mark = mark_in(*after);
     if (!feed.after)
       return bad_feed("The query parameter after must be an index, or the position of an event.");
     if (feed.wants_rows)
@@ -45,6 +46,7 @@ Result<void> decode_feed_start(const HttpRequest& request, FeedRequest& feed) {
   const std::string_view last = request.headers.find("Last-Event-ID");
   if (last.empty()) return {};
   feed.after = parse_feed_position(last);
+  feed.after_mark = mark_in(last);
   feed.wants_rows = false;
   if (!feed.after) return bad_feed("The header Last-Event-ID must be the position of an event.");
   return {};

@@ -20,6 +20,8 @@ inline constexpr std::size_t kMostPageEvents = 10'000;
 struct FeedRequest {
   // nullopt: from now, or from the moment of the rows.
   std::optional<FeedPosition> after = {};
+  // See mark_in().
+  std::string after_mark = {};
   bool wants_rows = false;
   // Empty: all. None is there twice.
   std::vector<std::string> tables = {};

@@ -143,6 +143,13 @@ awaitable<OrProblem<FeedStart>> start_feed(const Services& services, const HttpR
                   .position = feed.after.value_or(FeedPosition::after(head->through)),
                   .index = head->through,
                   .checked_index = head->through};
+  if (!feed.after_mark.empty() && feed.after_mark != feed.format.mark) {
+    co_return std::unexpected(gap_response(
+        {.detail = "The position is of another cluster, such as the one that this cluster was "
+                   "restored or recovered from. Begin again with rows=true.",
+         .oldest = head->through},
+        request.context.id));
+  }
   if (start.position.index() > head->through) {
     const std::string detail = "The position " + to_string(start.position) +
                                " is in the future: this cluster is at index " +

@@ -10,7 +10,7 @@ namespace quorate {
 FeedStream::FeedStream(const Services& services, const HttpRequest& request, FeedStart start,
                        EventFormat format, std::unique_ptr<Subscription> subscription)
     : CountedBody(services, request, std::move(subscription)),
-      reader_(services, request, std::move(start), format, this->subscription()),
+      reader_(services, request, std::move(start), std::move(format), this->subscription()),
       progress_at_(deadline_after(services.history.progress_every)) {}
 
 boost::asio::awaitable<BodyStream::Progress> FeedStream::produce(std::string& out) {
@@ -40,7 +40,7 @@ boost::asio::awaitable<BodyStream::Progress> FeedStream::produce(std::string& ou
   }
   must_wait_ = !*has_more;
   if (out.empty() && is_progress_due()) {
-    append_progress_event(out, writer.position());
+    append_progress_event(out, writer.position(), writer.format().mark);
     is_current_ = reader_.has_caught_up();
   }
   if (!out.empty()) progress_at_ = deadline_after(services().history.progress_every);

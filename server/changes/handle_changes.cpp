@@ -21,9 +21,13 @@ HandlerResult get_changes(const Services& services, const HttpRequest& request) 
                                request.context.id);
   }
   const bool is_stream = kOffered.at(*media) == kEventStreamType;
-  const Result<FeedRequest> feed = decode_feed_request(request, services.limits, is_stream);
+  Result<FeedRequest> feed = decode_feed_request(request, services.limits, is_stream);
   if (!feed) co_return fail(feed);
   if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  const std::string cluster_id = services.database.known_status().cluster_id;
+  if (cluster_id.empty())
+    co_return fail(ErrorCode::node_unavailable, "No node is running here yet. Retry shortly.");
+  feed->format.mark = mark_of_cluster(cluster_id);
   OrProblem<FeedStart> start = co_await start_feed(services, request, *feed);
   if (!start) co_return std::move(start.error());
   const std::uint64_t index = start->index;

@@ -33,11 +33,13 @@ std::optional<std::uint64_t> whole_number(std::string_view text) {
 }
 
 Result<TransactionPlace> read_before(const HttpRequest& request) {
-  const std::string* const text = request.find_query("before");
-  if (text == nullptr) return TransactionPlace(std::numeric_limits<std::int64_t>::max(), 0);
-  const std::size_t dash = text->find('-');
-  const auto index = whole_number(std::string_view(*text).substr(0, dash));
-  const auto number = whole_number(dash == std::string::npos ? "0" : text->substr(dash + 1));
+  const std::string* const given = request.find_query("before");
+  if (given == nullptr) return TransactionPlace(std::numeric_limits<std::int64_t>::max(), 0);
+  // The position of a feed's event ends with the mark of its cluster.
+  const std::string_view text = std::string_view(*given).substr(0, given->find('_'));
+  const std::size_t dash = text.find('-');
+  const auto index = whole_number(text.substr(0, dash));
+  const auto number = whole_number(dash == std::string::npos ? "0" : text.substr(dash + 1));
   if (index && number) return TransactionPlace(*index, *number);
   return fail(ErrorCode::malformed_request,
               "before must be an index, or the next_before of the previous page.");
@@ -88,6 +90,11 @@ class BackwardList {
 bool BackwardList::take(const HistoryBlock& block, const HistorySettings& settings) {
   using Record = HistoryBlockReader::Record;
   const std::uint64_t index = block.place.index;
+  // What was recorded before a table's history was last switched off may have a gap after it.
+  const auto is_shown = [&](std::string_view table) {
+    return settings.since(table).value_or(index) < index &&
+           (!listing_.rights || settings.shows(*listing_.rights, table, index));
+  };
   std::vector<Part> parts;
   HistoryBlockReader reader(block.bytes);
   for (Record record = reader.next(); record != Record::end; record = reader.next()) {
@@ -97,9 +104,7 @@ bool BackwardList::take(const HistoryBlock& block, const HistorySettings& settin
       parts.emplace_back();
     } else if (record == Record::malformed || parts.empty() || !parts.back().summary) {
       return false;
-    } else if (record == Record::commit ||
-               settings.since(reader.table_name()).value_or(index) < index) {
-      // What was recorded before a table's history was last switched off may have a gap after it.
+    } else if (record == Record::commit || is_shown(reader.table_name())) {
       parts.back().summary->add(record, reader);
     }
   }

@@ -39,6 +39,8 @@ struct Listing {
   std::string_view name;
   // Must have a history. Empty: any table.
   std::string table;
+  // Summaries get only the rows and definitions that these allow.
+  SharedValue<Rights> rights;
   bool has_restores = false;
   std::function<std::unique_ptr<TransactionSummary>()> summarize;
 };

@@ -51,7 +51,6 @@ class TableCounts final : public TransactionSummary {
     bool is_wanted = false;
     out += R"(,"tables":[)";
     for (const auto& [table, counts] : tables_) {
-      if (!may_read(table)) continue;
       is_wanted = is_wanted || wanted_.empty() || equal_ignoring_case(table, wanted_);
       out += out.ends_with('[') ? R"({"table":)" : R"(,{"table":)";
       append_json_string(out, table);
@@ -95,7 +94,11 @@ HandlerResult get_timeline(const Services& services, const HttpRequest& request)
   const SharedValue<Rights>& rights = request.context.rights;
   if (auto may = table.empty() ? Result<void>() : check_may_read(rights, table); !may)
     co_return fail(may);
-  Listing listing{.name = "transactions", .table = table, .has_restores = true, .summarize = {}};
+  Listing listing{.name = "transactions",
+                  .table = table,
+                  .rights = rights,
+                  .has_restores = true,
+                  .summarize = {}};
   listing.summarize = [&rights, &table] { return std::make_unique<TableCounts>(rights, table); };
   co_return co_await list_backwards(services, request, std::move(listing));
 }

@@ -99,7 +99,8 @@ HandlerResult get_row_versions(const Services& services, const HttpRequest& requ
   const Result<Row> key = parse_row_id(request.path_arguments.back(), table->layout.key.size());
   if (!key) co_return fail(key);
   const std::string& name = table->layout.table;
-  Listing listing{.name = "versions", .table = name, .summarize = {}};
+  Listing listing{
+      .name = "versions", .table = name, .rights = request.context.rights, .summarize = {}};
   listing.summarize = [&name, &key] { return std::make_unique<RowVersion>(name, *key); };
   co_return co_await list_backwards(services, request, std::move(listing));
 }

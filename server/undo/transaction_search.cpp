@@ -13,15 +13,16 @@ namespace {
 
 constexpr std::size_t kSearchPageBytes = 256UL * 1024;
 
-void search_block(const HistoryBlock& block, SearchOutcome& outcome) {
+// `of_entry` gathers the definitions of the block's entry, which count once it has been passed.
+void search_block(const HistoryBlock& block, SearchOutcome& outcome, LaterDefinitions& of_entry) {
   using Record = HistoryBlockReader::Record;
   UndoTarget& target = outcome.target;
+  if (block.is_last) target.definitions.add(std::exchange(of_entry, {}));
   HistoryBlockReader reader(block.bytes);
-  Record record = reader.next();
-  target.is_before_restore |= record == Record::restore;
-  // This is much quicker than reading the records.
-  if (!block.bytes.contains(target.transaction_id)) return;
-  for (; record != Record::end && record != Record::malformed; record = reader.next()) {
+  for (Record record = reader.next(); record != Record::end && record != Record::malformed;
+       record = reader.next()) {
+    target.is_before_restore |= record == Record::restore;
+    if (record == Record::definition) of_entry.note(reader);
     if (record != Record::begin || reader.transaction().id != target.transaction_id) continue;
     ++outcome.blocks;
     if (!reader.transaction().is_continued) target.place = block.place;
@@ -38,6 +39,7 @@ boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const Services&
                      .is_backwards = true,
                      .max_bytes = kSearchPageBytes};
   ReadOptions options{.deadline = {}, .context = std::move(context)};
+  LaterDefinitions of_entry;
   for (bool is_first = true;; is_first = false) {
     options.deadline = deadline_after(services.limits.default_timeout);
     Result<HistoryPage> page = co_await read_history(services, query, options);
@@ -45,7 +47,7 @@ boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const Services&
     if (is_first) outcome.target.searched_through = options.min_index = page->through;
     options.consistency = ReadConsistency::local;
     for (const HistoryBlock& block : std::exchange(page->blocks, {})) {
-      if (!outcome.is_found()) search_block(block, outcome);
+      if (!outcome.is_found()) search_block(block, outcome, of_entry);
       query.from = block.place.previous();
     }
     outcome.history = std::move(*page);

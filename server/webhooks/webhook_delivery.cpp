@@ -52,6 +52,7 @@ WebhookDelivery::WebhookDelivery(Database& database, const HistoryOptions& optio
     : database_(database),
       options_(options),
       webhook_(std::move(webhook)),
+      mark_(mark_of_cluster(database.known_status().cluster_id)),
       ask_to_save_(std::move(ask_to_save)),
       connection_(options.webhook_timeout, stop_.get_token()),
       known_index_(known_index),
@@ -78,7 +79,8 @@ void WebhookDelivery::stop() {
 
 void WebhookDelivery::run() {
   const FeedPosition start = state().progress.position;
-  WebhookMessages messages(webhook_, start, [this](const auto& each) { return deliver(each); });
+  WebhookMessages messages(webhook_, start, mark_,
+                           [this](const auto& each) { return deliver(each); });
   HistoryQuery query{.from = HistoryPlace::after(start.done()),
                      .max_bytes = kDeliveryPageBytes,
                      .wants_notes = true};

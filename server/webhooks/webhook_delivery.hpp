@@ -52,6 +52,7 @@ class WebhookDelivery {
   Database& database_;
   const HistoryOptions& options_;
   const Webhook webhook_;
+  const std::string mark_;
   const std::function<void()> ask_to_save_;
   std::stop_source stop_;
 

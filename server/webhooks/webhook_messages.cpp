@@ -21,10 +21,12 @@ std::string name_of_cut(const Webhook& webhook) {
 
 }  // namespace
 
-WebhookMessages::WebhookMessages(const Webhook& webhook, FeedPosition after, Deliver deliver)
+WebhookMessages::WebhookMessages(const Webhook& webhook, FeedPosition after, std::string mark,
+                                 Deliver deliver)
     : webhook_(webhook),
       tables_(webhook.tables.begin(), webhook.tables.end()),
       after_(after),
+      mark_(std::move(mark)),
       deliver_(std::move(deliver)) {}
 
 WebhookMessages::Ending WebhookMessages::read(const HistoryBlock& block) {
@@ -121,12 +123,13 @@ bool WebhookMessages::send_restore() {
 
 bool WebhookMessages::send(std::string_view type, std::string_view members, const std::string& name,
                            std::optional<FeedPosition> position) {
-  WebhookMessage message{.id = "msg_" + webhook_.id + '_' + name, .body = {}, .position = position};
+  WebhookMessage message{
+      .id = "msg_" + webhook_.id + '_' + name + mark_, .body = {}, .position = position};
   std::string& body = message.body;
   append_json_string(body += R"({"type":)", type);
   append_json_string(body += R"(,"timestamp":)", history_time_text(time_us_));
   body.append(R"(,"data":{)").append(members);
-  if (position) append_json_string(body += R"(,"position":)", to_string(*position));
+  if (position) append_json_string(body += R"(,"position":)", to_string(*position) + mark_);
   body += "}}";
   return deliver_(message);
 }

@@ -31,8 +31,9 @@ class WebhookMessages {
   using Deliver = std::function<bool(const WebhookMessage&)>;
   enum class Ending : std::uint8_t { done, given_up, malformed };
 
-  // Leaves out all events up to `after`. The webhook must outlive this.
-  WebhookMessages(const Webhook& webhook, FeedPosition after, Deliver deliver);
+  // Leaves out all events up to `after`. The webhook must outlive this. Positions and ids get
+  // `mark`: see mark_of_cluster().
+  WebhookMessages(const Webhook& webhook, FeedPosition after, std::string mark, Deliver deliver);
 
   // Delivers the messages that this block completes. Blocks must come in order, from the first of
   // an entry on.
@@ -59,6 +60,7 @@ class WebhookMessages {
   const Webhook& webhook_;
   const std::set<std::string, TableNameOrder> tables_;
   const FeedPosition after_;
+  const std::string mark_;
   const Deliver deliver_;
 
   // Of the current entry.

@@ -167,7 +167,7 @@ def test_a_page_of_rows_names_their_position(server, table):
     written = server.must_write(insert_many(table, 3000, "i, iif(i % 1000 = 0, 'round', 'odd'), 1"))
     found = page(server, tables=table, rows="true", value="eq.round")
     assert [row["key"]["id"] for row in found["events"][0]["rows"]] == [1000, 2000, 3000]
-    assert found["next"] == str(written["index"])
+    assert found["next"].startswith(f"{written['index']}_")
     whole = requests.get(server.url + "/v1/changes", {"tables": table, "rows": "true", "limit": 1}, timeout=60).json()
     assert sum(len(event["rows"]) for event in whole["events"]) == 3000
     with stream(server, {"Last-Event-ID": found["next"]}, tables=table, rows="true") as resumed:

@@ -170,3 +170,25 @@ def test_users_see_the_history_of_their_tables_only(make_server):
                  "/v1/tables/secret/rows/1/versions"):
         assert_problem(server.get(path, **ann), 403, "not_permitted")
     assert_problem(server.put("/v1/history", {"tables": []}, **ann), 403, "not_permitted")
+
+
+def test_a_forbidden_table_cannot_be_read_under_a_former_name(make_server):
+    server = make_server()
+    start = ok(server.put("/v1/history", {"all_tables": True}))["index"]
+    server.must_write("CREATE TABLE open (id INTEGER PRIMARY KEY)", "CREATE TABLE draft (id INTEGER PRIMARY KEY, pay)")
+    server.must_write("INSERT INTO open VALUES (1)", "INSERT INTO draft VALUES (1, 'hush')")
+    server.must_write("ALTER TABLE draft RENAME TO secret")
+    for name in ("secret", "open"):
+        server.must_write(f"CREATE TABLE next AS SELECT * FROM {name} LIMIT 0", f"INSERT INTO next SELECT * FROM {name}",
+                          f"DROP TABLE {name}", f"ALTER TABLE next RENAME TO {name}")
+    server.must_write("CREATE TABLE draft (id INTEGER PRIMARY KEY, note)")
+    assert server.put("/v1/users/root", {"role": "admin", "password": PASSWORD}).ok
+    server.session.auth = ("root", PASSWORD)
+    assert server.put("/v1/users/ann", {"role": "read", "tables": {"secret": "none"}, "password": PASSWORD}).ok
+    assert "hush" in server.get(f"/v1/changes?after={start}").text
+    server.session.auth = ("ann", PASSWORD)
+    feed = server.get(f"/v1/changes?after={start}")
+    assert "hush" not in feed.text
+    assert "pay" not in feed.text
+    assert [change["table"] for event in ok(feed)["events"] for change in event.get("changes", [])] == ["open"]
+    assert ok(server.get("/v1/tables/draft/rows/1/versions"))["versions"] == []

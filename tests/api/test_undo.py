@@ -173,8 +173,9 @@ def test_added_and_dropped_columns(db: Server) -> None:
 @pytest.mark.parametrize(("since", "words"), [
     (["ALTER TABLE t RENAME COLUMN v TO w"], "the column v is gone, and w is new"),
     (["ALTER TABLE t RENAME TO u"], "dropped or renamed"),
-    (["DROP TABLE t", "CREATE TABLE t (id INTEGER, v PRIMARY KEY)"], "another primary key"),
-    (["DROP TABLE t", "CREATE TABLE t (id INTEGER PRIMARY KEY, v REAL)"], "another type")])
+    (["DROP TABLE t", PLAIN], "built anew"),
+    (["ALTER TABLE t RENAME TO u", PLAIN], "dropped or renamed"),
+    (["ALTER TABLE t ADD w", "ALTER TABLE t DROP w"], "was altered")])
 def test_a_table_that_is_too_different_now(db: Server, since: list[str], words: str) -> None:
     write(db, PLAIN, THREE)
     deleted = write(db, "DELETE FROM t")
@@ -182,6 +183,30 @@ def test_a_table_that_is_too_different_now(db: Server, since: list[str], words: 
     for fields in ({}, {"dry_run": True}):
         problem = refusal(db, deleted, **fields)
         assert words in problem["detail"] and problem["conflicts"] == []
+
+
+def test_rows_that_may_have_other_keys_now_are_left_alone(db: Server) -> None:
+    write(db, "CREATE TABLE tags (tag)", "INSERT INTO tags VALUES ('other')", PLAIN)
+    inserted = write(db, "INSERT INTO tags VALUES ('x')")
+    write(db, "INSERT INTO tags VALUES ('x'), ('x')", "DELETE FROM tags WHERE rowid <= 2")
+    write(db, "VACUUM")
+    assert "vacuumed" in refusal(db, inserted)["detail"]
+    inserted = write(db, THREE)
+    db.put("/v1/history", {"tables": ["tags"]})
+    record_all(db)
+    assert "switched off" in refusal(db, inserted)["detail"]
+
+
+def test_only_who_could_drop_a_trigger_may_get_past_it(make_server: Any) -> None:
+    server = record_all(make_server())
+    write(server, PLAIN, "CREATE TRIGGER kept BEFORE DELETE ON T BEGIN SELECT RAISE(ABORT, 'append only'); END")
+    inserted = write(server, THREE)
+    password = "correct horse battery staple"
+    assert server.put("/v1/users/root", {"password": password, "role": "admin"}).ok
+    server.session.auth = ("root", password)
+    assert server.put("/v1/users/ada", {"password": password, "role": "none", "tables": {"t": "write"}}).ok
+    assert_problem(server.post("/v1/undo", {"transaction_id": inserted}, auth=("ada", password)), 403, "not_permitted")
+    must_undo(server, inserted)
 
 
 def test_definitions_and_restores_are_not_undone(db: Server) -> None:

@@ -99,7 +99,7 @@ class Subscriber(Client):
         self.position = response.json()["next"]
 
     def has_passed(self, index):
-        return self.failure or ("-" not in self.position and int(self.position) >= index)
+        return self.failure or ("-" not in self.position and int(self.position.partition("_")[0]) >= index)
 
 
 def ask(node, method, path, **arguments):

@@ -57,6 +57,7 @@ class RowRecorder {
   void record(const RecordedTable& table, int operation, std::int64_t row_id_before,
               std::int64_t row_id_after);
   void encode(const RecordedTable& table, Image image, std::int64_t row_id, std::string& out);
+  void refresh_if_stale();
   void record_definitions();
   void record_vacuum();
   void follow_savepoints(std::string_view sql);
@@ -73,6 +74,8 @@ class RowRecorder {
   // Those of the client, in lower case, with the size of the history when each began.
   std::vector<std::pair<std::string, std::uint64_t>> savepoints_;
   std::set<std::string, std::less<>> unrecorded_;
+  // The tables whose definitions the transaction has recorded.
+  std::set<std::string> defined_;
   std::exception_ptr failure_;
   std::string before_;
   std::string after_;

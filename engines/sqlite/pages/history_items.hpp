@@ -17,6 +17,8 @@ enum class HistoryItem : char {
   note = 'N',
   // A key.
   removed_note = 'X',
+  // A name that a transaction has left without a table.
+  gone = 'G',
   // Nothing. It makes a batch go into the log, so that its clock lets history expire.
   tick = 'T',
 };

@@ -117,6 +117,7 @@ void HistoryKeeper::append_block(std::uint64_t index, std::int64_t now_us, std::
 
 void HistoryKeeper::add(std::string_view items, std::uint64_t index, std::int64_t now_us) {
   create_tables();
+  bool has_new_head = false;
   for (Decoder in(items); !in.at_end();) {
     const auto kind = static_cast<HistoryItem>(in.get<char>());
     const std::string_view bytes = in.get_view();
@@ -125,9 +126,12 @@ void HistoryKeeper::add(std::string_view items, std::uint64_t index, std::int64_
       append_block(index, now_us, bytes);
     } else if (kind == HistoryItem::settings) {
       head_.settings = head_.settings.changed_to(settings_in(bytes), index);
-      store_head();
+      has_new_head = true;
       // An empty block dates the change, so that an earlier time leads to an earlier index.
       append_block(index, now_us, {});
+    } else if (kind == HistoryItem::gone) {
+      head_.settings.gone[std::string(bytes)] = index;
+      has_new_head = true;
     } else if (kind == HistoryItem::note) {
       Decoder note(bytes);
       const std::string_view key = note.get_view();
@@ -138,10 +142,10 @@ void HistoryKeeper::add(std::string_view items, std::uint64_t index, std::int64_
       throw_malformed_history();
     }
   }
+  if (has_new_head) store_head();
 }
 
 void HistoryKeeper::add_restore(std::uint64_t index, std::int64_t now_us) {
-  if (!head_.settings.is_on()) return;
   create_tables();
   HistoryBlockWriter block;
   block.restore();
@@ -185,6 +189,7 @@ void HistoryKeeper::remove_expired(std::int64_t now_us) {
     first_ = store_.first_from(HistoryPlace::after(head_.oldest));
   }
   if (!first_) last_.reset();
+  std::erase_if(head_.settings.gone, [this](auto& name) { return name.second <= head_.oldest; });
   state_.exec("DELETE FROM history WHERE place < " +
               std::to_string(place_number(HistoryPlace::after(head_.oldest))));
   store_head();

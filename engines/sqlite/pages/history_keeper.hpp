@@ -30,7 +30,7 @@ class HistoryKeeper {
   // Must follow the last part.
   void end_entry(std::int64_t now_us);
 
-  // Notes that the database has been replaced at this index, if the history is on.
+  // Notes that the database has been replaced at this index.
   void add_restore(std::uint64_t index, std::int64_t now_us);
 
   // Stores what HistoryStore::for_each_record() has passed on.

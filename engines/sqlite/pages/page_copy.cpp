@@ -125,13 +125,16 @@ Result<void> PageCopy::trust_content() {
   next.pages_digest = found.digest();
   if (!is_same) next.progress.digest = chain(next.progress.digest, {.low = found.digest()});
   committed_->checksums = std::move(found);
-  // Subscribers may be at the last entry already, so they are told with the next one.
-  if (!is_same && state_) {
-    state_->write_history([&next](HistoryKeeper& history) {
-      history.add_restore(next.progress.applied.index + 1, next.progress.clock_us);
-    });
-  }
+  if (!is_same) tell_of_restore(next.progress);
   return level(std::move(next), {});
+}
+
+// Subscribers may be at the last entry already, so they are told with the next one.
+void PageCopy::tell_of_restore(const Progress& last) {
+  if (!state_ || !state_->history().settings().is_on()) return;
+  state_->write_history([&last](HistoryKeeper& history) {
+    history.add_restore(last.applied.index + 1, last.clock_us);
+  });
 }
 
 // Declares the state and the checksums to be as of this row, and writes it. The state comes first,

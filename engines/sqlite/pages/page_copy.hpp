@@ -89,6 +89,7 @@ class PageCopy final : public Replica {
   void check_whole(const Held& held) const;
   Result<void> commit_file(const Progress& next, bool adds_accounts);
   void commit_checksums();
+  void tell_of_restore(const Progress& last);
   Result<void> level(OwnRow row, const MetaChange& change);
   Checkpoint checkpoint_at(const Progress& progress) const;
 

@@ -1,12 +1,13 @@
 #include "engines/sqlite/undo/undo_runner.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/undo/later_events.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
 #include "engines/sqlite/undo/reversal.hpp"
+#include "engines/sqlite/undo/stored_blocks.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
 #include "engines/sqlite/undo/undo_report.hpp"
 
@@ -15,30 +16,12 @@ namespace {
 
 using Record = HistoryBlockReader::Record;
 
-constexpr std::size_t kReadBytes = 256UL * 1024;
-
 // What the history tells about a transaction besides its rows.
 struct Recorded {
   UndoReport report;
   TableNames redefined;
   bool is_complete = false;
 };
-
-// Passes on the blocks from this place through that entry, until `visit` returns false.
-template <typename Visit>
-void for_each_block(const UndoContext& context, HistoryPlace from, std::uint64_t through,
-                    const Visit& visit) {
-  RequestGuard& guard = context.connection.guard();
-  for (bool has_more = true; has_more;) {
-    const HistoryPage page = context.stored.read({.from = from, .max_bytes = kReadBytes}, through);
-    for (const HistoryBlock& block : page.blocks) {
-      if (guard.is_over_throttled()) throw ThrownError(*guard.refusal());
-      if (!visit(block)) return;
-      from = block.place.next();
-    }
-    has_more = page.has_more;
-  }
-}
 
 Recorded read_transaction(const UndoTarget& target, const UndoContext& context,
                           NetChanges& changes) {
@@ -69,22 +52,29 @@ Recorded read_transaction(const UndoTarget& target, const UndoContext& context,
   return recorded;
 }
 
-bool is_restored_after(std::uint64_t index, const UndoContext& context) {
-  constexpr std::uint64_t kAllEntries = std::numeric_limits<std::uint64_t>::max();
-  bool is_restored = false;
-  for_each_block(context, HistoryPlace::after(index), kAllEntries, [&](const HistoryBlock& block) {
-    is_restored = HistoryBlockReader(block.bytes).next() == Record::restore;
-    return !is_restored;
-  });
-  return is_restored;
-}
-
 Access access_to(const UndoContext& context, std::string_view table) {
   return context.rights ? context.rights->on(table) : Access::write;
 }
 
 std::unexpected<Error> no_such_transaction() {
   return fail(ErrorCode::not_found, "The history has no such transaction.");
+}
+
+// An undo fires no trigger, and one may be there to refuse just this change. So it takes the right
+// that dropping the trigger would.
+Result<void> check_may_skip_triggers(const TableNames& tables, const UndoContext& context) {
+  if (!context.rights || context.rights->everywhere(Access::write)) return {};
+  SQLite::Statement guarded_tables(
+      context.connection.database(),
+      "SELECT tbl_name FROM main.sqlite_schema WHERE type = 'trigger'");
+  while (guarded_tables.executeStep()) {
+    const std::string table = guarded_tables.getColumn(0).getString();
+    if (!tables.contains(table)) continue;
+    return fail(ErrorCode::not_permitted, "The table " + table +
+                                              " has triggers, which an undo does not fire. "
+                                              "That takes the right to write to all tables.");
+  }
+  return {};
 }
 
 Result<void> check_may_undo(const TableNames& tables, const UndoContext& context) {
@@ -96,22 +86,20 @@ Result<void> check_may_undo(const TableNames& tables, const UndoContext& context
     if (access_to(context, table) == Access::read)
       return fail(ErrorCode::not_permitted, "You may not write to the table " + table + ".");
   }
-  if (std::ranges::none_of(tables, is_hidden)) return {};
+  if (std::ranges::none_of(tables, is_hidden)) return check_may_skip_triggers(tables, context);
   return fail(ErrorCode::not_permitted,
               "An undo takes the right to write to every table that the transaction has changed.");
 }
 
 Result<void> check_undoable(const UndoTarget& target, const Recorded& recorded,
-                            const UndoContext& context) {
+                            const NetChanges& changes, const UndoContext& context) {
   if (!recorded.redefined.empty()) {
     return fail(ErrorCode::precondition_failed,
                 "The transaction created, altered, dropped or vacuumed the table " +
                     *recorded.redefined.begin() +
                     ". Only changes to rows can be undone; a backup has the earlier table.");
   }
-  if (!target.is_before_restore && !is_restored_after(target.searched_through, context)) return {};
-  return fail(ErrorCode::precondition_failed,
-              "A restore has replaced the whole database since that transaction.");
+  return check_later_events(target, changes.tables(), context);
 }
 
 void rebuild_text_indexes(const UndoOptions& options, const UndoContext& context,
@@ -153,7 +141,7 @@ Result<UndoReport> run_undo(const UndoCommand& command, const UndoContext& conte
   TableNames tables = recorded.redefined;
   for (const auto& table : changes->tables()) tables.insert(table->name);
   Result<void> done = check_may_undo(tables, context);
-  if (done && command.target) done = check_undoable(*command.target, recorded, context);
+  if (done && command.target) done = check_undoable(*command.target, recorded, *changes, context);
   if (!done) return fail(done);
   const UndoOptions& options = command.options;
   done = reverse_changes(*changes, {.connection = context.connection,

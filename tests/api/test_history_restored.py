@@ -1,0 +1,45 @@
+"""A cluster that is restored from a backup has the history of that moment, and uses the later indexes again."""
+
+import pathlib
+import time
+from typing import Any
+
+from backups import EVERY, run, wait_for_backup
+from conftest import assert_problem
+from feeds import keep_history, page
+
+
+def test_it_refuses_the_positions_of_the_former_cluster(make_server: Any, tmp_path: pathlib.Path) -> None:
+    former = make_server("--backup-to", tmp_path / "backup", *EVERY)
+    former.must_write("CREATE TABLE t (a INTEGER PRIMARY KEY)")
+    start = keep_history(former)["index"]
+    kept = former.must_write("INSERT INTO t VALUES (1)")
+    former.must_write("INSERT INTO t VALUES (2)")
+    position = page(former)["next"]
+    wait_for_backup(former)
+    database = tmp_path / "restored.db"
+    restored = run("restore", "--from", tmp_path / "backup", "--to", kept["index"], "--db", database)
+    assert restored.returncode == 0, restored.stderr
+
+    server = make_server("--db", database, folder="restored")
+    for key in (3, 4, 5):
+        server.must_write(f"INSERT INTO t VALUES ({key})")
+    assert_problem(server.get("/v1/changes", params={"after": position}), 410, "history_gone")
+    events = page(server, after=start)["events"]
+    assert [event["changes"][0]["key"]["a"] for event in events] == [1, 3, 4, 5]
+    assert events[0]["transaction_id"] == kept["transaction_id"]
+
+
+def test_a_backup_whose_history_has_expired_is_restored_exactly(make_server: Any, tmp_path: pathlib.Path) -> None:
+    former = make_server("--backup-to", tmp_path / "backup", *EVERY)
+    former.must_write("CREATE TABLE t (a)")
+    keep_history(former, all_tables=True, keep_seconds=1)
+    kept = former.must_write("INSERT INTO t VALUES (1)")
+    wait_for_backup(former)
+    assert former.stop() == 0
+    # Long enough for a leader to want an entry that removes it.
+    time.sleep(7.5)
+    database = tmp_path / "restored.db"
+    restored = run("restore", "--from", tmp_path / "backup", "--to", kept["index"], "--db", database)
+    assert restored.returncode == 0, restored.stderr
+    assert make_server("--db", database, folder="restored").rows("SELECT a FROM t") == [[1]]
