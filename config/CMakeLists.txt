@@ -3,13 +3,13 @@ add_library(quorate_config STATIC
   access_settings.cpp
   backup_settings.cpp
   core_settings.cpp
-  history_flags.cpp
   loader.cpp
   log_settings.cpp
   otel_variables.cpp
   serve_settings.cpp
   setting_checks.cpp
   setting_values.cpp
+  subscriber_settings.cpp
   toml_file.cpp
 )
 target_link_libraries(quorate_config PUBLIC quorate_core)

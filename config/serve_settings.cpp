@@ -5,10 +5,10 @@
 #include "config/access_settings.hpp"
 #include "config/backup_settings.hpp"
 #include "config/core_settings.hpp"
-#include "config/history_flags.hpp"
 #include "config/log_settings.hpp"
 #include "config/setting_makers.hpp"
 #include "config/setting_values.hpp"
+#include "config/subscriber_settings.hpp"
 #include "core/cluster/membership.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/storage/replicated_engine.hpp"
@@ -375,7 +375,7 @@ const std::vector<Setting>& serve_settings() {
     add_access_settings(all);
     add_member_settings(all);
     add_backup_settings(all);
-    add_history_settings(all);
+    add_subscriber_settings(all);
     add_http_settings(all);
     add_core_limits(all);
     add_catch_up(all);

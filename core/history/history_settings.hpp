@@ -22,8 +22,7 @@ struct HistorySettings {
   std::optional<std::uint64_t> all_since = {};
   std::int64_t keep_seconds = kUsualKeepSeconds;
   std::uint64_t keep_bytes = kUsualKeepBytes;
-  // Not a setting: for names that a transaction has left without a table, the index of the last
-  // such transaction.
+  // Not a setting: the index at which a table of each of these names was last dropped or renamed.
   std::map<std::string, std::uint64_t, TableNameOrder> gone = {};
   bool operator==(const HistorySettings&) const = default;
 

@@ -87,7 +87,10 @@ void EventWriter::note_definition(const DecodedBlock::Record& record, std::uint6
   ++definition_count_;
   // That a table is gone is shown to all who could read it.
   constexpr std::uint64_t kAfterAll = std::numeric_limits<std::int64_t>::max();
-  if (!wants(record.first, record.second.empty() ? kAfterAll : index)) return;
+  // So is a table that takes its name in the same entry, but not one that has it only in between.
+  if (!wants(record.first, record.second.empty() ? kAfterAll : index + 1)) return;
+  if (record.second.empty() && !wants(record.first, index))
+    std::erase_if(definitions_, [&record](const auto& each) { return each.table == record.first; });
   definitions_.push_back({.number = definition_count_,
                           .table = std::string(record.first),
                           .sql = std::string(record.second)});

@@ -78,6 +78,17 @@ def test_what_was_recorded_before_a_gap_is_not_listed(recording, make_table):
     assert len(every_page(recording, "/v1/history/transactions", "transactions", table="gap")) == 1
 
 
+def test_a_feed_of_all_tables_is_told_when_one_joins_it_again(make_server):
+    server = make_server()
+    server.must_write("CREATE TABLE a (v)", "CREATE TABLE b (v)")
+    start = ok(server.put("/v1/history", {"tables": ["a", "b"]}))["index"]
+    ok(server.put("/v1/history", {"tables": ["b"]}))
+    server.must_write("INSERT INTO a VALUES (1)")
+    ok(server.put("/v1/history", {"tables": ["a", "b"]}))
+    (event,) = ok(server.get(f"/v1/changes?after={start}"))["events"]
+    assert (event["type"], event["table"], event["sql"]) == ("definition", "a", "CREATE TABLE a (v)")
+
+
 def test_sql_cannot_pass_for_a_command(server):
     assert_problem(server.write(("set_history_note", ["key", "value"])), 422, "sql_error")
 
@@ -114,7 +125,7 @@ def test_a_row_has_a_version_for_each_transaction_that_changed_it(recording, mak
 ])
 def test_the_past_answers_as_the_present_did(recording, make_table, definition):
     rows = make_table("CREATE TABLE {} " + definition, "former")
-    recording.must_write(NUMBERS.format(50) + "INSERT INTO former (id, name, size) SELECT i, 'Name ' || i, i % 7 FROM n")
+    recording.must_write(NUMBERS.format(50) + "INSERT INTO former (id, name, size) SELECT i, 'Name '||i, i % 7 FROM n")
     questions = [{}, {"name": "eq.name 7"}, {"twice": "gte.6", "order": "size.desc", "count": "exact", "limit": 9}]
     answers = [ok(rows.get(**question)) for question in questions]
     index = answers[0]["index"]
@@ -133,10 +144,11 @@ def test_the_past_answers_as_the_present_did(recording, make_table, definition):
 def test_the_past_of_one_row_and_of_embedded_rows(recording, make_table):
     authors = make_table("CREATE TABLE {} (id INTEGER PRIMARY KEY, name)", "author")
     make_table("CREATE TABLE {} (title, author_id REFERENCES author ON DELETE CASCADE)", "book")
-    index = recording.must_write("INSERT INTO author VALUES (1, 'Ada')", "INSERT INTO book VALUES ('Notes', 1)")["index"]
+    recording.must_write("INSERT INTO author VALUES (1, 'Ada')")
+    index = recording.must_write("INSERT INTO book VALUES ('Notes', 1)")["index"]
     recording.must_write("DELETE FROM author")
     assert ok(authors.get(1, as_of=index)) == {"id": 1, "name": "Ada"}
-    assert_problem(authors.get(1, as_of=index - 1), 404, "not_found")
+    assert_problem(authors.get(1, as_of=index - 2), 404, "not_found")
     assert [book["title"] for book in ok(authors.get(as_of=index, embed="book"))["rows"][0]["book"]] == ["Notes"]
 
 
@@ -177,11 +189,9 @@ def test_a_forbidden_table_cannot_be_read_under_a_former_name(make_server):
     start = ok(server.put("/v1/history", {"all_tables": True}))["index"]
     server.must_write("CREATE TABLE open (id INTEGER PRIMARY KEY)", "CREATE TABLE draft (id INTEGER PRIMARY KEY, pay)")
     server.must_write("INSERT INTO open VALUES (1)", "INSERT INTO draft VALUES (1, 'hush')")
-    server.must_write("ALTER TABLE draft RENAME TO secret")
-    for name in ("secret", "open"):
-        server.must_write(f"CREATE TABLE next AS SELECT * FROM {name} LIMIT 0", f"INSERT INTO next SELECT * FROM {name}",
-                          f"DROP TABLE {name}", f"ALTER TABLE next RENAME TO {name}")
-    server.must_write("CREATE TABLE draft (id INTEGER PRIMARY KEY, note)")
+    server.must_write("ALTER TABLE draft RENAME TO secret", "CREATE TABLE draft (id INTEGER PRIMARY KEY, note)")
+    server.must_write("CREATE TABLE next (id, pay)", "INSERT INTO next SELECT * FROM secret", "DROP TABLE secret",
+                      "ALTER TABLE next RENAME TO secret")
     assert server.put("/v1/users/root", {"role": "admin", "password": PASSWORD}).ok
     server.session.auth = ("root", PASSWORD)
     assert server.put("/v1/users/ann", {"role": "read", "tables": {"secret": "none"}, "password": PASSWORD}).ok
@@ -191,4 +201,5 @@ def test_a_forbidden_table_cannot_be_read_under_a_former_name(make_server):
     assert "hush" not in feed.text
     assert "pay" not in feed.text
     assert [change["table"] for event in ok(feed)["events"] for change in event.get("changes", [])] == ["open"]
+    assert "note" in feed.text
     assert ok(server.get("/v1/tables/draft/rows/1/versions"))["versions"] == []

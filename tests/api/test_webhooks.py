@@ -312,8 +312,8 @@ def test_a_webhook_follows_the_history_settings_and_outlasts_a_restore(make_serv
     receiver.respond = lambda _: 200
     assert hooks.server.post_raw("/v1/restore", backup, "application/octet-stream").status_code == 200
     hooks.insert(second, 2)
-    assert [(message.payload["type"], message.keys) for message in receiver.wait_accepted(3)] == [
-        ("transaction", [1]), ("restore", []), ("transaction", [2])]
+    assert [(message.payload["type"], message.keys) for message in receiver.wait_accepted(4)] == [
+        ("transaction", [1]), ("definition", []), ("restore", []), ("transaction", [2])]
     hooks.set_history(tables=[first])
     assert f"{second} has no history" in hooks.wait("w", state="stopped")["last_error"]
 

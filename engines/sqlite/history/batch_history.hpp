@@ -37,7 +37,7 @@ class BatchHistory {
   void add_row(const std::shared_ptr<const HistoryTable>& table, RowOperation operation,
                std::string_view before, std::string_view after);
   void add_definition(std::string_view table, std::string_view sql);
-  // The transaction ends without a table of this name, which has a history.
+  // The transaction has dropped or renamed this table, which has a history.
   void note_gone(std::string_view table) { append_item(new_items_, HistoryItem::gone, table); }
   void set_settings(HistorySettings wanted);
   void set_note(std::string_view key, std::optional<std::string_view> value);

@@ -22,14 +22,9 @@ void RowRecorder::begin_transaction() {
   is_stale_ |= has_defined_;
   savepoints_.clear();
   unrecorded_.clear();
-  defined_.clear();
 }
 
 void RowRecorder::keep_transaction(const Transaction& transaction) {
-  if (!defined_.empty()) refresh_if_stale();
-  for (const std::string& table : defined_) {
-    if (tables_.find(table) == nullptr) history_.note_gone(table);
-  }
   std::set<std::string_view> owners;
   if (history_.has_changes()) {
     for (const std::string& table : unrecorded_) owners.insert(tables_.owner_of(table));
@@ -106,7 +101,7 @@ void RowRecorder::record_definitions() {
   for (const std::string& name : tables_.refresh(database_, history_.settings())) {
     const RecordedTable* const table = tables_.find(name);
     history_.add_definition(name, table == nullptr ? std::string_view() : table->sql);
-    defined_.insert(name);
+    if (table == nullptr) history_.note_gone(name);
   }
 }
 

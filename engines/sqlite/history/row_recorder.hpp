@@ -74,8 +74,6 @@ class RowRecorder {
   // Those of the client, in lower case, with the size of the history when each began.
   std::vector<std::pair<std::string, std::uint64_t>> savepoints_;
   std::set<std::string, std::less<>> unrecorded_;
-  // The tables whose definitions the transaction has recorded.
-  std::set<std::string> defined_;
   std::exception_ptr failure_;
   std::string before_;
   std::string after_;

@@ -17,7 +17,7 @@ enum class HistoryItem : char {
   note = 'N',
   // A key.
   removed_note = 'X',
-  // A name that a transaction has left without a table.
+  // The name of a table that was dropped or renamed.
   gone = 'G',
   // Nothing. It makes a batch go into the log, so that its clock lets history expire.
   tick = 'T',

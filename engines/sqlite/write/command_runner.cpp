@@ -33,6 +33,17 @@ Result<std::string> name_for_history(Connection& connection, const std::string& 
                   "keeps for itself have no history.");
 }
 
+// Those who follow all tables have missed the changes of these so far. A definition tells them to
+// read a table again.
+void announce_new_tables(const HistorySettings& wanted, const CommandContext& context) {
+  RecordedTables tables;
+  tables.refresh(context.connection.database(), context.batch.settings());
+  for (const std::string& name : tables.refresh(context.connection.database(), wanted)) {
+    if (const RecordedTable* const table = tables.find(name))
+      context.batch.add_definition(name, table->sql);
+  }
+}
+
 Result<StatementResult> set_history(const Statement& command, const CommandContext& context) {
   const auto* const bytes = argument_at<Blob>(command, 0);
   auto wanted = bytes == nullptr ? std::nullopt : decode_history_settings(bytes->bytes);
@@ -44,6 +55,7 @@ Result<StatementResult> set_history(const Statement& command, const CommandConte
     if (!spelled && !is_listed) return fail(spelled);
     wanted->tables[spelled.value_or(name)] = since;
   }
+  if (context.batch.settings().is_on()) announce_new_tables(*wanted, context);
   context.batch.set_settings(std::move(*wanted));
   return StatementResult{};
 }

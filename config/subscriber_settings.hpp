@@ -7,6 +7,6 @@
 
 namespace quorate {
 
-void add_history_settings(std::vector<Setting>& settings);
+void add_subscriber_settings(std::vector<Setting>& settings);
 
 }  // namespace quorate

@@ -1,4 +1,4 @@
-#include "config/history_flags.hpp"
+#include "config/subscriber_settings.hpp"
 
 #include <ranges>
 
@@ -19,7 +19,7 @@ Applied apply_webhook_hosts(ServeConfig& config, std::string_view given) {
 
 }  // namespace
 
-void add_history_settings(std::vector<Setting>& settings) {
+void add_subscriber_settings(std::vector<Setting>& settings) {
   const std::string group = "Feeds and webhooks";
   settings.push_back(count(
       "max-subscribers", group, 1'000'000,
