@@ -1,7 +1,8 @@
 """Runs clang-tidy on some C and C++ files, and reports nothing about the other files that they include.
 
-A header is checked as part of a source that includes it, or by itself if none of the sources does. A clean result is
-remembered in build/tidy until the file, one that it includes, its flags or the checks change.
+Sources that the build compiles as one are checked as one too, because most of the time goes to the headers that they
+share. A header is checked as part of a source that includes it, or by itself if none of the sources does. A clean result
+is remembered in build/tidy until one of its files, their flags or the checks change.
 """
 
 import hashlib
@@ -46,6 +47,24 @@ def read_flags() -> dict[Path, list[str]]:
         for source in sources_of(Path(entry["file"])):
             flags[source.resolve()] = words[1 : words.index("-o")]
     return flags
+
+
+def join_sources(sources: list[Path], known: dict[Path, list[str]]) -> list[Path]:
+    """Returns the files to check. Those that it writes, to include several sources, are added to `known`."""
+    left = set(sources)
+    joined = []
+    for entry in json.loads(COMPILE_COMMANDS.read_text()):
+        group = [source.resolve() for source in sources_of(Path(entry["file"])) if source.resolve() in left]
+        if len(group) < 2:
+            continue
+        left.difference_update(group)
+        text = "".join(f'#include "{source}"\n' for source in group)
+        # Only under such a name does the static analyzer look into the sources that a file includes.
+        file = (CLEAN_RESULTS / f"UnifiedSource-{hashlib.sha256(text.encode()).hexdigest()[:16]}.cpp").resolve()
+        file.write_text(text)
+        known[file] = known[group[0]]
+        joined.append(file)
+    return joined + sorted(left)
 
 
 def flags_of(file: Path, known: dict[Path, list[str]]) -> list[str]:
@@ -103,7 +122,7 @@ def tidy(names: list[str]) -> bool:
     known = read_flags()
     CLEAN_RESULTS.mkdir(parents=True, exist_ok=True)
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        sources = sorted(file for file in files if file.suffix != ".hpp")
+        sources = join_sources([file for file in files if file.suffix != ".hpp"], known)
         units = list(pool.map(lambda file: make_unit(file, known), sources))
         left_out = sorted(files.difference(*(unit.inputs for unit in units)))
         units += pool.map(lambda file: make_unit(file, known), left_out)

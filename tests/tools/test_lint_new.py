@@ -143,6 +143,22 @@ def test_functions_in_old_files_may_be_long(repository):
     subprocess.run(["clang-tidy-19", "-p", "build/release", "lib/old/name.cpp"], cwd=repository, check=True, timeout=60)
 
 
+def test_sources_that_are_built_as_one_are_all_checked(repository):
+    unity = repository / "build/release/Unity/all.cxx"
+    names = ("lib/first.cpp", "lib/old/name.cpp", "lib/second.cpp")
+    write(repository, {
+        "build/release/Unity/all.cxx": "".join(f'#include "{repository / name}"\n' for name in names),
+        "build/release/compile_commands.json": json.dumps(
+            [{"file": str(unity), "command": f"clang++-19 -std=c++23 -o all.o -c {unity}"}]),
+        "lib/first.cpp": "int FirstName() { return 1; }\n",
+        "lib/second.cpp": "int second(int count) { return count == 0 ? 1 / count : 1; }\n",
+    })
+    output = lint(repository, status=1)
+    assert "FirstName" in output and "Division by zero" in output and "lib/old" not in output
+    write(repository, {"lib/first.cpp": "int first() { return 1; }\n", "lib/second.cpp": "int second();\n"})
+    lint(repository, status=0)
+
+
 def test_code_that_does_not_compile_is_not_clean(repository):
     write(repository, {"lib/new.cpp": '#include "lib/missing.hpp"\n'})
     assert "file not found" in lint(repository, status=1)
