@@ -1,8 +1,8 @@
 """Runs clang-tidy on some C and C++ files, and reports nothing about the other files that they include.
 
 Sources that the build compiles as one are checked as one too, because most of the time goes to the headers that they
-share. A header is checked as part of a source that includes it, or by itself if none of the sources does. A clean result
-is remembered in build/tidy until one of its files, their flags or the checks change.
+share. A header is checked as part of a source that includes it, or by itself if none of the sources does. A clean
+result is remembered in build/tidy until one of its files, their flags or the checks change.
 """
 
 import hashlib
