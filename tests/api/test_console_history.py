@@ -1,7 +1,6 @@
 """Live rows, the timeline and undo in the web console."""
 
 import json
-import shutil
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -18,8 +17,6 @@ sys.path.append(str(ROOT / "tests/cluster"))
 import processes
 
 ALL_ENGINES = True
-
-pytestmark = pytest.mark.skipif(shutil.which("chromium") is None, reason="there is no browser")
 
 Open = Callable[..., Page]
 BOOKS = ("DROP TABLE IF EXISTS book", "CREATE TABLE book (id INTEGER PRIMARY KEY, title TEXT, stock INTEGER)",
