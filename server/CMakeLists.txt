@@ -116,7 +116,6 @@ add_library(quorate_server STATIC
   changes/event_stream.cpp
   changes/event_writer.cpp
   changes/feed_page.cpp
-  changes/feed_position.cpp
   changes/feed_reader.cpp
   changes/feed_request.cpp
   changes/feed_start.cpp
@@ -185,6 +184,7 @@ add_library(quorate_server STATIC
   csv/csv_survey.cpp
   history/backward_scan.cpp
   history/change_json.cpp
+  history/feed_position.cpp
   history/handle_history.cpp
   history/handle_timeline.cpp
   history/history_access.cpp
@@ -290,6 +290,7 @@ add_library(quorate_server STATIC
   scripts/script_file.cpp
   scripts/script_load.cpp
   scripts/script_reader.cpp
+  scripts/tried_step.cpp
   scripts/script_text.cpp
   shape/handle_shape.cpp
   shape/shape_bodies.cpp

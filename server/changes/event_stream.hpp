@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "server/changes/feed_position.hpp"
 #include "server/changes/subscriber_memory.hpp"
 #include "server/changes/subscription.hpp"
+#include "server/history/feed_position.hpp"
 #include "server/http/http_message.hpp"
 #include "server/http/subscriber_body.hpp"
 

@@ -11,8 +11,8 @@
 
 #include "core/util/shared_value.hpp"
 #include "server/changes/decoded_block.hpp"
-#include "server/changes/feed_position.hpp"
 #include "server/changes/watch_index.hpp"
+#include "server/history/feed_position.hpp"
 
 namespace quorate {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <ranges>
 #include <set>
 
+#include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 
 namespace quorate {
@@ -22,10 +22,8 @@ Result<std::size_t> feed_number(const HttpRequest& request, const std::string& n
                                 std::size_t usual, std::size_t least, std::size_t most) {
   const std::string* const text = request.find_query(name);
   if (text == nullptr) return usual;
-  std::size_t number = 0;
-  const char* const end = text->data() + text->size();
-  const auto [stop, error] = std::from_chars(text->data(), end, number);
-  if (error == std::errc() && stop == end && number >= least && number <= most) return number;
+  const auto number = whole_number<std::size_t>(*text);
+  if (number && *number >= least && *number <= most) return *number;
   return bad_feed("The query parameter " + name + " must be an integer from " +
                   std::to_string(least) + " to " + std::to_string(most) + ".");
 }

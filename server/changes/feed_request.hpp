@@ -9,7 +9,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "server/changes/event_writer.hpp"
-#include "server/changes/feed_position.hpp"
+#include "server/history/feed_position.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

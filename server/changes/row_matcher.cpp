@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/util/ascii.hpp"
+#include "engines/sqlite/values/affinity.hpp"
 #include "engines/sqlite/values/conversions.hpp"
 
 namespace quorate {
@@ -65,14 +66,10 @@ PreparedFilter prepare_filter(const RowFilter& given) {
   return filter;
 }
 
-// https://sqlite.org/datatype3.html#determination_of_column_affinity
 const Row& values_for(const PreparedFilter& filter, const HistoryColumn& column, bool is_strict) {
-  const std::string type = to_upper(column.type);
-  if (type.contains("INT")) return filter.as_number;
-  if (type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT"))
-    return filter.as_text;
-  const bool has_none = type.empty() || type.contains("BLOB") || (is_strict && type == "ANY");
-  return has_none ? filter.as_given : filter.as_number;
+  const Affinity affinity = affinity_of(column.type, is_strict);
+  if (affinity == Affinity::text) return filter.as_text;
+  return affinity == Affinity::blob ? filter.as_given : filter.as_number;
 }
 
 std::string_view without_end_spaces(std::string_view text) {

@@ -1,14 +1,15 @@
 #include "server/history/backward_scan.hpp"
 
-#include <charconv>
 #include <limits>
 #include <ranges>
 #include <utility>
 #include <vector>
 
+#include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
 #include "server/history/change_json.hpp"
+#include "server/history/feed_position.hpp"
 #include "server/history/history_access.hpp"
 
 namespace quorate {
@@ -25,29 +26,19 @@ constexpr std::size_t kMostListedBytes = 8UL * 1024 * 1024;
 // A transaction's index, and its number within that entry, from 1, as in a feed's position.
 using TransactionPlace = std::pair<std::uint64_t, std::uint64_t>;
 
-std::optional<std::uint64_t> whole_number(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
-  if (error != std::errc() || end != text.end()) return std::nullopt;
-  return number;
-}
-
 Result<TransactionPlace> read_before(const HttpRequest& request) {
   const std::string* const given = request.find_query("before");
   if (given == nullptr) return TransactionPlace(std::numeric_limits<std::int64_t>::max(), 0);
-  // The position of a feed's event ends with the mark of its cluster.
-  const std::string_view text = std::string_view(*given).substr(0, given->find('_'));
-  const std::size_t dash = text.find('-');
-  const auto index = whole_number(text.substr(0, dash));
-  const auto number = whole_number(dash == std::string::npos ? "0" : text.substr(dash + 1));
-  if (index && number) return TransactionPlace(*index, *number);
+  if (const auto position = parse_feed_position(*given))
+    return TransactionPlace(position->index(), position->transactions);
   return fail(ErrorCode::malformed_request,
               "before must be an index, or the next_before of the previous page.");
 }
 
 Result<std::uint64_t> read_limit(const HttpRequest& request) {
   const std::string* const text = request.find_query("limit");
-  const std::uint64_t limit = text == nullptr ? kUsualListed : whole_number(*text).value_or(0);
+  const std::uint64_t limit =
+      text == nullptr ? kUsualListed : whole_number<std::uint64_t>(*text).value_or(0);
   if (limit >= 1 && limit <= kMostListed) return limit;
   return fail(ErrorCode::malformed_request,
               "limit must be a number from 1 to " + std::to_string(kMostListed) + ".");

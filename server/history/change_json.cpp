@@ -6,7 +6,7 @@
 #include <ctime>
 
 #include "core/util/ascii.hpp"
-#include "server/json/json_tree.hpp"
+#include "server/json/json_document.hpp"
 
 namespace quorate {
 namespace {
@@ -15,11 +15,8 @@ constexpr std::int64_t kMicroseconds = 1'000'000;
 constexpr std::size_t kFractionDigits = 6;
 
 bool holds_document(const HistoryColumn& column, std::string_view text) {
-  if (!equal_ignoring_case(column.type, "json") && !equal_ignoring_case(column.type, "jsonb"))
-    return false;
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  return first != std::string_view::npos && (text[first] == '{' || text[first] == '[') &&
-         !text.contains('\0') && JsonTree::accept(text);
+  return (equal_ignoring_case(column.type, "json") || equal_ignoring_case(column.type, "jsonb")) &&
+         is_json_document(text);
 }
 
 void append_column(std::string& out, const HistoryColumn& column, const ValueView& value,

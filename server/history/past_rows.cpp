@@ -1,9 +1,9 @@
 #include "server/history/past_rows.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
 #include "server/history/change_json.hpp"
@@ -19,9 +19,7 @@ struct Moment {
 };
 
 Result<Moment> parse_moment(std::string_view text) {
-  std::uint64_t index = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), index);
-  if (error == std::errc() && end == text.end()) return Moment{.index = index};
+  if (const auto index = whole_number<std::uint64_t>(text)) return Moment{.index = index};
   if (const auto time_us = parse_history_time(text)) return Moment{.time_us = time_us};
   return fail(ErrorCode::malformed_request,
               "as_of must be an index, or a time with its zone, such as 2026-01-31T09:30:00Z.");

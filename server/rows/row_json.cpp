@@ -4,7 +4,7 @@
 #include <cmath>
 #include <unordered_map>
 
-#include "server/json/json_tree.hpp"
+#include "server/json/json_document.hpp"
 #include "server/rows/row_content.hpp"
 #include "server/rows/row_cursor.hpp"
 #include "server/rows/row_id.hpp"
@@ -17,10 +17,7 @@ namespace {
 // Whether the text is a JSON object or array.
 bool is_document(const Value& value) {
   const auto* text = std::get_if<std::string>(&value);
-  if (text == nullptr) return false;
-  const std::size_t first = text->find_first_not_of(" \t\r\n");
-  return first != std::string::npos && ((*text)[first] == '{' || (*text)[first] == '[') &&
-         JsonTree::accept(*text);
+  return text != nullptr && is_json_document(*text);
 }
 
 // Writes rows as objects, of which the closing brace is still missing.

@@ -6,6 +6,7 @@
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/scripts/tried_step.hpp"
 
 namespace quorate {
 namespace {
@@ -141,15 +142,8 @@ Transaction ScriptLoad::new_step(std::vector<Statement> statements) const {
 
 awaitable<Result<WriteReceipt>> ScriptLoad::try_step(Transaction step, Deadline deadline) {
   step.statements.back().repetition = Repetition{.clock_ms = unix_ms(), .seed = random_number()};
-  Transaction sent{.statements = std::vector<Statement>(step.statements.size())};
-  for (std::size_t i = 0; i < step.statements.size(); ++i)
-    sent.statements[i].repetition = step.statements[i].repetition;
-  const WriteOptions options{.deadline = deadline, .context = context_};
-  Result<WriteReceipt> receipt = co_await write_transaction(services_, std::move(step), options);
-  if (!receipt) co_return receipt;
-  for (const Repetition& answered : answers_of(sent, receipt->result))
-    progress_ = progress_after(progress_.value_or(Digest{}), answered);
-  co_return receipt;
+  return send_tried_step(services_, std::move(step), {.deadline = deadline, .context = context_},
+                         &progress_);
 }
 
 }  // namespace quorate

@@ -1,11 +1,11 @@
 #include "server/shape/shape_request.hpp"
 
-#include <charconv>
 #include <set>
 #include <utility>
 
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/quoting.hpp"
+#include "core/util/whole_number.hpp"
 
 namespace quorate {
 namespace {
@@ -43,21 +43,14 @@ Result<void> take_table(ShapeRequest& shape, const std::string& text) {
   return {};
 }
 
-template <typename Number>
-bool read_whole_number(std::string_view text, Number& number) {
-  const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  return read.ec == std::errc() && read.ptr == end;
-}
-
 Result<void> take_offset(ShapeRequest& shape, std::string_view text) {
   if (text == "now") shape.wants_initial_rows = false;
   if (text == "now" || text == "-1") return {};
   const std::size_t mark = text.find('_');
-  HistoryPlace& offset = shape.offset.emplace();
-  if (mark != std::string_view::npos && read_whole_number(text.substr(0, mark), offset.index) &&
-      read_whole_number(text.substr(mark + 1), offset.part) && offset.index < kLargestOffset) {
-    ++offset.index;
+  const auto index = whole_number<std::uint64_t>(text.substr(0, mark));
+  const auto part = whole_number<decltype(HistoryPlace::part)>(text.substr(mark + 1));
+  if (mark != std::string_view::npos && index && part && *index < kLargestOffset) {
+    shape.offset = HistoryPlace{.index = *index + 1, .part = *part};
     return {};
   }
   return bad_parameter("offset", "must be -1, now, or the electric-offset of a response.");

@@ -6,6 +6,7 @@
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
+#include "server/scripts/tried_step.hpp"
 #include "server/undo/block_frames.hpp"
 #include "server/undo/undo_response.hpp"
 
@@ -101,15 +102,8 @@ Transaction StagedUndo::new_step(std::vector<Statement> statements) const {
 
 awaitable<Result<WriteReceipt>> StagedUndo::try_step(Transaction step, Deadline deadline) {
   only_try(step);
-  Transaction sent{.statements = std::vector<Statement>(step.statements.size())};
-  for (std::size_t i = 0; i < step.statements.size(); ++i)
-    sent.statements[i].repetition = step.statements[i].repetition;
-  const WriteOptions options{.deadline = deadline, .context = context_};
-  Result<WriteReceipt> receipt = co_await write_transaction(services_, std::move(step), options);
-  if (!receipt) co_return receipt;
-  for (const Repetition& answered : answers_of(sent, receipt->result))
-    progress_ = progress_after(progress_.value_or(Digest{}), answered);
-  co_return receipt;
+  return send_tried_step(services_, std::move(step), {.deadline = deadline, .context = context_},
+                         &progress_);
 }
 
 }  // namespace quorate

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/history/history_query.hpp"
-#include "server/changes/feed_position.hpp"
+#include "server/history/feed_position.hpp"
 #include "server/history/history_access.hpp"
 #include "server/json/json_writer.hpp"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/util/error.hpp"
-#include "server/changes/feed_position.hpp"
+#include "server/history/feed_position.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/json_writer.hpp"
 

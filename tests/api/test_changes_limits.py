@@ -113,7 +113,7 @@ def test_a_feed_that_falls_out_of_the_history_says_so(make_server):
     ids = [change["key"]["id"] for change in changes_of(seen + more)]
     assert ids == list(range(1, len(ids) + 1))
     assert (error["code"], error["retryable"]) == ("history_gone", False)
-    assert error["oldest_index"] > int(events.last_id)
+    assert error["oldest_index"] > int(events.last_id.split("_")[0])
 
 
 def test_a_table_needs_a_history_for_all_of_the_feed(make_server):
@@ -128,4 +128,6 @@ def test_a_table_needs_a_history_for_all_of_the_feed(make_server):
         keep_history(server, tables=["other"])
         assert named.take()["code"] == "history_off"
         server.must_write("INSERT INTO item VALUES (1, 1)", "INSERT INTO other VALUES (1)")
+        joined = everything.take()
+        assert (joined["type"], joined["table"]) == ("definition", "other")
         assert [change["table"] for change in everything.take()["changes"]] == ["other"]

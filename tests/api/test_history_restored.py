@@ -11,6 +11,7 @@ from feeds import keep_history, page
 
 def test_it_refuses_the_positions_of_the_former_cluster(make_server: Any, tmp_path: pathlib.Path) -> None:
     former = make_server("--backup-to", tmp_path / "backup", *EVERY)
+    wait_for_backup(former)
     former.must_write("CREATE TABLE t (a INTEGER PRIMARY KEY)")
     start = keep_history(former)["index"]
     kept = former.must_write("INSERT INTO t VALUES (1)")
@@ -32,6 +33,7 @@ def test_it_refuses_the_positions_of_the_former_cluster(make_server: Any, tmp_pa
 
 def test_a_backup_whose_history_has_expired_is_restored_exactly(make_server: Any, tmp_path: pathlib.Path) -> None:
     former = make_server("--backup-to", tmp_path / "backup", *EVERY)
+    wait_for_backup(former)
     former.must_write("CREATE TABLE t (a)")
     keep_history(former, all_tables=True, keep_seconds=1)
     kept = former.must_write("INSERT INTO t VALUES (1)")

@@ -10,17 +10,11 @@
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
+#include "engines/sqlite/schema/indexes.hpp"
+#include "engines/sqlite/values/affinity.hpp"
 
 namespace quorate {
 namespace {
-
-// https://sqlite.org/datatype3.html#determination_of_column_affinity
-bool has_real_affinity(std::string_view declared) {
-  const std::string type = to_upper(declared);
-  const auto has = [&type](std::string_view part) { return type.contains(part); };
-  return !has("INT") && !has("CHAR") && !has("CLOB") && !has("TEXT") && !has("BLOB") &&
-         (has("REAL") || has("FLOA") || has("DOUB"));
-}
 
 std::string collation_of(SQLite::Database& database, const std::string& table,
                          const std::string& column) {
@@ -30,19 +24,10 @@ std::string collation_of(SQLite::Database& database, const std::string& table,
   return collation == nullptr ? "BINARY" : to_upper(collation);
 }
 
-// An INTEGER PRIMARY KEY is the row id itself, and the only kind of key without an index.
-bool is_keyed_by_row_id(SQLite::Database& database, const HistoryTable& table) {
-  if (std::ranges::none_of(table.columns, &HistoryColumn::key_position)) return false;
-  for (auto indexes = pragma(database, "index_list", table.name); indexes.executeStep();) {
-    if (indexes.getColumn("origin").getString() == "pk") return false;
-  }
-  return true;
-}
-
 // If columns have taken all three names, SQL cannot reach the row id, but it still tells rows
 // apart.
 std::string free_row_id_name(const std::set<std::string, TableNameOrder>& taken) {
-  for (const char* name : {"rowid", "_rowid_", "oid"}) {
+  for (const char* name : kRowIdNames) {
     if (!taken.contains(name)) return name;
   }
   std::string name = "_rowid_";
@@ -71,10 +56,12 @@ RecordedTable describe_for_history(SQLite::Database& database, const ListedTable
                               .collation = collation_of(database, table.name, name),
                               .key_position = columns.getColumn("pk").getUInt(),
                               .is_generated = kind == kStoredColumn});
-    recorded.sources.push_back({.place = columns.getColumn("cid").getInt(),
-                                .is_real = has_real_affinity(layout.columns.back().type)});
+    recorded.sources.push_back(
+        {.place = columns.getColumn("cid").getInt(),
+         .is_real = affinity_of(layout.columns.back().type, table.is_strict) == Affinity::real});
   }
-  if (!table.without_rowid && !is_keyed_by_row_id(database, layout))
+  const bool has_key = std::ranges::any_of(layout.columns, &HistoryColumn::key_position);
+  if (!table.without_rowid && (!has_key || has_key_index(database, table.name)))
     layout.columns.push_back(
         {.name = free_row_id_name(names), .type = "INTEGER", .is_row_id = true});
   recorded.layout = std::make_shared<const HistoryTable>(std::move(layout));

@@ -8,18 +8,18 @@
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
+#include "engines/sqlite/values/affinity.hpp"
 
 namespace quorate {
 namespace {
 
-// By the rules of https://sqlite.org/datatype3.html. INTEGER stores values as NUMERIC does.
+// INTEGER stores values as NUMERIC does.
 std::string conversion_of(const std::string& type, bool is_strict) {
-  if (type.contains("INT")) return is_strict ? "INTEGER" : "NUMERIC";
-  if (is_strict) return type;
-  if (type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT")) return "TEXT";
-  if (type.empty() || type.contains("BLOB")) return "BLOB";
-  if (type.contains("REAL") || type.contains("FLOA") || type.contains("DOUB")) return "REAL";
-  return "NUMERIC";
+  const Affinity affinity = affinity_of(type, is_strict);
+  if (is_strict) return affinity == Affinity::integer ? "INTEGER" : type;
+  if (affinity == Affinity::text) return "TEXT";
+  if (affinity == Affinity::blob) return "BLOB";
+  return affinity == Affinity::real ? "REAL" : "NUMERIC";
 }
 
 // The name of such an index holds its number, by which SQLite finds its pages.

@@ -4,6 +4,7 @@
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <set>
 
 #include "core/util/quoting.hpp"
@@ -41,6 +42,10 @@ std::vector<ListedIndex> indexes_of(SQLite::Database& database, const std::strin
                        .is_partial = list.getColumn(4).getInt() != 0});
   }
   return indexes;
+}
+
+bool has_key_index(SQLite::Database& database, const std::string& table) {
+  return std::ranges::any_of(indexes_of(database, table), &ListedIndex::is_key);
 }
 
 bool can_reindex(SQLite::Database& database, const std::string& name) {

@@ -3,10 +3,14 @@
 
 #include <SQLiteCpp/Database.h>
 
+#include <array>
 #include <string>
 #include <vector>
 
 namespace quorate {
+
+// What SQL may call the row id, unless a column has that name.
+inline constexpr std::array kRowIdNames{"rowid", "_rowid_", "oid"};
 
 struct ListedIndex {
   std::string name;
@@ -18,6 +22,10 @@ struct ListedIndex {
 
 // Throws SQLite::Exception.
 std::vector<ListedIndex> indexes_of(SQLite::Database& database, const std::string& table);
+
+// An INTEGER PRIMARY KEY is the row id itself, and the only kind of key without an index. Throws
+// SQLite::Exception.
+bool has_key_index(SQLite::Database& database, const std::string& table);
 
 // Returns false if this index, or one of this table, needs a function or collation that is missing
 // here. Throws SQLite::Exception.

@@ -4,7 +4,6 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -12,6 +11,7 @@
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
+#include "engines/sqlite/schema/indexes.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 
 namespace quorate {
@@ -128,21 +128,11 @@ std::vector<ColumnDescription> columns_if_usable(SQLite::Database& database,
   }
 }
 
-// An INTEGER PRIMARY KEY is the rowid itself, and the only kind of key without an index.
-bool key_is_row_id(SQLite::Database& database, const TableDescription& table) {
-  if (table.primary_key().size() != 1) return false;
-  SQLite::Statement indexes = pragma(database, "index_list", table.name);
-  while (indexes.executeStep()) {
-    if (indexes.getColumn("origin").getString() == "pk") return false;
-  }
-  return true;
-}
-
 std::string row_id_of(SQLite::Database& database, const TableDescription& table) {
   if (table.kind != TableDescription::Kind::table || table.without_rowid ||
-      key_is_row_id(database, table))
+      (table.primary_key().size() == 1 && !has_key_index(database, table.name)))
     return {};
-  for (const char* name : std::array{"rowid", "_rowid_", "oid"}) {
+  for (const char* name : kRowIdNames) {
     const auto has_name = [name](const ColumnDescription& column) {
       return sqlite3_stricmp(column.name.c_str(), name) == 0;
     };

@@ -249,6 +249,7 @@ TEST_CASE("sqlite: a long reader neither blocks the writer nor stops checkpoints
     const Statement replace =
         statement("REPLACE INTO t (rowid, a) VALUES (1, randomblob(8000000))");
     engine.apply(Batch{transaction({replace})});
+    MESSAGE(log_bytes() / 4120);
   };
   const auto reader = expect_value(engine->open_content_reader());
   expect_value(reader->pin());

@@ -1,4 +1,4 @@
-#include "server/changes/feed_position.hpp"
+#include "server/history/feed_position.hpp"
 
 #include <charconv>
 
