@@ -249,16 +249,16 @@ TEST_CASE("sqlite: a long reader neither blocks the writer nor stops checkpoints
     const Statement replace =
         statement("REPLACE INTO t (rowid, a) VALUES (1, randomblob(8000000))");
     engine.apply(Batch{transaction({replace})});
-    MESSAGE(log_bytes() / 4120);
   };
   const auto reader = expect_value(engine->open_content_reader());
   expect_value(reader->pin());
   for (int i = 0; i < 12; ++i) write();
-  CHECK(log_bytes() > 80'000'000);
+  CHECK(log_bytes() > 150'000'000);
   CHECK(expect_value(engine->flush()) == 13);
   reader->unpin();
   for (int i = 0; i < 6; ++i) write();
-  CHECK(log_bytes() < 80'000'000);
+  // If copying is slow, the log reaches its limit of 66 MB again, with a write of 16 MB.
+  CHECK(log_bytes() < 83'000'000);
 }
 
 TEST_CASE(
