@@ -20,13 +20,25 @@ add_library(bench_kit STATIC
   size_curves.cpp
   failover_curve.cpp
   instructions.cpp
-  compare.cpp
+  postgres_connection.cpp
+  postgres_target.cpp
+  work/applications.cpp
+  work/delayed_links.cpp
+  work/disciplines.cpp
+  work/entrant.cpp
+  work/http_clients.cpp
+  work/postgres_client.cpp
+  work/side_by_side.cpp
+  work/stream_connection.cpp
+  work/work.cpp
   event_feed.cpp
   history.cpp
   running_server.cpp
   competitors/peer_target.cpp
   competitors/key_value.cpp
   ${PROJECT_SOURCE_DIR}/server/json/base64.cpp
+  ${PROJECT_SOURCE_DIR}/server/tls/received_bytes.cpp
+  ${PROJECT_SOURCE_DIR}/server/tls/tls_context.cpp
   competitors/one_at_a_time.cpp
   competitors/rqlite_target.cpp
   competitors/etcd_target.cpp
@@ -34,15 +46,7 @@ add_library(bench_kit STATIC
   competitors/dqlite_target.cpp
 )
 target_link_libraries(bench_kit PUBLIC Boost::headers nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp Threads::Threads
-                      PRIVATE PkgConfig::SODIUM)
-
-# PostgreSQL is measured where its client library is installed.
-pkg_check_modules(LIBPQ IMPORTED_TARGET libpq)
-if(LIBPQ_FOUND)
-  target_sources(bench_kit PRIVATE postgres_connection.cpp postgres_target.cpp)
-  target_compile_definitions(bench_kit PUBLIC QUORATE_BENCH_LIBPQ)
-  target_link_libraries(bench_kit PUBLIC PkgConfig::LIBPQ)
-endif()
+                      OpenSSL::SSL PkgConfig::LIBPQ PRIVATE PkgConfig::SODIUM spdlog::spdlog quorate_core)
 compile_by_directory(bench_kit)
 
 add_executable(quorate-bench main.cpp)
@@ -70,11 +74,12 @@ add_test(NAME bench_peer_tests COMMAND bench_peer_tests)
 # Every measurement once, briefly: a wrong answer or a server that does not stop fails it.
 if(TARGET quorate)
   add_dependencies(quorate-bench quorate)
-  set(smoke_of_table)
+  set(smoke_of_work)
+  set(smoke_of_table --table)
   set(smoke_of_curves --curves)
-  set(smoke_of_compare --compare $<TARGET_FILE:quorate> --with io-threads=1)
+  set(smoke_of_compare --compare $<TARGET_FILE:quorate> --with io-threads=1 --loads UUID)
   set(smoke_of_history --history --subscribers 100)
-  foreach(kind IN ITEMS table curves compare history)
+  foreach(kind IN ITEMS work table curves compare history)
     add_test(NAME bench_smoke_of_${kind}
              COMMAND quorate-bench --quick ${smoke_of_${kind}} --server $<TARGET_FILE:quorate>
              --folder ${CMAKE_CURRENT_BINARY_DIR}/smoke)

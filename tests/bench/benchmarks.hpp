@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <regex>
 #include <string>
 #include <vector>
 
@@ -19,20 +20,24 @@ struct BenchOptions {
   std::filesystem::path directory = "build/bench";
   // Only shown in the report.
   std::string commit = "unknown";
-  // Table only: measure just the targets whose names contain this.
+  // Measure just the targets whose names contain this.
   std::string only;
+  // Work only: just the loads that match, each named with its connections.
+  std::regex loads{""};
+  // Work only: size of the large database; 0 leaves it out.
+  std::uint64_t large_gb = 10;
   // Number of connections in measurements that use many.
   std::size_t connections = 64;
-  int rounds = 3;
-  std::chrono::milliseconds run_time{3'000};
-  std::chrono::milliseconds warm_up{1'000};
+  int rounds = 7;
+  std::chrono::milliseconds run_time{1'000};
+  std::chrono::milliseconds warm_up{300};
   // Curves only: measure just a few points of each.
   bool quick = false;
   // Size of the largest database in the curves.
   std::uint64_t max_gib = 10;
   std::uint64_t cpu_transactions = 20'000;
-  // Earlier binary to compare with.
-  std::filesystem::path earlier;
+  // Other builds of Quorate, which take the place of peers and baselines.
+  std::vector<std::filesystem::path> others;
   // Additional flags for the current binary's servers in a comparison.
   std::vector<std::string> flags;
   // Idle subscribers in the benchmark of the history.
@@ -43,6 +48,10 @@ struct BenchOptions {
   // Reads prepared rows instead.
   bool load_reads = false;
 };
+
+// Measures what applications do, and judges the goals. The targets run side by side. In each round,
+// each gets a burst of each load in immediate succession, so a disturbance affects them all.
+bool measure_work(const BenchOptions& options);
 
 // Measures each target and load in turn, `rounds` times over, so a disturbance does not hit only
 // one measurement.
@@ -56,13 +65,8 @@ bool measure_curves(const BenchOptions& options);
 // callgrind. Kernel instructions are not included.
 bool measure_instructions(const BenchOptions& options);
 
-// Compares two binaries by running their clusters side by side. In each round, every cluster gets a
-// burst of each load in immediate succession, so a disturbance affects them all. The earlier binary
-// takes part twice, to show how much results vary by chance.
-bool compare(const BenchOptions& options);
-
 // Measures what the history of rows and idle subscribers cost, on clusters that take turns as in
-// compare(), and how soon a subscriber has a write.
+// measure_work(), and how soon a subscriber has a write.
 bool measure_history(const BenchOptions& options);
 
 // Inserts load_transactions rows through the server at load_port, one per transaction. Prints a

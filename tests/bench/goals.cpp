@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <array>
-#include <functional>
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "tests/bench/quantile.hpp"
 #include "tests/bench/targets.hpp"
+#include "tests/bench/work/disciplines.hpp"
+#include "tests/bench/work/side_by_side.hpp"
 #include "tests/bench/workloads.hpp"
 
 namespace quorate::bench {
@@ -20,91 +22,46 @@ std::optional<double> ratio(double above, double below) {
   return above / below;
 }
 
-class Judge {
- public:
-  Judge(const std::vector<Measurement>& measurements, std::size_t many)
-      : measurements_(measurements), many_(many) {}
-
-  // Requires the rate of `name` to be at least `times` the rate of `other_name` on the target
-  // `other`.
-  void at_least(const std::string& name, double times, const std::string& other,
-                const std::string& other_name) {
-    add(fmt::format("{}, {} connections: at least {} × {}", name, many_, times, other), true, times,
-        [=, this](const std::string& subject) -> std::optional<double> {
-          const Measurement* const ours = find(measurements_, subject, name, many_);
-          const Measurement* const theirs = find(measurements_, other, other_name, many_);
-          if (ours == nullptr || theirs == nullptr) return std::nullopt;
-          return ratio(ours->median(), theirs->median());
-        });
-  }
-
-  void sooner_than(const std::string& name, const std::string& other) {
-    add(fmt::format("{}, 1 connection: p50 at most 1 × {}", name, other), false, 1,
-        [=, this](const std::string& subject) -> std::optional<double> {
-          const Measurement* const ours = find(measurements_, subject, name, 1);
-          const Measurement* const theirs = find(measurements_, other, name, 1);
-          if (ours == nullptr || theirs == nullptr) return std::nullopt;
-          return ratio(static_cast<double>(ours->latency(0.5).count()),
-                       static_cast<double>(theirs->latency(0.5).count()));
-        });
-  }
-
-  void steady(const std::string& name, std::size_t connections, double times) {
-    add(fmt::format("{}, {} at once: p99 below {} × p50", name, connections, times), false, times,
-        [=, this](const std::string& subject) -> std::optional<double> {
-          const Measurement* const ours = find(measurements_, subject, name, connections);
-          if (ours == nullptr) return std::nullopt;
-          return ratio(static_cast<double>(ours->latency(0.99).count()),
-                       static_cast<double>(ours->latency(0.5).count()));
-        });
-  }
-
-  void near_the_floor(const std::string& name, double times) {
-    add(fmt::format("{}, 1 connection: p50 at most {} × (fdatasync + two round trips)", name,
-                    times),
-        false, times, [=, this](const std::string& subject) -> std::optional<double> {
-          const Measurement* const ours = find(measurements_, subject, name, 1);
-          const Measurement* const disk = find(measurements_, kDisk, kDiskSync, 1);
-          const Measurement* const loopback = find(measurements_, kLoopback, kTwoRoundTrips, 1);
-          if (ours == nullptr || disk == nullptr || loopback == nullptr) return std::nullopt;
-          return ratio(static_cast<double>(ours->latency(0.5).count()),
-                       static_cast<double>((disk->latency(0.5) + loopback->latency(0.5)).count()));
-        });
-  }
-
-  // Requires transactions of `name`, with kBulkRows rows each, to insert at least
-  // `rows_per_second`.
-  void bulk(const std::string& name, double rows_per_second) {
-    add(fmt::format("{}: at least 1 × {:.0f} rows a second", name, rows_per_second), true, 1,
-        [=, this](const std::string& subject) -> std::optional<double> {
-          const Measurement* const ours = find(measurements_, subject, name, 1);
-          if (ours == nullptr) return std::nullopt;
-          return ratio(ours->median() * kBulkRows, rows_per_second);
-        });
-  }
-
-  std::vector<Goal> goals() && { return std::move(goals_); }
-
- private:
-  void add(std::string text, bool is_least, double bound,
-           const std::function<std::optional<double>(const std::string& subject)>& measure) {
-    Goal& goal = goals_.emplace_back(std::move(text));
-    for (const char* const topology : kTopologies) {
-      const std::optional<double> value = measure(topology);
-      const bool is_met = value && (is_least ? *value >= bound : *value <= bound);
-      goal.results.push_back({topology, value, is_met});
-    }
-  }
-
-  const std::vector<Measurement>& measurements_;
-  std::size_t many_;
-  std::vector<Goal> goals_;
+// A load on a target.
+struct Side {
+  const char* target;
+  const char* name;
+  std::size_t connections;
 };
 
-std::string cell(const GoalResult& result) {
-  if (!result.value) return "not measured";
-  return fmt::format("{:.2f} ×, {}", *result.value, result.is_met ? "met" : "not met");
+double median_us(const RunResult& run) {
+  return static_cast<double>(run.latency.at(0.5).count());
 }
+
+class Judge {
+ public:
+  explicit Judge(const std::vector<Measurement>& measurements) : measurements_(measurements) {}
+
+  // Compares with the best of the others.
+  Goal times(std::string text, double least, Side ours, const std::vector<Side>& others) const {
+    Goal goal{.text = std::move(text), .bound = least};
+    for (const Side& other : others) {
+      if (const auto value = compare(ours, other, &RunResult::per_second))
+        goal.value = std::min(*value, goal.value.value_or(*value));
+    }
+    return goal;
+  }
+  Goal times(const char* name, std::size_t connections, double least, const char* other) const {
+    return times(fmt::format("{}, {} connections, times {}", name, connections, other), least,
+                 {kThreeProcesses, name, connections}, {{other, name, connections}});
+  }
+
+  std::optional<double> compare(Side ours, Side theirs, const Figure& figure) const {
+    const Measurement* const above = find(measurements_, ours.target, ours.name, ours.connections);
+    const Measurement* const below =
+        find(measurements_, theirs.target, theirs.name, theirs.connections);
+    if (above == nullptr || below == nullptr) return std::nullopt;
+    return quantile(ratios_of(*above, *below, figure), 0.5);
+  }
+
+ private:
+  const std::vector<Measurement>& measurements_;
+};
 
 // Returns the targets in the order of their first measurement.
 std::vector<std::string> targets_of(const std::vector<Measurement>& measurements) {
@@ -132,32 +89,47 @@ const Measurement* find(const std::vector<Measurement>& measurements, const std:
 }
 
 std::vector<Goal> judge(const std::vector<Measurement>& measurements, std::size_t many) {
-  Judge judge(measurements, many);
-  judge.at_least(kInserts, 10, "rqlite", kInserts);
-  judge.at_least(kInserts, 5, "dqlite", kInserts);
-  judge.at_least(kInserts, 8, "etcd", kInserts);
-  judge.at_least(kInserts, 3, "PostgreSQL", kInserts);
-  judge.at_least(kInserts, 0.25, kEcho, kInserts);
-  judge.at_least(kInserts, 0.8, kCopies, kInserts);
-  for (const char* const name : {kInserts, kLocalReads, kLinearizableReads})
-    judge.steady(name, many, 4);
-  judge.steady(kInserts, 1, 4);
-  judge.near_the_floor(kInserts, 1.7);
-  judge.sooner_than(kInserts, "PostgreSQL");
-  judge.at_least(kLocalReads, 0.7, kEcho, kLocalReads);
-  judge.at_least(kLinearizableReads, 0.4, kEcho, kLocalReads);
-  judge.bulk(kBulkInserts, 250'000);
-  return std::move(judge).goals();
+  const Judge judge(measurements);
+  Goal steady{.text = fmt::format("p99 of p50 at {} connections, the worst load", many),
+              .bound = 4,
+              .is_most = true};
+  Goal memory{.text = "MiB of a node, the most after a burst", .bound = 256, .is_most = true};
+  for (const Measurement& each : measurements) {
+    if (each.target != kThreeProcesses) continue;
+    memory.value = std::max(memory.value, {static_cast<double>(each.node_resident_kib()) / 1024});
+    if (each.connections != many) continue;
+    steady.value = std::max(steady.value, ratio(static_cast<double>(each.latency(0.99).count()),
+                                                static_cast<double>(each.latency(0.5).count())));
+  }
+  return {
+      judge.times(kInserts, many, 0.85, kCopies),
+      judge.times(kInserts, many, 3.5, kPostgres),
+      judge.times(kInserts, many, 7, kRqlite),
+      {.text = "one connection, p50, of PostgreSQL's",
+       .bound = 0.85,
+       .is_most = true,
+       .value = judge.compare({kThreeProcesses, kInserts, 1}, {kPostgres, kInserts, 1}, median_us)},
+      judge.times(kLinearizableReads, many, 0.65, kEcho),
+      judge.times("a stream, times rqlite's best durable way", 20,
+                  {kThreeProcesses, kStream, kStreamConnections},
+                  {{kRqlite, kStream, kStreamConnections}, {kRqlite, kQueue, kStreamConnections}}),
+      judge.times(kBulkInserts, 1, 0.33, kSqlite),
+      judge.times(kTransfers, many, 3, kPostgres),
+      judge.times(kTransferSteps, kStepConnections, 1, kPostgres),
+      judge.times(kIndexedInserts, many, 1.5, kPostgres),
+      judge.times("inserts with TLS and a token, of plain", 0.8, {kSecure, kNotes, many},
+                  {{kThreeProcesses, kNotes, many}}),
+      steady,
+      memory};
 }
 
 std::string to_markdown(const std::vector<Goal>& goals) {
-  std::string text = "| goal |";
-  for (const char* const topology : kTopologies) text += fmt::format(" {} |", topology);
-  text += "\n|---|---|---|---|\n";
+  std::string text = "| three processes | measured | goal | |\n|---|--:|--:|---|\n";
   for (const Goal& goal : goals) {
-    text += fmt::format("| {} |", goal.text);
-    for (const GoalResult& result : goal.results) text += fmt::format(" {} |", cell(result));
-    text += '\n';
+    text += fmt::format("| {} | {} | {} {} | {} |\n", goal.text,
+                        goal.value ? fmt::format("{:.2f}", *goal.value) : "not measured",
+                        goal.is_most ? "at most" : "at least", goal.bound,
+                        goal.is_met() ? "met" : "not met");
   }
   return text;
 }
@@ -165,12 +137,10 @@ std::string to_markdown(const std::vector<Goal>& goals) {
 nlohmann::json to_json(const std::vector<Goal>& goals) {
   nlohmann::json list = nlohmann::json::array();
   for (const Goal& goal : goals) {
-    for (const GoalResult& result : goal.results) {
-      list.push_back({{"goal", goal.text},
-                      {"target", result.subject},
-                      {"measured", result.value ? nlohmann::json(*result.value) : nlohmann::json()},
-                      {"met", result.is_met}});
-    }
+    list.push_back({{"goal", goal.text},
+                    {"bound", goal.bound},
+                    {"measured", goal.value ? nlohmann::json(*goal.value) : nlohmann::json()},
+                    {"met", goal.is_met()}});
   }
   return list;
 }

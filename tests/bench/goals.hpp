@@ -26,21 +26,19 @@ inline constexpr const char* kTwoRoundTrips = "two round trips";
 const Measurement* find(const std::vector<Measurement>& measurements, const std::string& target,
                         const std::string& name, std::size_t connections);
 
-struct GoalResult {
-  // Quorate topology that the goal applies to.
-  std::string subject;
-  // Measured ratio. nullopt if a measurement is missing.
-  std::optional<double> value;
-  bool is_met = false;
-};
-
 struct Goal {
   std::string text;
-  std::vector<GoalResult> results;
+  double bound = 0;
+  // Otherwise, the bound is the least.
+  bool is_most = false;
+  // nullopt if a measurement is missing.
+  std::optional<double> value = {};
+
+  bool is_met() const { return value && (is_most ? *value <= bound : *value >= bound); }
 };
 
-// Evaluates each goal for each of Quorate's topologies. `many` is the number of connections in
-// measurements that use many.
+// Evaluates the goals for three processes. `many` is the number of connections in measurements that
+// use many.
 std::vector<Goal> judge(const std::vector<Measurement>& measurements, std::size_t many);
 
 std::string to_markdown(const std::vector<Goal>& goals);

@@ -4,6 +4,7 @@
 
 #include "tests/bench/goals.hpp"
 #include "tests/bench/targets.hpp"
+#include "tests/bench/work/disciplines.hpp"
 
 namespace quorate::bench {
 namespace {
@@ -15,51 +16,35 @@ Measurement measured(const std::string& target, const std::string& name, std::si
   return {.name = name, .target = target, .connections = connections, .runs = {run}};
 }
 
-const GoalResult& result_of(const std::vector<Goal>& goals, const std::string& part,
-                            const std::string& target) {
+const Goal& goal_with(const std::vector<Goal>& goals, const std::string& part) {
   for (const Goal& goal : goals) {
-    if (!goal.text.contains(part)) continue;
-    for (const GoalResult& result : goal.results) {
-      if (result.subject == target) return result;
-    }
+    if (goal.text.contains(part)) return goal;
   }
   throw std::runtime_error("no goal with " + part);
 }
 
 }  // namespace
 
-TEST_CASE("a goal is met, missed or not measured, for each topology by itself") {
+TEST_CASE("a goal is met, missed or not measured") {
   using std::chrono::microseconds;
-  const std::vector<Measurement> measurements{
-      measured(kEmbedded, kInserts, 64, 5'000, microseconds(10)),
-      measured(kThreeProcesses, kInserts, 64, 2'000, microseconds(10)),
-      measured(kEcho, kInserts, 64, 10'000, microseconds(10)),
-      measured(kEmbedded, kInserts, 1, 1'000, microseconds(500)),
-      measured(kThreeProcesses, kInserts, 1, 1'000, microseconds(501)),
-      measured(kEmbedded, kBulkInserts, 1, 3, microseconds(300'000)),
-      measured(kThreeProcesses, kBulkInserts, 1, 2, microseconds(500'000)),
-      measured(kCopies, kInserts, 64, 6'000, microseconds(10)),
-      measured(kTwoAndWitness, kInserts, 1, 1'000, microseconds(700)),
-      measured("PostgreSQL", kInserts, 1, 1'000, microseconds(600)),
-      measured(kDisk, kDiskSync, 1, 1, microseconds(150)),
-      measured(kLoopback, kTwoRoundTrips, 1, 1, microseconds(50)),
-  };
-  const std::vector<Goal> goals = judge(measurements, 64);
-  CHECK(result_of(goals, kEcho, kEmbedded).is_met);
-  CHECK(result_of(goals, kEcho, kEmbedded).value == doctest::Approx(0.5));
-  CHECK_FALSE(result_of(goals, kEcho, kThreeProcesses).is_met);
-  CHECK_FALSE(result_of(goals, kEcho, kTwoAndWitness).value.has_value());
-  CHECK_FALSE(result_of(goals, "rqlite", kEmbedded).value.has_value());
-  CHECK_FALSE(result_of(goals, "rqlite", kEmbedded).is_met);
-  CHECK(result_of(goals, "fdatasync", kEmbedded).value == doctest::Approx(2.5).epsilon(0.02));
-  CHECK(result_of(goals, kCopies, kEmbedded).is_met);
-  CHECK_FALSE(result_of(goals, kCopies, kThreeProcesses).is_met);
-  CHECK(result_of(goals, "at most 1 × PostgreSQL", kEmbedded).is_met);
-  CHECK_FALSE(result_of(goals, "at most 1 × PostgreSQL", kTwoAndWitness).is_met);
-  CHECK(result_of(goals, "p99 below", kEmbedded).is_met);
-  CHECK(result_of(goals, kBulkInserts, kEmbedded).value == doctest::Approx(1.2));
-  CHECK(result_of(goals, kBulkInserts, kEmbedded).is_met);
-  CHECK_FALSE(result_of(goals, kBulkInserts, kThreeProcesses).is_met);
+  const std::vector<Goal> goals =
+      judge({measured(kThreeProcesses, kInserts, 64, 9'000, microseconds(10)),
+             measured(kCopies, kInserts, 64, 10'000, microseconds(10)),
+             measured(kPostgres, kInserts, 64, 3'000, microseconds(10)),
+             measured(kThreeProcesses, kInserts, 1, 1'000, microseconds(400)),
+             measured(kPostgres, kInserts, 1, 1'000, microseconds(800)),
+             measured(kThreeProcesses, kStream, kStreamConnections, 3'000, microseconds(10)),
+             measured(kRqlite, kStream, kStreamConnections, 100, microseconds(10)),
+             measured(kRqlite, kQueue, kStreamConnections, 200, microseconds(10))},
+            64);
+  CHECK(goal_with(goals, kCopies).is_met());
+  CHECK(goal_with(goals, kCopies).value == doctest::Approx(0.9));
+  CHECK_FALSE(goal_with(goals, "times PostgreSQL").is_met());
+  CHECK_FALSE(goal_with(goals, kEcho).value.has_value());
+  CHECK_FALSE(goal_with(goals, kEcho).is_met());
+  CHECK(goal_with(goals, "one connection").is_met());
+  CHECK(goal_with(goals, "best durable way").value == doctest::Approx(15));
+  CHECK(goal_with(goals, "p99").is_met());
 }
 
 TEST_CASE("a median is of the runs, and so is each quantile") {

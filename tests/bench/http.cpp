@@ -45,10 +45,12 @@ Number parse_number(std::string_view text) {
 }  // namespace
 
 PreparedRequest::PreparedRequest(std::string_view method, std::string_view path,
-                                 std::string_view body)
+                                 std::string_view body, std::string_view token)
     : bytes_(fmt::format("{} {} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
-                         "Content-Length: {}\r\n\r\n{}",
-                         method, path, body.size(), body)) {
+                         "{}Content-Length: {}\r\n\r\n{}",
+                         method, path,
+                         token.empty() ? "" : fmt::format("Authorization: Bearer {}\r\n", token),
+                         body.size(), body)) {
   for (auto at = bytes_.find(kNumber); at != std::string::npos;
        at = bytes_.find(kNumber, at + kNumberDigits)) {
     places_.push_back(at);
@@ -99,13 +101,22 @@ asio::awaitable<void> HttpConnection::connect() {
   co_await socket_.async_connect(server, asio::use_awaitable);
   socket_.set_option(asio::ip::tcp::no_delay(true));
   socket_.non_blocking(true);
+  if (!has_tls_) co_return;
+  static SSL_CTX* const context = SSL_CTX_new(TLS_client_method());
+  tls_ = std::make_unique<TlsStream<asio::ip::tcp::socket>>(socket_, SslPtr(SSL_new(context)));
+  SSL_set_fd(tls_->connection(), socket_.native_handle());
+  if (const std::string failure = co_await tls_->connect(); !failure.empty())
+    throw std::runtime_error(failure);
 }
 
 asio::awaitable<Response> HttpConnection::exchange(std::string_view request) {
   // Usually sends the whole request at once. An error is ignored here because the next write
   // reports it again.
   boost::system::error_code code;
-  const std::size_t sent = socket_.write_some(asio::buffer(request), code);
+  const std::size_t sent = tls_ ? tls_->write_some(asio::buffer(request), code)
+                                : socket_.write_some(asio::buffer(request), code);
+  if (tls_ && sent < request.size())
+    throw std::runtime_error("the request is too long for one TLS write");
   if (sent < request.size()) {
     co_await asio::async_write(socket_, asio::buffer(request.substr(sent)), asio::use_awaitable);
   }
@@ -115,7 +126,10 @@ asio::awaitable<Response> HttpConnection::exchange(std::string_view request) {
     const std::size_t wanted = head ? head->head_bytes + head->body_bytes : filled + kReadBytes;
     if (buffer_.size() < wanted) buffer_.resize(wanted);
     const auto free_space = asio::buffer(buffer_.data() + filled, buffer_.size() - filled);
-    filled += co_await socket_.async_read_some(free_space, asio::use_awaitable);
+    const auto [failure, size] = tls_ ? co_await tls_->read_some(free_space)
+                                      : co_await socket_.async_read_some(free_space, kNoThrow);
+    if (failure) throw boost::system::system_error(failure);
+    filled += size;
     if (!head) head = parse_head({buffer_.data(), filled});
   }
   if (filled != head->head_bytes + head->body_bytes)
@@ -132,8 +146,9 @@ void HttpConnection::close() {
 
 namespace {
 
-asio::awaitable<OwnedResponse> call_once(std::uint16_t port, std::string_view request) {
-  HttpConnection connection(co_await asio::this_coro::executor, port);
+asio::awaitable<OwnedResponse> call_once(std::uint16_t port, std::string_view request,
+                                         bool has_tls) {
+  HttpConnection connection(co_await asio::this_coro::executor, port, has_tls);
   co_await connection.connect();
   const Response response = co_await connection.exchange(request);
   co_return OwnedResponse{response.status, std::string(response.body)};
@@ -141,17 +156,19 @@ asio::awaitable<OwnedResponse> call_once(std::uint16_t port, std::string_view re
 
 }  // namespace
 
-OwnedResponse call(std::uint16_t port, const PreparedRequest& request) {
+OwnedResponse call(std::uint16_t port, const PreparedRequest& request, bool has_tls) {
   asio::io_context context(1);
-  auto response = asio::co_spawn(context, call_once(port, request.bytes()), asio::use_future);
+  auto response =
+      asio::co_spawn(context, call_once(port, request.bytes(), has_tls), asio::use_future);
   context.run();
   return response.get();
 }
 
 nlohmann::json call_json(std::uint16_t port, std::string_view method, std::string_view path,
-                         std::string_view body) {
-  const OwnedResponse response = call(port, PreparedRequest(method, path, body));
-  if (response.status != 200) {
+                         std::string_view body, std::string_view token) {
+  const OwnedResponse response =
+      call(port, PreparedRequest(method, path, body, token), !token.empty());
+  if (response.status / 100 != 2) {
     throw std::runtime_error(
         fmt::format("{} answers {}: {}", path, response.status, response.body));
   }

@@ -6,12 +6,14 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "server/tls/tls_stream.hpp"
 #include "tests/bench/connection.hpp"
 
 namespace quorate::bench {
@@ -25,7 +27,8 @@ inline constexpr std::uint64_t kSmallestNumber = 1'000'000'000'000'000;
 // A request whose numbers are replaced in place. Each kNumber in path and body is a placeholder.
 class PreparedRequest {
  public:
-  PreparedRequest(std::string_view method, std::string_view path, std::string_view body);
+  PreparedRequest(std::string_view method, std::string_view path, std::string_view body,
+                  std::string_view token = {});
 
   // Precondition: the request has more than `place` placeholders, and `number` has 16 digits.
   void set(std::size_t place, std::uint64_t number);
@@ -53,17 +56,24 @@ std::optional<ResponseHead> parse_head(std::string_view bytes);
 
 class HttpConnection : public Connection {
  public:
-  HttpConnection(const boost::asio::any_io_executor& executor, std::uint16_t port)
-      : socket_(executor), port_(port) {}
+  // With TLS, it trusts any certificate.
+  HttpConnection(const boost::asio::any_io_executor& executor, std::uint16_t port,
+                 bool has_tls = false)
+      : socket_(executor), port_(port), has_tls_(has_tls) {}
 
   boost::asio::awaitable<void> connect() override;
   boost::asio::awaitable<Response> exchange(std::string_view request) override;
   void close() override;
   bool is_open() const override { return socket_.is_open(); }
 
+ protected:
+  boost::asio::ip::tcp::socket& socket() { return socket_; }
+
  private:
   boost::asio::ip::tcp::socket socket_;
   std::uint16_t port_;
+  bool has_tls_;
+  std::unique_ptr<TlsStream<boost::asio::ip::tcp::socket>> tls_;
   std::string buffer_;
 };
 
@@ -73,11 +83,11 @@ struct OwnedResponse {
 };
 
 // Sends one request on its own connection. Blocks. Throws if the server cannot be reached.
-OwnedResponse call(std::uint16_t port, const PreparedRequest& request);
+OwnedResponse call(std::uint16_t port, const PreparedRequest& request, bool has_tls = false);
 
-// Like call(), but returns the parsed response. Also throws if the status is not 200 or the body is
-// not JSON.
+// Like call(), but returns the parsed response. Also throws if the status is not 2xx or the body is
+// not JSON. With a token, it uses TLS.
 nlohmann::json call_json(std::uint16_t port, std::string_view method, std::string_view path,
-                         std::string_view body = {});
+                         std::string_view body = {}, std::string_view token = {});
 
 }  // namespace quorate::bench

@@ -53,7 +53,7 @@ class LoadRun {
     if (active_ > 0)
       fail(fmt::format("{} connections wait for an answer that does not come", active_));
     for (const LoadClock::time_point due : due_) count_unsent(due);
-    const bool all_done = result_.operations >= options_.operations;
+    const bool all_done = result_.operations >= options_.operations || options_.waits_for_last;
     result_.elapsed = (all_done ? last_ : std::min(LoadClock::now(), end_)) - begin_;
     const std::chrono::duration<double> wall = LoadClock::now() - start_;
     result_.generator_cores = (own_processor_time() - processor) / wall;
@@ -88,7 +88,16 @@ class LoadRun {
   // Closed loop: runs one connection.
   asio::awaitable<void> converse(std::size_t number) {
     const auto connection = workload_.make_connection(context_.get_executor(), options_.port);
+    if (options_.connects_first) co_await connect_first(*connection);
     while (!is_over()) co_await ask(*connection, number, LoadClock::now());
+  }
+
+  asio::awaitable<void> connect_first(Connection& connection) {
+    begin_ = end_ = LoadClock::now() + kAnswerWait;
+    co_await connection.connect();
+    if (++connected_ < options_.connections) co_return;
+    last_ = begin_ = LoadClock::now() + options_.warm_up;
+    end_ = begin_ + options_.duration;
   }
 
   // Open loop: queues the requests as they become due.
@@ -161,7 +170,7 @@ class LoadRun {
     // An open-loop request belongs to the run if it was due during the run, a closed-loop request
     // if it was answered during the run.
     const auto counted = options_.arrivals_per_second > 0 ? due : now;
-    if (counted < begin_ || counted > end_) return;
+    if (counted < begin_ || (counted > end_ && !options_.waits_for_last)) return;
     ++result_.operations;
     longest_gap_ = std::max(longest_gap_, now - last_);
     result_.latency.record(now - due);
@@ -203,6 +212,7 @@ class LoadRun {
   LoadClock::duration longest_gap_{0};
   LoadTimer ticker_;
   std::size_t active_ = 0;
+  std::size_t connected_ = 0;
   // Open loop: due times of unsent requests, oldest first.
   std::deque<LoadClock::time_point> due_;
   // Open loop: timers of connections that wait for a request.

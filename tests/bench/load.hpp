@@ -55,6 +55,8 @@ struct RunResult {
   double generator_cores = 0;
   // The same for the target's processes. Set by run_target().
   double node_cores = 0;
+  // Of the largest node with its children, afterwards. Set by Entrant.
+  std::uint64_t node_resident_kib = 0;
   // Operations per slot, if LoadOptions::slot is set.
   std::vector<std::uint32_t> slot_operations;
   double per_second() const {
@@ -71,6 +73,10 @@ struct LoadOptions {
   std::chrono::milliseconds warm_up{0};
   // Maximum duration after the warm-up.
   std::chrono::milliseconds duration{1'000};
+  // Closed loop: the warm-up begins when all connections are open.
+  bool connects_first = false;
+  // Closed loop: the run lasts until the requests that are under way at its end are answered.
+  bool waits_for_last = false;
   // Stop after this many operations.
   std::uint64_t operations = std::numeric_limits<std::uint64_t>::max();
   // If not 0, operations are also counted in slots of this length.

@@ -14,8 +14,10 @@ int run(int argc, char** argv) {
   quorate::bench::BenchOptions options;
   long run_time_ms = options.run_time.count();
   long warm_up_ms = options.warm_up.count();
+  bool want_table = false;
   bool want_curves = false;
   bool want_history = false;
+  std::string loads;
   std::vector<std::string> settings;
 
   CLI::App app(
@@ -26,16 +28,20 @@ int run(int argc, char** argv) {
   app.add_option("--folder", options.directory, "Where reports and databases go")
       ->capture_default_str();
   app.add_option("--commit", options.commit, "Named in the report");
-  app.add_option("--only", options.only, "Of the table, the targets whose names contain this");
+  app.add_option("--only", options.only, "Just the targets whose names contain this");
+  app.add_option("--loads", loads, "Just the loads that match this regular expression");
+  app.add_option("--large-gb", options.large_gb,
+                 "Of the large database, which each of three nodes stores; 0 leaves it out")
+      ->capture_default_str();
+  app.add_flag("--table", want_table, "Single rows on all topologies and peers instead");
   app.add_option("--connections", options.connections, "Of the measurements with many")
       ->check(CLI::Range(1, 1'024))
       ->capture_default_str();
   CLI::Option* const rounds =
       app.add_option("--rounds", options.rounds)->check(CLI::Range(1, 100))->capture_default_str();
-  CLI::Option* const run_ms =
-      app.add_option("--run-ms", run_time_ms, "Of each measurement in each round")
-          ->check(CLI::Range(10, 600'000))
-          ->capture_default_str();
+  app.add_option("--run-ms", run_time_ms, "Of each measurement in each round")
+      ->check(CLI::Range(10, 600'000))
+      ->capture_default_str();
   app.add_option("--warm-up-ms", warm_up_ms)->check(CLI::Range(0, 600'000))->capture_default_str();
   app.add_flag("--curves", want_curves, "How speed depends on load and sizes instead");
   app.add_option("--max-gib", options.max_gib, "The largest database of the curves")
@@ -45,8 +51,8 @@ int run(int argc, char** argv) {
                                ->expected(0, 1)
                                ->default_str("20000");
   CLI::Option* const earlier =
-      app.add_option("--compare", options.earlier,
-                     "Compare with this earlier binary instead, in 20 rounds of 1000 ms")
+      app.add_option("--compare", options.others,
+                     "Other builds to measure in place of peers. Name one twice to see the noise")
           ->check(CLI::ExistingFile);
   app.add_option("--with", settings,
                  "A setting of this program that the earlier one has not, as io-threads=1")
@@ -71,17 +77,17 @@ int run(int argc, char** argv) {
   if (server->count() == 0)
     throw std::runtime_error("name the binary with --server, or a port with --load");
 
-  if (earlier->count() > 0 && rounds->count() == 0) options.rounds = 20;
+  if (want_curves && rounds->count() == 0) options.rounds = 3;
   if (want_history && rounds->count() == 0) options.rounds = 30;
-  if ((earlier->count() > 0 || want_history) && run_ms->count() == 0) run_time_ms = 1'000;
+  options.loads = loads;
   for (const std::string& setting : settings) options.flags.push_back("--" + setting);
   options.run_time = std::chrono::milliseconds(options.quick ? 100 : run_time_ms);
   options.warm_up = std::chrono::milliseconds(options.quick ? 0 : warm_up_ms);
   if (options.quick) options.rounds = 1;
-  bool (*benchmark)(const quorate::bench::BenchOptions&) = quorate::bench::measure_speed;
+  bool (*benchmark)(const quorate::bench::BenchOptions&) = quorate::bench::measure_work;
+  if (want_table) benchmark = quorate::bench::measure_speed;
   if (want_curves) benchmark = quorate::bench::measure_curves;
   if (cpu->count() > 0) benchmark = quorate::bench::measure_instructions;
-  if (earlier->count() > 0) benchmark = quorate::bench::compare;
   if (want_history) benchmark = quorate::bench::measure_history;
   return benchmark(options) ? 0 : 1;
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <array>
 #include <boost/asio/use_awaitable.hpp>
+#include <ranges>
 #include <stdexcept>
 #include <utility>
 
@@ -11,16 +12,15 @@ namespace asio = boost::asio;
 using Wait = asio::posix::stream_descriptor::wait_type;
 
 namespace {
-constexpr const char* kStatement = "measured";
 constexpr int kFailed = 500;
 }  // namespace
 
 PostgresConnection::PostgresConnection(const asio::any_io_executor& executor, std::uint16_t port,
-                                       Statement statement)
+                                       std::vector<std::string> statements)
     : socket_(executor),
       address_(fmt::format("host=127.0.0.1 port={} user=postgres dbname=postgres sslmode=disable",
                            port)),
-      statement_(std::move(statement)) {}
+      statements_(std::move(statements)) {}
 
 void PostgresConnection::require(bool good) {
   if (!good) throw std::runtime_error(PQerrorMessage(connection_.get()));
@@ -41,37 +41,51 @@ asio::awaitable<void> PostgresConnection::connect() {
   }
   socket_.assign(PQsocket(connection_.get()));
   require(PQsetnonblocking(connection_.get(), 1) == 0);
-  require(PQsendPrepare(connection_.get(), kStatement, statement_.sql.c_str(), 0, nullptr) == 1);
-  co_await flush();
-  const Result prepared = co_await receive();
-  require(PQresultStatus(prepared.get()) == PGRES_COMMAND_OK);
+  for (std::size_t place = 0; place < statements_.size(); ++place) {
+    require(PQsendPrepare(connection_.get(), std::to_string(place).c_str(),
+                          statements_[place].c_str(), 0, nullptr) == 1);
+    co_await flush();
+    const Result prepared = co_await receive();
+    require(PQresultStatus(prepared.get()) == PGRES_COMMAND_OK);
+  }
 }
 
 asio::awaitable<Response> PostgresConnection::exchange(std::string_view request) {
-  const std::string first(request);
-  const std::array<const char*, 2> values{
-      first.c_str(), statement_.second_parameter ? statement_.second_parameter->c_str() : nullptr};
-  const int parameters = statement_.second_parameter ? 2 : 1;
-  require(PQsendQueryPrepared(connection_.get(), kStatement, parameters, values.data(), nullptr,
-                              nullptr, 0) == 1);
-  co_await flush();
-  const Result result = co_await receive();
-  const auto status = PQresultStatus(result.get());
-  if (status == PGRES_COMMAND_OK) {
-    body_ = PQcmdTuples(result.get());
-    co_return Response{200, body_};
-  }
-  if (status != PGRES_TUPLES_OK) {
+  body_.clear();
+  for (const auto line : std::views::split(request, '\n')) {
+    send({line.begin(), line.end()});
+    co_await flush();
+    const Result result = co_await receive();
+    if (append_result(result.get())) continue;
     body_ = PQresultErrorMessage(result.get());
     co_return Response{kFailed, body_};
   }
-  body_.clear();
-  for (int row = 0; row < PQntuples(result.get()); ++row) {
-    for (int column = 0; column < PQnfields(result.get()); ++column) {
-      body_ += PQgetvalue(result.get(), row, column);
-    }
-  }
   co_return Response{200, body_};
+}
+
+void PostgresConnection::send(std::string line) {
+  std::array<const char*, 8> values{};
+  int count = 0;
+  for (char& c : line) {
+    if (c != '\t') continue;
+    c = '\0';
+    values.at(count++) = &c + 1;
+  }
+  require(PQsendQueryPrepared(connection_.get(), line.c_str(), count, values.data(), nullptr,
+                              nullptr, 0) == 1);
+}
+
+bool PostgresConnection::append_result(PGresult* result) {
+  if (PQresultStatus(result) == PGRES_COMMAND_OK) {
+    const std::string_view rows = PQcmdTuples(result);
+    body_ += rows;
+    return rows != "0";
+  }
+  for (int row = 0; row < PQntuples(result); ++row) {
+    for (int column = 0; column < PQnfields(result); ++column)
+      body_ += PQgetvalue(result, row, column);
+  }
+  return PQntuples(result) != 0;
 }
 
 asio::awaitable<void> PostgresConnection::flush() {

@@ -6,26 +6,21 @@
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <memory>
-#include <optional>
 #include <string>
+#include <vector>
 
 #include "tests/bench/connection.hpp"
 
 namespace quorate::bench {
 
-// Runs one prepared statement repeatedly. The request is the text of its first parameter; the
-// second is always the same. The response body is the number of rows affected by a command, or all
-// values of a result concatenated. If the statement fails, the status is 500 and the body is the
-// server's error message.
+// Runs prepared statements, one round trip each. A request has a line for each: its place among
+// `statements`, and its parameters, with tabs between them. The response body joins the numbers of
+// rows affected by commands, and all values of results. If a statement fails or finds no row, the
+// status is 500 and the body is the server's error message.
 class PostgresConnection : public Connection {
  public:
-  struct Statement {
-    std::string sql;
-    std::optional<std::string> second_parameter;
-  };
-
   PostgresConnection(const boost::asio::any_io_executor& executor, std::uint16_t port,
-                     Statement statement);
+                     std::vector<std::string> statements);
   boost::asio::awaitable<void> connect() override;
   boost::asio::awaitable<Response> exchange(std::string_view request) override;
   void close() override;
@@ -42,12 +37,14 @@ class PostgresConnection : public Connection {
 
   boost::asio::awaitable<void> flush();
   boost::asio::awaitable<Result> receive();
+  void send(std::string line);
+  bool append_result(PGresult* result);
   void require(bool good);
 
   // Owned by libpq: always released, never closed here.
   boost::asio::posix::stream_descriptor socket_;
   std::string address_;
-  Statement statement_;
+  std::vector<std::string> statements_;
   std::unique_ptr<PGconn, Finish> connection_;
   std::string body_;
 };

@@ -14,6 +14,7 @@
 
 #include "tests/bench/child_process.hpp"
 #include "tests/bench/postgres_connection.hpp"
+#include "tests/bench/work/delayed_links.hpp"
 #include "tests/bench/workloads.hpp"
 
 namespace quorate::bench {
@@ -51,11 +52,10 @@ class PostgresInserts : public Workload {
       : ids_(ids), requests_(connections), text_(row_text(row_bytes)) {}
   std::unique_ptr<Connection> make_connection(const boost::asio::any_io_executor& executor,
                                               std::uint16_t port) override {
-    return std::make_unique<PostgresConnection>(executor, port,
-                                                PostgresConnection::Statement{kInsert, text_});
+    return std::make_unique<PostgresConnection>(executor, port, std::vector<std::string>{kInsert});
   }
   std::string_view next(std::size_t connection) override {
-    return requests_[connection] = std::to_string(ids_.next());
+    return requests_[connection] = fmt::format("0\t{}\t{}", ids_.next(), text_);
   }
   bool accept(std::size_t /*connection*/, const Response& response) override {
     return response.body == "1";
@@ -72,14 +72,14 @@ class PostgresReads : public Workload {
   explicit PostgresReads(std::size_t connections) : requests_(connections) {}
   std::unique_ptr<Connection> make_connection(const boost::asio::any_io_executor& executor,
                                               std::uint16_t port) override {
-    return std::make_unique<PostgresConnection>(executor, port,
-                                                PostgresConnection::Statement{kSelect, {}});
+    return std::make_unique<PostgresConnection>(executor, port, std::vector<std::string>{kSelect});
   }
   std::string_view next(std::size_t connection) override {
-    return requests_[connection] = std::to_string(kSmallestNumber + random_() % kPreparedRows);
+    return requests_[connection] =
+               fmt::format("0\t{}", kSmallestNumber + random_() % kPreparedRows);
   }
   bool accept(std::size_t connection, const Response& response) override {
-    return response.body.starts_with(requests_[connection] + "Ada Lovelace");
+    return response.body.starts_with(requests_[connection].substr(2) + "Ada Lovelace");
   }
 
  private:
@@ -89,7 +89,8 @@ class PostgresReads : public Workload {
 
 class PostgresTarget : public Target {
  public:
-  PostgresTarget(fs::path binaries, const fs::path& directory) : binaries_(std::move(binaries)) {
+  PostgresTarget(fs::path binaries, const fs::path& directory, std::chrono::microseconds link_delay)
+      : binaries_(std::move(binaries)), links_(link_delay) {
     version_ = run_to_end({binaries_ / "postgres", "--version"}, directory / "version.txt");
     start_primary(directory);
     for (int number = 1; number <= kStandbys; ++number)
@@ -124,6 +125,17 @@ class PostgresTarget : public Target {
     return std::make_unique<PostgresReads>(connections);
   }
 
+  bool set_up(const DataSizes& sizes) override {
+    for (const std::string& statement : set_up_sql(Dialect::postgres, sizes)) sql(statement);
+    sql("VACUUM ANALYZE");
+    sql("CHECKPOINT");
+    return true;
+  }
+  std::unique_ptr<Workload> client(const ClientPlan& client) override {
+    return postgres_client(client);
+  }
+  std::string first_value(const std::string& query) override { return sql(query); }
+
   // Stops the standbys first, because the primary waits for connected standbys before it exits.
   // SIGINT requests a fast shutdown.
   bool stop() override {
@@ -151,8 +163,8 @@ class PostgresTarget : public Target {
 
   void add_standby(const fs::path& directory, const std::string& name) {
     const fs::path data = make_directory(directory, name);
-    const std::string primary =
-        fmt::format("host=127.0.0.1 port={} user=postgres application_name={}", port_, name);
+    const std::string primary = fmt::format(
+        "host=127.0.0.1 port={} user=postgres application_name={}", links_.to(port_), name);
     run_to_end(
         as_server_user({binaries_ / "pg_basebackup", "--pgdata", data, "--dbname", primary,
                         "--wal-method", "stream", "--checkpoint", "fast", "--write-recovery-conf"}),
@@ -197,6 +209,7 @@ class PostgresTarget : public Target {
   }
 
   fs::path binaries_;
+  DelayedLinks links_;
   std::string version_;
   std::uint16_t port_ = 0;
   ChildProcesses processes_;
@@ -205,8 +218,9 @@ class PostgresTarget : public Target {
 
 }  // namespace
 
-std::unique_ptr<Target> start_postgres(const fs::path& binaries, const fs::path& directory) {
-  return std::make_unique<PostgresTarget>(binaries, directory);
+std::unique_ptr<Target> start_postgres(const fs::path& binaries, const fs::path& directory,
+                                       std::chrono::microseconds link_delay) {
+  return std::make_unique<PostgresTarget>(binaries, directory, link_delay);
 }
 
 }  // namespace quorate::bench

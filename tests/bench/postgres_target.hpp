@@ -2,6 +2,7 @@
 // flushed it.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <memory>
 
@@ -12,6 +13,7 @@ namespace quorate::bench {
 // `binaries` is the directory with initdb, pg_basebackup and postgres. They refuse to run as root.
 // If the benchmark does, they run as the user nobody, who must be able to access `directory`.
 std::unique_ptr<Target> start_postgres(const std::filesystem::path& binaries,
-                                       const std::filesystem::path& directory);
+                                       const std::filesystem::path& directory,
+                                       std::chrono::microseconds link_delay = {});
 
 }  // namespace quorate::bench

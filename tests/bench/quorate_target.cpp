@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -15,10 +16,20 @@ namespace {
 
 constexpr const char* kWitness = "w1";
 
-// Returns true if n1 is the leader and all nodes are replicating. `port` must be the leader's,
-// because only the leader knows the progress of the others.
-bool all_nodes_follow(std::uint16_t port, std::size_t nodes) {
-  const nlohmann::json cluster = call_json(port, "GET", "/v1/cluster");
+constexpr const char* kAdminToken = "the-token-of-the-benchmark-0123456789";
+
+}  // namespace
+
+// Sends a GET if the body is null.
+nlohmann::json QuorateTarget::ask(std::string_view path, const nlohmann::json& body) const {
+  return call_json(port(), body.is_null() ? "GET" : "POST", path, body.is_null() ? "" : body.dump(),
+                   options_.is_secure ? kAdminToken : "");
+}
+
+// Returns true if n1 is the leader and all nodes are replicating. Only the leader knows the
+// progress of the others.
+bool QuorateTarget::all_nodes_follow(std::size_t nodes) const {
+  const nlohmann::json cluster = ask("/v1/cluster", {});
   const nlohmann::json& list = cluster.at("nodes");
   return cluster.at("leader") == "n1" && list.size() == nodes &&
          std::ranges::all_of(list, [](const auto& node) {
@@ -26,17 +37,33 @@ bool all_nodes_follow(std::uint16_t port, std::size_t nodes) {
          });
 }
 
-}  // namespace
-
 QuorateTarget::QuorateTarget(QuorateOptions options, const fs::path& directory)
     : options_(std::move(options)) {
   version_ = run_to_end({options_.binary, "--version"}, directory / "version.txt");
+  if (options_.is_secure) {
+    certificates_ = directory / "certs";
+    run_to_end({options_.binary, "certs", "--out", certificates_, "n1", "n2", "n3"},
+               directory / "certs.txt");
+    std::ofstream(certificates_ / "token") << kAdminToken;
+  }
   switch (options_.topology) {
     case Topology::embedded: start_embedded(directory); break;
     case Topology::three_processes: start_cluster(directory, 3); break;
     case Topology::two_and_witness: start_cluster(directory, 2); break;
   }
-  prepare_table(port());
+  if (!options_.is_secure) {
+    prepare_table(port());
+    return;
+  }
+  call_json(port(), "PUT", "/v1/users/shop", R"({"role":"write"})", kAdminToken);
+  token_ = ask("/v1/tokens", {{"user", "shop"}}).at("token");
+}
+
+std::vector<std::string> QuorateTarget::secure_flags(const std::string& id) const {
+  if (!options_.is_secure) return {};
+  return {"--admin-token-file", certificates_ / "token",
+          "--tls-cert",         certificates_ / (id + ".crt"),
+          "--tls-key",          certificates_ / (id + ".key")};
 }
 
 void QuorateTarget::start_embedded(const fs::path& directory) {
@@ -44,7 +71,7 @@ void QuorateTarget::start_embedded(const fs::path& directory) {
   start({"serve", "--listen", loopback(port()), "--db", directory / "n1.db", "--db",
          directory / "n2.db", "--db", directory / "n3.db"},
         directory / "output.txt");
-  wait_for("three nodes serve", [&] { return all_nodes_follow(port(), 3); });
+  wait_for("three nodes serve", [&] { return all_nodes_follow(3); });
 }
 
 void QuorateTarget::start_cluster(const fs::path& directory, std::size_t data_nodes) {
@@ -52,20 +79,24 @@ void QuorateTarget::start_cluster(const fs::path& directory, std::size_t data_no
   std::string members;
   for (std::size_t number = 0; number < data_nodes; ++number) {
     ports_.push_back(free_port());
-    peers.push_back(loopback(free_port()));
-    members += fmt::format("{}{}={}", number == 0 ? "" : ",", node_id(number), peers.back());
+    const std::uint16_t peer = free_port();
+    peers.push_back(loopback(peer));
+    members +=
+        fmt::format("{}{}={}", number == 0 ? "" : ",", node_id(number), loopback(links_.to(peer)));
   }
   for (std::size_t number = 0; number < data_nodes; ++number) {
     const std::string id = node_id(number);
     fs::create_directory(directory / id);
-    start({"serve", "--node-id", id, "--listen", loopback(ports_[number]), "--peer-listen",
-           peers[number], "--db", directory / id / "data.db", "--cluster", members},
-          directory / (id + ".txt"));
+    std::vector<std::string> command = secure_flags(id);
+    command.insert(command.begin(),
+                   {"serve", "--node-id", id, "--listen", loopback(ports_[number]), "--peer-listen",
+                    peers[number], "--db", directory / id / "data.db", "--cluster", members});
+    start(std::move(command), directory / (id + ".txt"));
   }
-  wait_for("all nodes follow n1", [&] { return all_nodes_follow(port(), data_nodes); });
+  wait_for("all nodes follow n1", [&] { return all_nodes_follow(data_nodes); });
   if (options_.topology != Topology::two_and_witness) return;
   start_witness(directory, peers);
-  wait_for("the witness votes", [&] { return all_nodes_follow(port(), data_nodes + 1); });
+  wait_for("the witness votes", [&] { return all_nodes_follow(data_nodes + 1); });
 }
 
 void QuorateTarget::start_witness(const fs::path& directory,
@@ -109,17 +140,39 @@ std::string QuorateTarget::durability() const {
 }
 
 std::unique_ptr<Workload> QuorateTarget::inserts(std::size_t connections, std::size_t row_bytes) {
+  if (options_.is_secure) return nullptr;
   return std::make_unique<InsertWorkload>(connections, ids_, "quorum", row_bytes);
 }
 
 std::unique_ptr<Workload> QuorateTarget::reads(std::size_t connections, ReadKind kind) {
+  if (options_.is_secure) return nullptr;
   return std::make_unique<PointQueryWorkload>(connections,
                                               kind == ReadKind::local ? "local" : "linearizable");
 }
 
+std::unique_ptr<Workload> QuorateTarget::bulk_inserts() {
+  if (options_.is_secure) return nullptr;
+  return std::make_unique<BulkInsertWorkload>(1, ids_);
+}
+
+bool QuorateTarget::set_up(const DataSizes& sizes) {
+  for (const std::string& sql : set_up_sql(Dialect::sqlite, sizes))
+    ask("/v1/transactions", {{"statements", {{{"sql", sql}}}}, {"timeout_ms", 25'000}});
+  return true;
+}
+
+std::unique_ptr<Workload> QuorateTarget::client(const ClientPlan& client) {
+  if (options_.is_secure && client.form != Form::request) return nullptr;
+  return quorate_client({client.application, client.form, client.connections, token_});
+}
+
+std::string QuorateTarget::first_value(const std::string& query) {
+  return ask("/v1/query", {{"sql", query}}).at("rows").at(0).at(0).dump();
+}
+
 std::vector<ExtraLoad> QuorateTarget::extras(std::size_t connections) {
   std::vector<ExtraLoad> extras;
-  extras.push_back({kBulkInserts, 1, std::make_unique<BulkInsertWorkload>(1, ids_)});
+  extras.push_back({kBulkInserts, 1, bulk_inserts()});
   if (options_.topology != Topology::embedded) return extras;
   for (const std::size_t number : {std::size_t{1}, connections}) {
     extras.push_back({"INSERT one row, dual_write", number,

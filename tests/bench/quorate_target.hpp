@@ -9,6 +9,7 @@
 
 #include "tests/bench/child_process.hpp"
 #include "tests/bench/target.hpp"
+#include "tests/bench/work/delayed_links.hpp"
 #include "tests/bench/workloads.hpp"
 
 namespace quorate::bench {
@@ -26,9 +27,12 @@ struct QuorateOptions {
   Topology topology = Topology::embedded;
   std::filesystem::path binary;
   // Additional flags for every data node.
-  std::vector<std::string> flags;
+  std::vector<std::string> flags = {};
   // A program that runs each server, such as valgrind, with its options.
-  std::vector<std::string> wrapper;
+  std::vector<std::string> wrapper = {};
+  // These two are for three processes. Clients use TLS and a token, and so only client() works.
+  bool is_secure = false;
+  std::chrono::microseconds link_delay{0};
   std::chrono::seconds start_limit = kWaitLimit;
 };
 
@@ -45,6 +49,10 @@ class QuorateTarget : public Target {
   std::uint16_t port() const override { return ports_.front(); }
   std::unique_ptr<Workload> inserts(std::size_t connections, std::size_t row_bytes) override;
   std::unique_ptr<Workload> reads(std::size_t connections, ReadKind kind) override;
+  std::unique_ptr<Workload> bulk_inserts() override;
+  bool set_up(const DataSizes& sizes) override;
+  std::unique_ptr<Workload> client(const ClientPlan& client) override;
+  std::string first_value(const std::string& query) override;
   std::vector<ExtraLoad> extras(std::size_t connections) override;
   bool stop() override;
 
@@ -57,12 +65,18 @@ class QuorateTarget : public Target {
   void start_embedded(const std::filesystem::path& directory);
   void start_cluster(const std::filesystem::path& directory, std::size_t data_nodes);
   void start_witness(const std::filesystem::path& directory, const std::vector<std::string>& peers);
+  std::vector<std::string> secure_flags(const std::string& id) const;
+  nlohmann::json ask(std::string_view path, const nlohmann::json& body) const;
+  bool all_nodes_follow(std::size_t nodes) const;
   void start(std::vector<std::string> command, const std::filesystem::path& output);
   void wait_for(const std::string& what, const std::function<bool()>& condition);
 
   QuorateOptions options_;
   std::string version_;
+  std::filesystem::path certificates_;
+  std::string token_;
   IdSource ids_;
+  DelayedLinks links_{options_.link_delay};
   std::vector<std::uint16_t> ports_;
   ChildProcesses processes_;
 };

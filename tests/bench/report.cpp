@@ -125,6 +125,12 @@ double Measurement::generator_cores() const {
   return median_of(runs, [](const RunResult& run) { return run.generator_cores; });
 }
 
+std::uint64_t Measurement::node_resident_kib() const {
+  std::uint64_t most = 0;
+  for (const RunResult& run : runs) most = std::max(most, run.node_resident_kib);
+  return most;
+}
+
 std::uint64_t Measurement::errors() const {
   std::uint64_t errors = 0;
   for (const RunResult& run : runs) errors += run.errors;

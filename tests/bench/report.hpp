@@ -18,7 +18,7 @@ struct Measurement {
   std::string name;
   std::string target;
   std::size_t connections = 1;
-  std::vector<RunResult> runs;
+  std::vector<RunResult> runs = {};
 
   // Operations per second.
   double median() const;
@@ -31,6 +31,8 @@ struct Measurement {
   // Medians over all runs.
   double node_cores() const;
   double generator_cores() const;
+  // The most of all runs.
+  std::uint64_t node_resident_kib() const;
   std::uint64_t errors() const;
 };
 

@@ -145,19 +145,15 @@ bool measure_speed(const BenchOptions& options) {
   Table table(options);
   for (int round = 0; round < options.rounds; ++round) table.run_round(round);
   const std::vector<Measurement> measurements = table.measurements();
-  const std::vector<Goal> goals = judge(measurements, options.connections);
   conditions["targets"] = table.targets();
 
-  fmt::print("{}\n{}\n{}\n", to_markdown(measurements), ratios_to_markdown(measurements),
-             to_markdown(goals));
+  fmt::print("{}\n{}\n", to_markdown(measurements), ratios_to_markdown(measurements));
   for (const nlohmann::json& target : conditions["targets"]) {
     fmt::print("- {} ({}): {}\n", target.at("name").get<std::string>(),
                target.at("version").get<std::string>(), target.at("durability").get<std::string>());
   }
   fmt::print("\n{}\n", conditions_to_markdown(conditions));
-  const nlohmann::json report{{"conditions", conditions},
-                              {"measurements", to_json(measurements)},
-                              {"goals", to_json(goals)}};
+  const nlohmann::json report{{"conditions", conditions}, {"measurements", to_json(measurements)}};
   fmt::print("Written to {}\n", write_json(options.directory, "speed", report).string());
   return table.is_clean() &&
          std::ranges::all_of(measurements, [](const Measurement& m) { return m.errors() == 0; });

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "tests/bench/load.hpp"
+#include "tests/bench/work/clients.hpp"
 
 namespace quorate::bench {
 
@@ -64,6 +65,16 @@ class Target {
   // Reads one prepared row by its ID. Returns null if the target does not support this kind of
   // read.
   virtual std::unique_ptr<Workload> reads(std::size_t connections, ReadKind kind) = 0;
+
+  // Inserts kBulkRows rows per transaction, on one connection. Null if it is not measured.
+  virtual std::unique_ptr<Workload> bulk_inserts() { return nullptr; }
+
+  // Creates the tables of the applications. Returns false if the target cannot run them.
+  virtual bool set_up(const DataSizes& /*sizes*/) { return false; }
+  // Null if the target cannot run the application in that form.
+  virtual std::unique_ptr<Workload> client(const ClientPlan& /*client*/) { return nullptr; }
+  // Returns the first value of the query's result. Precondition: set_up() has returned true.
+  virtual std::string first_value(const std::string& /*query*/) { return {}; }
 
   // Returns further loads to measure on the table. Each may run once in the target's lifetime.
   virtual std::vector<ExtraLoad> extras(std::size_t /*connections*/) { return {}; }

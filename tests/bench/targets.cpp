@@ -8,33 +8,27 @@
 #include "tests/bench/competitors/etcd_target.hpp"
 #include "tests/bench/competitors/rqlite_target.hpp"
 #include "tests/bench/plain_targets.hpp"
-#include "tests/bench/quorate_target.hpp"
-#ifdef QUORATE_BENCH_LIBPQ
 #include "tests/bench/postgres_target.hpp"
-#endif
+#include "tests/bench/quorate_target.hpp"
 
 namespace quorate::bench {
 namespace fs = std::filesystem;
 
 namespace {
 
+using StartPeer =
+    std::function<std::unique_ptr<Target>(const fs::path& program, const fs::path& directory)>;
+
 // A peer is measured if its environment variable names its program, or the directory of its
 // programs.
-struct Peer {
-  const char* name;
-  const char* variable;
-  std::function<std::unique_ptr<Target>(const fs::path& program, const fs::path& directory)> start;
-};
-
-std::vector<Peer> peers() {
-  return {
-#ifdef QUORATE_BENCH_LIBPQ
-      {"PostgreSQL", "QUORATE_BENCH_POSTGRES", start_postgres},
-#endif
-      {"rqlite", "QUORATE_BENCH_RQLITED", start_rqlite},
-      {"etcd", "QUORATE_BENCH_ETCD", start_etcd},
-      {"dqlite", "QUORATE_BENCH_DQLITE_DEMO", start_dqlite},
-  };
+void add_peer(std::vector<TargetKind>& kinds, const char* name, const char* variable,
+              const StartPeer& start) {
+  const char* const program = std::getenv(variable);
+  if (program == nullptr || *program == '\0') {
+    fmt::print(stderr, "{} is not measured: {} is not set\n", name, variable);
+    return;
+  }
+  kinds.push_back({name, std::bind_front(start, fs::path(program))});
 }
 
 TargetKind quorate_kind(const char* name, Topology topology, const fs::path& server) {
@@ -46,24 +40,31 @@ TargetKind quorate_kind(const char* name, Topology topology, const fs::path& ser
 
 }  // namespace
 
+std::vector<TargetKind> baseline_targets() {
+  return {{kEcho, start_echo}, {kCopies, start_copies}};
+}
+
+std::vector<TargetKind> sql_peers(std::chrono::microseconds link_delay) {
+  std::vector<TargetKind> kinds;
+  add_peer(kinds, kPostgres, "QUORATE_BENCH_POSTGRES",
+           [=](const auto& program, const auto& directory) {
+             return start_postgres(program, directory, link_delay);
+           });
+  add_peer(kinds, kRqlite, "QUORATE_BENCH_RQLITED",
+           [=](const auto& program, const auto& directory) {
+             return start_rqlite(program, directory, link_delay);
+           });
+  return kinds;
+}
+
 std::vector<TargetKind> all_targets(const fs::path& server) {
   std::vector<TargetKind> kinds{quorate_kind(kEmbedded, Topology::embedded, server),
                                 quorate_kind(kThreeProcesses, Topology::three_processes, server),
-                                quorate_kind(kTwoAndWitness, Topology::two_and_witness, server),
-                                {kEcho, start_echo},
-                                {kCopies, start_copies}};
-  for (const Peer& peer : peers()) {
-    const char* const program = std::getenv(peer.variable);
-    if (program == nullptr || *program == '\0') {
-      fmt::print(stderr, "{} is not measured: {} is not set\n", peer.name, peer.variable);
-      continue;
-    }
-    kinds.push_back({peer.name, [start = peer.start, path = fs::path(program)](
-                                    const fs::path& directory) { return start(path, directory); }});
-  }
-#ifndef QUORATE_BENCH_LIBPQ
-  fmt::print(stderr, "PostgreSQL is not measured: built without libpq\n");
-#endif
+                                quorate_kind(kTwoAndWitness, Topology::two_and_witness, server)};
+  for (const auto& more : {baseline_targets(), sql_peers({})})
+    kinds.insert(kinds.end(), more.begin(), more.end());
+  add_peer(kinds, "etcd", "QUORATE_BENCH_ETCD", start_etcd);
+  add_peer(kinds, "dqlite", "QUORATE_BENCH_DQLITE_DEMO", start_dqlite);
   return kinds;
 }
 

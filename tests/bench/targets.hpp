@@ -1,6 +1,7 @@
 // All targets that the table and the curves compare, in display order.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -20,6 +21,8 @@ struct TargetKind {
 inline constexpr const char* kEmbedded = "Quorate, embedded";
 inline constexpr const char* kThreeProcesses = "Quorate, three processes";
 inline constexpr const char* kTwoAndWitness = "Quorate, two and a witness";
+inline constexpr const char* kPostgres = "PostgreSQL";
+inline constexpr const char* kRqlite = "rqlite";
 inline constexpr const char* kEcho = "echo server";
 inline constexpr const char* kCopies = "HTTP and three SQLite databases alone";
 
@@ -27,5 +30,10 @@ inline constexpr const char* kCopies = "HTTP and three SQLite databases alone";
 // each peer whose environment variable names its program. For each other peer, prints a line to
 // standard error.
 std::vector<TargetKind> all_targets(const std::filesystem::path& server);
+
+// Returns the benchmark's own programs.
+std::vector<TargetKind> baseline_targets();
+// Returns PostgreSQL and rqlite, as far as they are there, with this delay between their nodes.
+std::vector<TargetKind> sql_peers(std::chrono::microseconds link_delay);
 
 }  // namespace quorate::bench

@@ -9,6 +9,7 @@
 
 #include "tests/bench/competitors/peer_target.hpp"
 #include "tests/bench/http.hpp"
+#include "tests/bench/work/delayed_links.hpp"
 #include "tests/bench/workloads.hpp"
 
 namespace quorate::bench {
@@ -68,7 +69,9 @@ class RqliteReads : public RowReads {
 
 class RqliteTarget : public PeerTarget {
  public:
-  RqliteTarget(const fs::path& program, const fs::path& directory) {
+  RqliteTarget(const fs::path& program, const fs::path& directory,
+               std::chrono::microseconds link_delay)
+      : links_(link_delay) {
     start_node(program, directory, 0, {});
     nodes_.wait_for("the first rqlite node leads", [this] { return find_leader(1); });
     for (std::size_t number = 1; number < kPeerNodes; ++number) {
@@ -92,6 +95,18 @@ class RqliteTarget : public PeerTarget {
   std::unique_ptr<Workload> reads(std::size_t connections, ReadKind kind) override {
     return std::make_unique<RqliteReads>(connections,
                                          kind == ReadKind::local ? "none" : "linearizable");
+  }
+  bool set_up(const DataSizes& sizes) override {
+    for (const std::string& sql : set_up_sql(Dialect::sqlite, sizes)) execute(sql);
+    return true;
+  }
+  std::unique_ptr<Workload> client(const ClientPlan& client) override {
+    return rqlite_client(client);
+  }
+  std::string first_value(const std::string& query) override {
+    const nlohmann::json answer =
+        call_json(port(), "POST", "/db/query", nlohmann::json::array({query}).dump());
+    return answer.at("results").at(0).at("values").at(0).at(0).dump();
   }
   std::vector<ExtraLoad> extras(std::size_t connections) override {
     std::vector<ExtraLoad> extras;
@@ -118,6 +133,8 @@ class RqliteTarget : public PeerTarget {
                                      loopback(ports_[number]),
                                      "-raft-addr",
                                      loopback(peer_ports_[number]),
+                                     "-raft-adv-addr",
+                                     loopback(links_.to(peer_ports_[number])),
                                      "-write-queue-timeout",
                                      "1ms"};
     command.insert(command.end(), join.begin(), join.end());
@@ -149,12 +166,15 @@ class RqliteTarget : public PeerTarget {
   std::unique_ptr<Workload> queued(std::size_t connections, std::string_view path) {
     return std::make_unique<RqliteInserts>(connections, ids_, path, kSmallRowBytes);
   }
+
+  DelayedLinks links_;
 };
 
 }  // namespace
 
-std::unique_ptr<Target> start_rqlite(const fs::path& program, const fs::path& directory) {
-  return std::make_unique<RqliteTarget>(program, directory);
+std::unique_ptr<Target> start_rqlite(const fs::path& program, const fs::path& directory,
+                                     std::chrono::microseconds link_delay) {
+  return std::make_unique<RqliteTarget>(program, directory, link_delay);
 }
 
 }  // namespace quorate::bench

@@ -1,6 +1,7 @@
 // rqlite: SQLite replicated with Raft, measured over HTTP.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <memory>
 
@@ -10,6 +11,7 @@ namespace quorate::bench {
 
 // `program` is the path of rqlited.
 std::unique_ptr<Target> start_rqlite(const std::filesystem::path& program,
-                                     const std::filesystem::path& directory);
+                                     const std::filesystem::path& directory,
+                                     std::chrono::microseconds link_delay = {});
 
 }  // namespace quorate::bench

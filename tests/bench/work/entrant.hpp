@@ -1,0 +1,52 @@
+// A running target with the loads that it takes part in, and what they have measured. One thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tests/bench/benchmarks.hpp"
+#include "tests/bench/report.hpp"
+#include "tests/bench/scratch_directory.hpp"
+#include "tests/bench/targets.hpp"
+
+namespace quorate::bench {
+
+// A kind of load. A target takes part if `make` returns a workload for it.
+struct Discipline {
+  std::string name;
+  std::size_t connections = 1;
+  // Transactions or rows in one operation.
+  std::uint64_t weight = 1;
+  std::function<std::unique_ptr<Workload>(Target& target, std::size_t connections)> make;
+};
+
+class Entrant {
+ public:
+  // Starts the target, and fills its tables if it has SQL.
+  Entrant(const TargetKind& kind, const DataSizes& sizes, const BenchOptions& options);
+
+  // Runs one burst, and waits for the work that the target has put off.
+  void run(const Discipline& discipline);
+  // Adds the results. Returns false if the data is wrong, or the target did not stop cleanly.
+  bool finish(std::vector<Measurement>& measurements);
+  const Target& target() const { return *target_; }
+
+ private:
+  struct Load {
+    std::unique_ptr<Workload> workload;
+    Measurement measurement;
+  };
+
+  void settle() const;
+
+  std::string name_;
+  const BenchOptions& options_;
+  bool has_transfers_ = false;
+  ScratchDirectory directory_;
+  std::unique_ptr<Target> target_;
+  std::vector<Load> loads_;
+};
+
+}  // namespace quorate::bench

@@ -1,0 +1,128 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <list>
+#include <nlohmann/json.hpp>
+#include <ranges>
+#include <span>
+#include <utility>
+
+#include "tests/bench/floor.hpp"
+#include "tests/bench/goals.hpp"
+#include "tests/bench/quorate_target.hpp"
+#include "tests/bench/work/disciplines.hpp"
+#include "tests/bench/work/side_by_side.hpp"
+
+namespace quorate::bench {
+namespace {
+
+constexpr std::chrono::milliseconds kLinkDelay{2};
+constexpr std::uint64_t kLargeRowsPerGb = 1'000'000;
+
+TargetKind three_processes(std::string name, QuorateOptions options) {
+  options.topology = Topology::three_processes;
+  return {std::move(name), [options](const std::filesystem::path& directory) {
+            return std::make_unique<QuorateTarget>(options, directory);
+          }};
+}
+
+class Contest {
+ public:
+  explicit Contest(const BenchOptions& options) : options_(options) {}
+
+  void run() {
+    const DataSizes sizes = options_.quick ? DataSizes{1'000, 1'000} : DataSizes{};
+    const std::size_t many = options_.connections;
+    std::vector<TargetKind> near = databases({});
+    if (options_.others.empty()) {
+      near.push_back(three_processes(kSecure, {.binary = options_.server, .is_secure = true}));
+      std::ranges::copy(baseline_targets(), std::back_inserter(near));
+    }
+    take_turns(near, sizes, near_disciplines(sizes, many));
+    take_turns(databases(kLinkDelay), sizes, far_disciplines(sizes, many));
+    // Side by side, they would take each other's memory, and three times the disk.
+    const DataSizes large{.large_rows =
+                              options_.quick ? 1'000 : options_.large_gb * kLargeRowsPerGb};
+    for (const TargetKind& kind : databases({})) {
+      if (large.large_rows != 0) take_turns({&kind, 1}, large, large_disciplines(large, many));
+    }
+  }
+
+  const std::vector<Measurement>& measurements() const { return measurements_; }
+  const nlohmann::json& about() const { return about_; }
+  bool is_clean() const { return is_clean_; }
+
+ private:
+  std::vector<TargetKind> databases(std::chrono::microseconds delay) const {
+    std::vector kinds{
+        three_processes(kThreeProcesses,
+                        {.binary = options_.server, .flags = options_.flags, .link_delay = delay})};
+    for (const std::filesystem::path& other : options_.others) {
+      kinds.push_back(
+          three_processes(fmt::format("{} ({})", other.filename().string(), kinds.size()),
+                          {.binary = other, .link_delay = delay}));
+    }
+    if (options_.others.empty()) std::ranges::copy(sql_peers(delay), std::back_inserter(kinds));
+    return kinds;
+  }
+
+  void take_turns(std::span<const TargetKind> kinds, const DataSizes& sizes,
+                  std::vector<Discipline> disciplines) {
+    std::erase_if(disciplines, [this](const Discipline& each) {
+      return !std::regex_search(fmt::format("{}, {}", each.name, each.connections), options_.loads);
+    });
+    if (disciplines.empty()) return;
+    std::list<Entrant> entrants;
+    for (const TargetKind& kind : kinds) {
+      if (!kind.name.contains(options_.only)) continue;
+      const Target& target = entrants.emplace_back(kind, sizes, options_).target();
+      about_[kind.name] = {{"version", target.version()}, {"durability", target.durability()}};
+    }
+    Measurement bare{.name = kBulkInserts, .target = kSqlite};
+    for (int round = 0; round < options_.rounds; ++round) {
+      for (const Discipline& discipline : disciplines) {
+        for (Entrant& entrant : entrants) entrant.run(discipline);
+        if (discipline.name != kBulkInserts) continue;
+        const ScratchDirectory directory(options_.directory);
+        bare.runs.push_back(measure_bare_sqlite(directory.path(), options_.run_time, kBulkRows));
+      }
+      entrants.reverse();
+    }
+    if (options_.rounds % 2 != 0) entrants.reverse();
+    for (Entrant& entrant : entrants) is_clean_ = entrant.finish(measurements_) && is_clean_;
+    if (!bare.runs.empty()) measurements_.push_back(std::move(bare));
+  }
+
+  const BenchOptions& options_;
+  std::vector<Measurement> measurements_;
+  nlohmann::json about_ = nlohmann::json::object();
+  bool is_clean_ = true;
+};
+
+}  // namespace
+
+bool measure_work(const BenchOptions& options) {
+  std::filesystem::create_directories(options.directory);
+  nlohmann::json conditions = describe_conditions(options.directory, options.commit);
+  Contest contest(options);
+  contest.run();
+  const std::vector<Measurement>& measurements = contest.measurements();
+  conditions["targets"] = contest.about();
+  const std::vector<Goal> goals = judge(measurements, options.connections);
+  fmt::print("{}\n", side_by_side(measurements));
+  if (options.others.empty()) fmt::print("{}\n", to_markdown(goals));
+  for (const auto& [name, about] : contest.about().items()) {
+    fmt::print("- {} ({}): {}\n", name, about.at("version").get<std::string>(),
+               about.at("durability").get<std::string>());
+  }
+  fmt::print("\n{}\n", conditions_to_markdown(conditions));
+  const nlohmann::json report{{"conditions", conditions},
+                              {"measurements", to_json(measurements)},
+                              {"goals", to_json(goals)}};
+  fmt::print("Written to {}\n", write_json(options.directory, "work", report).string());
+  return contest.is_clean() &&
+         std::ranges::all_of(measurements, [](const Measurement& m) { return m.errors() == 0; });
+}
+
+}  // namespace quorate::bench
