@@ -8,7 +8,8 @@
 namespace quorate {
 
 inline std::uint64_t random_number() {
-  std::random_device random;
+  // Making one asks the processor for its features, which takes very long in a virtual machine.
+  thread_local std::random_device random;
   return (std::uint64_t{random()} << 32) | random();
 }
 

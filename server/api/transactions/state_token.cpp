@@ -9,6 +9,8 @@ namespace quorate {
 namespace {
 
 constexpr std::size_t kSealBytes = 16;
+// A shorter state is sent faster than it is compressed.
+constexpr std::size_t kCompressedStateBytes = 2UL * 1024;
 
 std::string seal_of(std::string_view text) {
   return to_string(digest_of(text)).substr(0, kSealBytes);
@@ -28,7 +30,8 @@ Result<std::string> to_token(const Services& services, const HttpRequest& reques
     return fail(ErrorCode::limit_exceeded,
                 "The state of a stream has at most 32 MiB. Store fewer SQL texts.");
   }
-  const std::optional<std::string> smaller = compress_chunk(state);
+  const std::optional<std::string> smaller =
+      state.size() < kCompressedStateBytes ? std::nullopt : compress_chunk(state);
   const std::string sealed = seal_of(services.database.known_status().cluster_id) +
                              (smaller ? 'z' : 'p') + smaller.value_or(state);
   std::string text;
