@@ -16,7 +16,8 @@ Discipline of_application(std::string name, std::size_t connections, const DataS
   return {std::move(name), connections, has_lines ? kStreamLines : 1,
           [=](Target& target, std::size_t count) {
             return target.client({Application(work, sizes, std::random_device()()), form, count});
-          }};
+          },
+          true};
 }
 
 Discipline of_inserts(std::string name, std::size_t connections) {

@@ -12,11 +12,13 @@
 
 namespace quorate::bench {
 
-Entrant::Entrant(const TargetKind& kind, const DataSizes& sizes, const BenchOptions& options)
+Entrant::Entrant(const TargetKind& kind, const BenchOptions& options)
     : name_(kind.name),
       options_(options),
       directory_(options.directory),
-      target_(kind.start(directory_.path())) {
+      target_(kind.start(directory_.path())) {}
+
+void Entrant::set_up(const DataSizes& sizes) {
   fmt::print(stderr, "preparing {}\n", name_);
   has_transfers_ = target_->set_up(sizes) && sizes.large_rows == 0;
   settle();

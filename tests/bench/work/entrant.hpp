@@ -20,13 +20,17 @@ struct Discipline {
   // Transactions or rows in one operation.
   std::uint64_t weight = 1;
   std::function<std::unique_ptr<Workload>(Target& target, std::size_t connections)> make;
+  // Those of set_up_sql().
+  bool needs_tables = false;
 };
 
 class Entrant {
  public:
-  // Starts the target, and fills its tables if it has SQL.
-  Entrant(const TargetKind& kind, const DataSizes& sizes, const BenchOptions& options);
+  // Starts the target.
+  Entrant(const TargetKind& kind, const BenchOptions& options);
 
+  // Fills the tables of the applications, if the target can run them.
+  void set_up(const DataSizes& sizes);
   // Runs one burst, and waits for the work that the target has put off.
   void run(const Discipline& discipline);
   // Adds the results. Returns false if the data is wrong, or the target did not stop cleanly.

@@ -149,6 +149,12 @@ class RqliteClient : public HttpClient {
  public:
   explicit RqliteClient(ClientPlan client) : HttpClient(std::move(client), R"("values":[[)") {}
 
+  std::unique_ptr<Connection> make_connection(const boost::asio::any_io_executor& executor,
+                                              std::uint16_t port) override {
+    if (client_.form == Form::stream) return std::make_unique<StreamConnection>(executor, port);
+    return std::make_unique<HttpConnection>(executor, port);
+  }
+
   std::string_view next(std::size_t connection) override {
     Sent& sent = begin(connection);
     body_ = "[";

@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <list>
 #include <nlohmann/json.hpp>
-#include <ranges>
+#include <random>
 #include <span>
 #include <utility>
 
@@ -73,23 +73,26 @@ class Contest {
       return !std::regex_search(fmt::format("{}, {}", each.name, each.connections), options_.loads);
     });
     if (disciplines.empty()) return;
+    const bool needs_tables = std::ranges::any_of(disciplines, &Discipline::needs_tables);
     std::list<Entrant> entrants;
+    std::vector<Entrant*> order;
     for (const TargetKind& kind : kinds) {
       if (!kind.name.contains(options_.only)) continue;
-      const Target& target = entrants.emplace_back(kind, sizes, options_).target();
+      order.push_back(&entrants.emplace_back(kind, options_));
+      if (needs_tables) order.back()->set_up(sizes);
+      const Target& target = order.back()->target();
       about_[kind.name] = {{"version", target.version()}, {"durability", target.durability()}};
     }
     Measurement bare{.name = kBulkInserts, .target = kSqlite};
     for (int round = 0; round < options_.rounds; ++round) {
       for (const Discipline& discipline : disciplines) {
-        for (Entrant& entrant : entrants) entrant.run(discipline);
+        std::ranges::shuffle(order, random_);
+        for (Entrant* const entrant : order) entrant->run(discipline);
         if (discipline.name != kBulkInserts) continue;
         const ScratchDirectory directory(options_.directory);
         bare.runs.push_back(measure_bare_sqlite(directory.path(), options_.run_time, kBulkRows));
       }
-      entrants.reverse();
     }
-    if (options_.rounds % 2 != 0) entrants.reverse();
     for (Entrant& entrant : entrants) is_clean_ = entrant.finish(measurements_) && is_clean_;
     if (!bare.runs.empty()) measurements_.push_back(std::move(bare));
   }
@@ -97,6 +100,7 @@ class Contest {
   const BenchOptions& options_;
   std::vector<Measurement> measurements_;
   nlohmann::json about_ = nlohmann::json::object();
+  std::minstd_rand random_{1};
   bool is_clean_ = true;
 };
 
