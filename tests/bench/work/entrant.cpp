@@ -22,6 +22,7 @@ void Entrant::set_up(const DataSizes& sizes) {
   fmt::print(stderr, "preparing {}\n", name_);
   has_transfers_ = target_->set_up(sizes) && sizes.large_rows == 0;
   settle();
+  if (has_transfers_) cached_.emplace(directory_.path());
 }
 
 void Entrant::run(const Discipline& discipline) {

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,7 @@
 #include "tests/bench/report.hpp"
 #include "tests/bench/scratch_directory.hpp"
 #include "tests/bench/targets.hpp"
+#include "tests/bench/work/cached_files.hpp"
 
 namespace quorate::bench {
 
@@ -50,6 +52,7 @@ class Entrant {
   bool has_transfers_ = false;
   ScratchDirectory directory_;
   std::unique_ptr<Target> target_;
+  std::optional<CachedFiles> cached_;
   std::vector<Load> loads_;
 };
 

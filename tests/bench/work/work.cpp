@@ -41,12 +41,7 @@ class Contest {
     }
     take_turns(near, sizes, near_disciplines(sizes, many));
     take_turns(databases(kLinkDelay), sizes, far_disciplines(sizes, many));
-    // Side by side, they would take each other's memory, and three times the disk.
-    const DataSizes large{.large_rows =
-                              options_.quick ? 1'000 : options_.large_gb * kLargeRowsPerGb};
-    for (const TargetKind& kind : databases({})) {
-      if (large.large_rows != 0) take_turns({&kind, 1}, large, large_disciplines(large, many));
-    }
+    if (options_.large_gb != 0) run_large();
   }
 
   const std::vector<Measurement>& measurements() const { return measurements_; }
@@ -54,6 +49,23 @@ class Contest {
   bool is_clean() const { return is_clean_; }
 
  private:
+  // One after the other: side by side, they would take each other's memory, and three times the
+  // disk.
+  void run_large() {
+    const DataSizes sizes{.large_rows =
+                              options_.quick ? 1'000 : options_.large_gb * kLargeRowsPerGb};
+    for (const TargetKind& kind : databases({})) {
+      // Three copies and their logs. rqlite keeps a snapshot beside each.
+      const std::uint64_t bytes = sizes.large_rows * (kind.name == kRqlite ? 8'000 : 5'000);
+      if (std::filesystem::space(options_.directory).available >= bytes) {
+        take_turns({&kind, 1}, sizes, large_disciplines(sizes, options_.connections));
+      } else {
+        fmt::print("{} is not measured with the large database: it needs {} GB of disk\n\n",
+                   kind.name, bytes / 1'000'000'000);
+      }
+    }
+  }
+
   std::vector<TargetKind> databases(std::chrono::microseconds delay) const {
     std::vector kinds{
         three_processes(kThreeProcesses,
