@@ -97,7 +97,7 @@ class FileLogStore final : public LogStore {
 
   // The latest entries, without a gap up to the last one, so that replicating and applying them
   // does not read the disk.
-  static constexpr std::size_t kCacheBytes = 32UL * 1024 * 1024;
+  static constexpr std::size_t kCacheBytes = 16UL * 1024 * 1024;
   std::deque<Entry> cache_;
   std::size_t cache_bytes_ = 0;
 };

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "core/data/maintenance.hpp"
+#include "engines/sqlite/base/paced_file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
@@ -11,21 +12,6 @@ namespace {
 
 constexpr std::size_t kJournalMemoryBytes = 16UL * 1024 * 1024;
 constexpr int kSectorBytes = 512;
-
-// VACUUM builds its copy in a temporary database. All of those have the same methods.
-void sync_as_it_grows(sqlite3_file* file) {
-  static const sqlite3_io_methods* const system = file->pMethods;
-  static const sqlite3_io_methods paced = [] {
-    sqlite3_io_methods methods = *system;
-    methods.xWrite = [](sqlite3_file* self, const void* bytes, int size, sqlite3_int64 at) {
-      const int code = system->xWrite(self, bytes, size, at);
-      const bool is_due = code == SQLITE_OK && at != 0 && at % SpillFile::kSyncBytes == 0;
-      return is_due ? system->xSync(self, SQLITE_SYNC_NORMAL) : code;
-    };
-    return methods;
-  }();
-  file->pMethods = &paced;
-}
 
 }  // namespace
 
@@ -63,7 +49,9 @@ int DraftVfs::open(sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int f
   auto* const self = static_cast<DraftVfs*>(vfs->pAppData);
   if (name == nullptr) {
     const int code = self->system_->xOpen(self->system_, name, file, flags, granted);
-    if (code == SQLITE_OK && (flags & SQLITE_OPEN_TEMP_DB) != 0) sync_as_it_grows(file);
+    // VACUUM builds its copy in a temporary database.
+    if (code == SQLITE_OK && (flags & SQLITE_OPEN_TEMP_DB) != 0)
+      sync_in_steps<SpillFile::kSyncBytes>(file);
     return code;
   }
   const bool is_journal = (flags & SQLITE_OPEN_MAIN_JOURNAL) != 0;

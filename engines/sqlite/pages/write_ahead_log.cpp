@@ -12,14 +12,18 @@
 #include <utility>
 
 #include "core/storage/space_reserve.hpp"
+#include "engines/sqlite/base/paced_file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/page_file.hpp"
 
 namespace quorate {
 namespace {
 
-// 8 MiB. Commits have to wait while a large amount of data reaches the disk at once.
-constexpr int kCheckpointPages = 2'000;
+// 32 MiB. The later a checkpoint comes, the more changes of a page it writes at once.
+constexpr int kCheckpointPages = 8'000;
+// 8 MiB. The log grows by this much before a checkpoint that readers have held up is tried again.
+constexpr int kRetryPages = 2'000;
+constexpr std::size_t kCheckpointStepBytes = 1024UL * 1024;
 // 1 MiB. The writer copies this much itself.
 constexpr int kLittlePages = 256;
 // 64 MiB.
@@ -58,6 +62,10 @@ Result<int> copy_log(const std::filesystem::path& file) {
     return {};
   });
   if (!opened) return 0;
+  sqlite3_file* written = nullptr;
+  sqlite3_file_control(connection->database().getHandle(), "main", SQLITE_FCNTL_FILE_POINTER,
+                       &written);
+  sync_in_steps<kCheckpointStepBytes>(written);
   const Result<Copied> copied =
       checkpoint_if_possible(connection->database().getHandle(), SQLITE_CHECKPOINT_PASSIVE);
   if (!copied) return fail(copied);
@@ -239,7 +247,7 @@ Result<void> WriteAheadLog::start_over_if_readers_allow() {
 }
 
 Result<void> WriteAheadLog::copy_here(int mode) {
-  checkpoint_at_ = pages_ + kCheckpointPages;
+  checkpoint_at_ = pages_ + kRetryPages;
   if (!make_room(database_pages())) return {};
   const Result<Copied> copied = checkpoint_if_possible(connection_.getHandle(), mode);
   if (!copied) return fail(copied);
@@ -272,7 +280,7 @@ Result<void> WriteAheadLog::work_off() {
     if (copying_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return {};
     const Result<int> copied = wait_for_copying();
     if (!copied) return disable_checkpoint_on_close(fail(copied));
-    if (pages_ - *copied < kCheckpointPages) return shrink();
+    if (pages_ - *copied < kRetryPages) return shrink();
   }
   if (make_room(database_pages())) copying_ = std::async(std::launch::async, copy_log, database_);
   return {};
@@ -297,7 +305,7 @@ Result<void> WriteAheadLog::maintain() {
 Result<void> WriteAheadLog::copy_if_due() {
   if (pages_ >= restart_at_) {
     if (auto copied = wait_for_copying(); !copied) return fail(copied);
-    restart_at_ = pages_ + kCheckpointPages;
+    restart_at_ = pages_ + kRetryPages;
     return start_over_if_readers_allow();
   }
   if (copying_.valid()) {
