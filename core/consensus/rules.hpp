@@ -130,6 +130,8 @@ enum class Rule {
   compare_answers,
   // A transaction that has lost its turn goes on only after its statements have run again.
   replay_after_lost_turn,
+  // Its first step sees every write that was acknowledged before it was sent.
+  open_turns_on_current_data,
   // Every node keeps the outcomes of transactions with keys, because any of them may become leader.
   keep_outcomes_everywhere,
   // One wrong clock cannot make kept outcomes expire.
@@ -209,6 +211,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::look_among_gathered, "look_among_gathered"},
     {Rule::compare_answers, "compare_answers"},
     {Rule::replay_after_lost_turn, "replay_after_lost_turn"},
+    {Rule::open_turns_on_current_data, "open_turns_on_current_data"},
     {Rule::keep_outcomes_everywhere, "keep_outcomes_everywhere"},
     {Rule::bound_clock_steps, "bound_clock_steps"},
     {Rule::restore_only_whole_files, "restore_only_whole_files"},

@@ -59,7 +59,6 @@ void MultiDbCoordinator::write(Transaction transaction, WriteOptions options,
                  .place = {.sequence = options.sequence},
                  .bytes = bytes,
                  .deadline_us = to_us(options.deadline),
-                 .lends_thread = options.lends_thread,
                  .done = std::move(done),
                  .context = std::move(options.context)});
 }

@@ -40,9 +40,6 @@ struct WriteOptions {
   Deadline deadline;
   // Passed on to other processes that take part. Its rights apply to the transaction.
   RequestContext context = {};
-  // The calling thread has lent itself (ThreadLoan), and may also run a transaction that is known
-  // to be short.
-  bool lends_thread = false;
   // Transactions with the same random number run in the order of their calls of write(), if the
   // database keeps_sequences(). 0 for none.
   std::uint64_t sequence = 0;

@@ -8,7 +8,6 @@
 #include "core/data/turn_step.hpp"
 #include "core/node/log_replay.hpp"
 #include "core/node/write_limits.hpp"
-#include "core/runtime/thread_executor.hpp"
 #include "core/wire/result_codec.hpp"
 
 namespace quorate {
@@ -117,18 +116,13 @@ void BatchDecider::propose() {
   batch.may_commit = batch.is_last_part;
   batch.position = {};
   batch.proposal = ++proposals_;
-  // Unless this thread has the next batch to run, it lends itself to the consensus driver.
-  std::optional<ThreadLoan> loan;
-  if (pending_.is_draining || pending_.queue.size() < node_.options.limits.batch_part_transactions)
-    loan.emplace();
-  node_.driver->propose(
-      {.term = batch.term,
-       .kind = batch.kind,
-       .payload = batch.payload,
-       .is_awaited = batch.mode == ConsistencyMode::dual_write},
-      [this, proposal = proposals_](ProposalAnswer answer) {
-        node_.post_brief([this, proposal, answer] { on_proposal(proposal, answer); });
-      });
+  node_.driver->propose({.term = batch.term,
+                         .kind = batch.kind,
+                         .payload = batch.payload,
+                         .is_awaited = batch.mode == ConsistencyMode::dual_write},
+                        [this, proposal = proposals_](ProposalAnswer answer) {
+                          node_.post([this, proposal, answer] { on_proposal(proposal, answer); });
+                        });
 }
 
 void BatchDecider::on_proposal(std::uint64_t proposal, const ProposalAnswer& answer) {
@@ -210,6 +204,7 @@ void BatchDecider::complete_unapplied(const Entry& entry) {
 void BatchDecider::complete_first() {
   WriteBatch done = std::move(pending_.in_flight.front());
   pending_.in_flight.pop_front();
+  pending_.led_at_us = done.closed_us;
   responder_.acknowledge(done);
 }
 

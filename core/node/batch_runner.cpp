@@ -33,14 +33,6 @@ ConsistencyMode mode_of(const Submission& submission, ConsistencyMode cluster_mo
 
 }  // namespace
 
-bool BatchRunner::is_short(const Transaction& transaction) const {
-  constexpr std::size_t kMostStatements = 4;
-  return transaction.statements.size() <= kMostStatements &&
-         std::ranges::all_of(transaction.statements, [this](const Statement& statement) {
-           return statement.rows.empty() && run_times_.is_short(statement.sql);
-         });
-}
-
 void BatchRunner::run(std::vector<Submission> submissions) {
   if (submissions.empty()) return;
   Submission& first = submissions.front();
@@ -99,7 +91,6 @@ void BatchRunner::run_step(std::vector<Submission> submissions) {
           : pending_.turns.end();
   if (!outcome || !is_only_tried(step))
     return open_batch(std::move(submissions), std::move(batch), std::move(outcome), since_us);
-  note_run_time(step, node_.now_us() - since_us);
   Result<TransactionResult>& result = outcome->transactions.front();
   Result<WriteReceipt> answer =
       result ? Result<WriteReceipt>(WriteReceipt{.transaction_id = step.id,
@@ -110,8 +101,11 @@ void BatchRunner::run_step(std::vector<Submission> submissions) {
              : fail(result);
   return_transactions(std::move(batch), submissions);
   Submission& submission = submissions.front();
-  // Later steps see what the opening has seen, so its confirmation holds for them.
-  if (!is_continuation(submission.transaction))
+  // Later steps see what the opening has seen, so its confirmation holds for them. An opening that
+  // has waited for a batch needs none: it sees the data as they were when that was committed.
+  const bool is_current =
+      submission.arrived_us < pending_.led_at_us || !node_.keeps(Rule::open_turns_on_current_data);
+  if (!is_continuation(submission.transaction) && !(answer && is_current))
     return responder_.confirm(std::move(submission), std::move(answer));
   answer ? submission.done(std::move(answer)) : responder_.refuse(submission, answer.error());
 }
@@ -140,11 +134,6 @@ bool BatchRunner::answer_without_running(Submission& submission) {
   if (!is_holder) error.node = node_.id();
   responder_.confirm(std::move(submission), fail(std::move(error)));
   return true;
-}
-
-void BatchRunner::note_run_time(const Transaction& transaction, std::int64_t took_us) {
-  for (const Statement& statement : transaction.statements)
-    run_times_.record(statement.sql, took_us);
 }
 
 // Returns the transactions of the open batch, which the engine has discarded, followed by these.
@@ -178,7 +167,6 @@ void BatchRunner::add_results(std::vector<Submission> submissions, Batch batch,
   make_room(open.results, results.size());
   make_room(open.submissions, results.size());
   const std::int64_t now = node_.now_us();
-  if (batch.size() == 1) note_run_time(batch.front(), now - since_us);
   for (std::size_t i = submissions.size(); i-- > results.size();) {
     submissions[i].transaction = std::move(batch[i]);
     pending_.order.postpone(submissions[i].place);

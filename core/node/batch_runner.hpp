@@ -9,7 +9,6 @@
 #include "core/node/slow_transactions.hpp"
 #include "core/node/write_limits.hpp"
 #include "core/node/write_responder.hpp"
-#include "core/telemetry/query_times.hpp"
 
 namespace quorate {
 
@@ -32,24 +31,18 @@ class BatchRunner {
   // Undoes the open batch and puts its transactions back, if a deadline in it has passed.
   void expire(std::int64_t now_us);
 
-  // [any] Whether transactions like this one have taken very little time lately.
-  bool is_short(const Transaction& transaction) const;
   // [any] See Submission::next_run_limit_us.
   std::int64_t next_run_limit_us(const Submission& submission, std::int64_t now_us) const {
     return slow_.next_run_limit_us(submission.transaction, submission.bytes, now_us);
   }
 
  private:
-  // About as long as the flush of the log, for which the same thread waits afterwards.
-  static constexpr std::int64_t kShortUs = 300;
-
   void extend(std::vector<Submission> submissions);
   void begin(std::vector<Submission> submissions);
   void open_batch(std::vector<Submission> submissions, Batch batch, Result<BatchOutcome> outcome,
                   std::int64_t since_us);
   void run_step(std::vector<Submission> submissions);
   bool answer_without_running(Submission& submission);
-  void note_run_time(const Transaction& transaction, std::int64_t took_us);
   std::vector<Submission> take_open_before(std::vector<Submission> submissions);
   void fail_all(std::vector<Submission> submissions, Error error);
   void add_results(std::vector<Submission> submissions, Batch batch, BatchOutcome& outcome,
@@ -64,8 +57,6 @@ class BatchRunner {
   WriteLimits limits_;
   // [any]
   SlowTransactions slow_;
-  // [any] Of transactions that ran alone. Unknown ones are not short.
-  QueryTimes run_times_{kShortUs, 2 * kShortUs};
 };
 
 }  // namespace quorate

@@ -52,8 +52,6 @@ struct Submission {
   bool is_put_back = false;
   // It was in a batch that failed as a whole, and gets one of its own.
   bool runs_alone = false;
-  // See WriteOptions::lends_thread.
-  bool lends_thread = false;
   // Called exactly once.
   std::move_only_function<void(Result<WriteReceipt>)> done = {};
   // Passed along when the submission is forwarded.

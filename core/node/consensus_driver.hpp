@@ -1,11 +1,10 @@
 // Carries out the effects of the Raft core: writes the log, sends messages, runs the timers, and
 // delivers committed entries.
 //
-// Threads. All work runs on the given executor (the consensus thread, or one on loan: see
-// core/runtime/thread_executor.hpp), one task at a time, and log writes block it. Members marked
-// [any] may be called from any thread and return immediately. Events that arrive during a log write
-// are handled together and share the next write: this is group commit, for followers and leader
-// alike.
+// Threads. All work runs on the given executor (the consensus thread), one task at a time, and log
+// writes block it. Members marked [any] may be called from any thread and return immediately.
+// Events that arrive during a log write are handled together and share the next write: this is
+// group commit, for followers and leader alike.
 #pragma once
 
 #include <atomic>

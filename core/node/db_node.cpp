@@ -116,7 +116,7 @@ void DbNode::on_committed(Committed committed) {
     node_.post([this] { turn(); });
     writes_.decider().answer_before_applying(node_.to_apply.back());
   };
-  is_quiet ? node_.post_brief(std::move(take)) : node_.post(std::move(take));
+  node_.post(std::move(take));
 }
 
 void DbNode::on_leadership(Leadership leadership) {

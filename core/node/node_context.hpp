@@ -131,12 +131,9 @@ class NodeContext {
   // [any] Runs the task on the writer thread, unless the node has stopped by then.
   template <typename Task>
   void post(Task task) {
-    options.writer.post(unless_stopped(std::move(task)));
-  }
-  // [any] The same with Executor::post_brief().
-  template <typename Task>
-  void post_brief(Task task) {
-    options.writer.post_brief(unless_stopped(std::move(task)));
+    options.writer.post([this, task = std::move(task)]() mutable {
+      if (!stopped) task();
+    });
   }
 
   bool is_running() const { return state == NodeState::running; }
@@ -227,13 +224,6 @@ class NodeContext {
   bool report_due = false;
 
  private:
-  template <typename Task>
-  auto unless_stopped(Task task) {
-    return [this, task = std::move(task)]() mutable {
-      if (!stopped) task();
-    };
-  }
-
   std::map<Topic, std::string> explanations_;
   mutable std::mutex view_mutex_;
   // Guarded by view_mutex_.

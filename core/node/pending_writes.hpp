@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <limits>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -114,6 +115,8 @@ struct PendingWrites {
   std::deque<WriteBatch> in_flight;
   // Nothing more may run until the open batch and all in flight are decided.
   bool is_draining = false;
+  // When the last batch that is committed was closed. A majority has followed this node since.
+  std::int64_t led_at_us = std::numeric_limits<std::int64_t>::min();
 };
 
 }  // namespace quorate

@@ -11,9 +11,9 @@ namespace quorate {
 namespace {
 
 // A batch costs every node much more than a transaction does. So unless it is full, it follows one
-// that is in flight only after this long. Where a commit takes less, batches never get smaller by
-// pipelining; where it takes more, the nodes mostly wait.
-constexpr std::int64_t kFollowUs = 5'000;
+// that is in flight only after this long, which is about a commit between nodes next to each other.
+// Where a commit takes longer, the nodes would mostly wait.
+constexpr std::int64_t kFollowUs = 1'000;
 
 }  // namespace
 
@@ -33,14 +33,13 @@ void WritePipeline::submit(Submission&& submission) {
     submission.next_run_limit_us = runner_.next_run_limit_us(submission, now);
   }
   submission.arrived_us = now;
-  const bool may_run_here = submission.lends_thread && runner_.is_short(submission.transaction);
   if (!pending_.queue.push(submission)) {
     return submission.done(
         fail(ErrorCode::overloaded, "Too many writes are waiting. Retry shortly."));
   }
   // If the queue is still waiting for more, process_queue() has already set a timer.
   if (pending_.queue.gathers_until(now)) return;
-  may_run_here ? schedule_briefly() : schedule();
+  schedule();
 }
 
 void WritePipeline::maintain() {
@@ -70,15 +69,6 @@ void WritePipeline::schedule() {
   node_.options.writer.post([this] {
     is_scheduled_ = false;
     node_.actions.turn();
-  });
-}
-
-// A thread that has lent itself may run the transaction that it has brought, but no others.
-void WritePipeline::schedule_briefly() {
-  if (is_scheduled_.exchange(true)) return;
-  node_.options.writer.post_brief([this] {
-    is_scheduled_ = false;
-    pending_.queue.size() <= 1 ? node_.actions.turn() : schedule();
   });
 }
 

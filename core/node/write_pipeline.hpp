@@ -69,7 +69,6 @@ class WritePipeline {
  private:
   bool may_prepare() const;
   void schedule();
-  void schedule_briefly();
   void go_on_at(std::int64_t when_us);
   bool advance(std::int64_t now_us);
   bool may_run(std::int64_t now_us) const;

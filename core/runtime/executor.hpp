@@ -20,9 +20,6 @@ class Executor {
   // starts them in that order.) May be called from any thread; never blocks and never runs the task
   // inside the call. A task must not throw.
   virtual void post(Task task) = 0;
-  // Like post(), for a task that is soon done. A thread that has lent itself may run it
-  // (core/runtime/thread_executor.hpp).
-  virtual void post_brief(Task task) { post(std::move(task)); }
   // Like post(), but runs the task no earlier than `when_us` on the clock of now_us().
   virtual void post_at(std::int64_t when_us, Task task) = 0;
 

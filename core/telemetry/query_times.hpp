@@ -16,12 +16,8 @@ namespace quorate {
 class QueryTimes {
  public:
   static constexpr std::int64_t kShortUs = 100;
-  // A query is short if it takes less than `short_us` on average. One that has not run yet counts
-  // as if it had taken `unknown_us`.
-  explicit QueryTimes(std::int64_t short_us = kShortUs, std::int64_t unknown_us = 0)
-      : short_us_(short_us) {
-    for (auto& average : averages_) average = static_cast<std::int32_t>(unknown_us * kScale);
-  }
+  // A query is short if it takes less than `short_us` on average, or has not run yet.
+  explicit QueryTimes(std::int64_t short_us = kShortUs) : short_us_(short_us) {}
 
   bool is_short(std::string_view sql) const { return slot(sql) < short_us_ * kScale; }
 

@@ -112,26 +112,12 @@ boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& ser
 boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& services,
                                                                Transaction transaction,
                                                                WriteOptions options) {
-  return write_transaction(services, std::move(transaction), std::move(options), After::more);
-}
-
-boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& services,
-                                                               Transaction transaction,
-                                                               WriteOptions options, After after) {
   const Deadline deadline = options.deadline;
-  options.lends_thread = true;
   auto start = [&services, transaction = std::move(transaction),
                 options = std::move(options)](Database::Callback<WriteReceipt> done) mutable {
-    // Until there is a response to send.
-    const auto is_answered = std::make_shared<std::atomic<bool>>(false);
-    LoanAfterwards::begin(is_answered);
-    services.database.write(std::move(transaction), std::move(options),
-                            [is_answered, done = std::move(done)](auto receipt) mutable {
-                              *is_answered = true;
-                              done(std::move(receipt));
-                            });
+    services.database.write(std::move(transaction), std::move(options), std::move(done));
   };
-  return await_result<WriteReceipt>(deadline, std::move(start), after);
+  return await_result<WriteReceipt>(deadline, std::move(start));
 }
 
 void give_up_turn(const Services& services, RequestContext context, std::uint64_t turn) {

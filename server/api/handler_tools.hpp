@@ -20,8 +20,6 @@
 namespace quorate {
 
 struct Services;
-// server/http/await_result.hpp
-enum class After;
 
 // Holds one of `limit` slots for concurrent requests of a kind, and frees it when destroyed.
 class RequestSlot {
@@ -75,13 +73,9 @@ class QueryTimeout {
 boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& services, Query query,
                                                              ReadOptions options);
 
-// A short transaction may run on the calling thread.
 boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& services,
                                                                Transaction transaction,
                                                                WriteOptions options);
-boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& services,
-                                                               Transaction transaction,
-                                                               WriteOptions options, After after);
 
 // Ends the turn, if it is still held, without waiting for that.
 void give_up_turn(const Services& services, RequestContext context, std::uint64_t turn);

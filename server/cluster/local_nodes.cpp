@@ -58,10 +58,8 @@ void LocalNodes::Impl::log_changes() {
 
 Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFiles files) {
   Runtime runtime{.last_log = files.stored.last()};
-  runtime.consensus =
-      std::make_unique<ThreadExecutor>(node.id + "-raft", 1, ThreadExecutor::Borrows::all);
-  runtime.writer =
-      std::make_unique<ThreadExecutor>(node.id + "-writer", 1, ThreadExecutor::Borrows::brief);
+  runtime.consensus = std::make_unique<ThreadExecutor>(node.id + "-raft");
+  runtime.writer = std::make_unique<ThreadExecutor>(node.id + "-writer");
   runtime.readers = std::make_unique<GrowingPool>(
       GrowingPool::Options{.name = node.id + "-reader", .threads = config.reader_threads});
   const bool installs = files.snapshots->completed().has_value();
@@ -111,8 +109,7 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
 
 Result<Runtime> LocalNodes::Impl::open_witness(const NodeConfig& node, NodeFiles files) {
   Runtime runtime;
-  runtime.consensus =
-      std::make_unique<ThreadExecutor>(node.id + "-raft", 1, ThreadExecutor::Borrows::all);
+  runtime.consensus = std::make_unique<ThreadExecutor>(node.id + "-raft");
   auto opened = WitnessNode::open({.id = node.id,
                                    .cluster_id = config.cluster_id,
                                    .limits = config.limits,

@@ -169,7 +169,6 @@ void SharedWitness::Impl::join() {
 }
 
 Result<void> SharedWitness::Impl::start(NodeFiles opened) {
-  // Work that touches the directory must not run on other threads, so this executor borrows none.
   consensus = std::make_unique<ThreadExecutor>("witness-raft");
   auto started =
       WitnessNode::open({.id = kId,

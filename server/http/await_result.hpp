@@ -1,36 +1,19 @@
 // Adapts the core's callbacks to coroutines.
 #pragma once
 
-#include <algorithm>
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <memory>
-#include <optional>
 #include <type_traits>
 #include <utility>
 
 #include "core/data/answers.hpp"
-#include "server/http/connection_executor.hpp"
 #include "server/http/overdue_results.hpp"
 
 namespace quorate {
-
-// What the coroutine does with its result. Only if it responds at once can the thread that brings
-// the result run it.
-enum class After { more, response };
-
-// Whether the response takes next to no time.
-template <typename T>
-bool is_short(const Result<T>& result) {
-  if constexpr (std::is_same_v<T, WriteReceipt>) {
-    return result && std::ranges::all_of(result->result.statements,
-                                         [](const auto& each) { return each.rows.empty(); });
-  }
-  return false;
-}
 
 // A coroutine that waits for a result. Resumes it with whatever comes first: the result, or an
 // error because it is overdue.
@@ -38,17 +21,14 @@ template <typename T, typename Handler>
 class AwaitedResult final : public OverdueResults::Entry,
                             public std::enable_shared_from_this<AwaitedResult<T, Handler>> {
  public:
-  AwaitedResult(Deadline deadline, Handler handler, After after)
+  AwaitedResult(Deadline deadline, Handler handler)
       : Entry(deadline),
-        after_(after),
         executor_(boost::asio::get_associated_executor(handler)),
         handler_(std::move(handler)) {}
   ~AwaitedResult() override { overdue_results().remove(*this); }
 
   // May be called on any thread.
   void resume(Result<T> result) {
-    std::optional<HandOver> hand_over;
-    if (after_ == After::response && is_short(result)) hand_over.emplace();
     boost::asio::post(executor_,
                       [self = this->shared_from_this(), result = std::move(result)]() mutable {
                         // The executor is a strand, so this needs no lock.
@@ -64,7 +44,6 @@ class AwaitedResult final : public OverdueResults::Entry,
   }
 
  private:
-  const After after_;
   const boost::asio::associated_executor_t<Handler> executor_;
   Handler handler_;
   bool is_over_ = false;
@@ -75,11 +54,10 @@ class AwaitedResult final : public OverdueResults::Entry,
 // a thread of it hangs: then the caller gets an error soon after the deadline, and a result that
 // comes later is dropped.
 template <typename T, typename Start>
-boost::asio::awaitable<Result<T>> await_result(Deadline deadline, Start start,
-                                               After after = After::more) {
-  auto initiate = [deadline, after, &start](auto handler) {
+boost::asio::awaitable<Result<T>> await_result(Deadline deadline, Start start) {
+  auto initiate = [deadline, &start](auto handler) {
     const auto awaited =
-        std::make_shared<AwaitedResult<T, decltype(handler)>>(deadline, std::move(handler), after);
+        std::make_shared<AwaitedResult<T, decltype(handler)>>(deadline, std::move(handler));
     overdue_results().add(*awaited);
     start([awaited](Result<T> result) { awaited->resume(std::move(result)); });
   };

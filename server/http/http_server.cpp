@@ -114,7 +114,7 @@ asio::awaitable<void> HttpServer::Impl::accept_connections() {
   asio::steady_timer pause(acceptor_strand);
   for (std::size_t next = 0; !context.stopping; ++next) {
     asio::io_context& io = loops[next % loops.size()].io;
-    ConnectionSocket socket(ConnectionStrand(ConnectionExecutor(io.get_executor())));
+    ConnectionSocket socket(asio::make_strand(io));
     const auto [code] = co_await acceptor.async_accept(socket, kNoThrow);
     if (!code) {
       open_session(std::move(socket));
@@ -165,7 +165,7 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(const HttpOptions& options
   try {
     auto impl = std::make_unique<Impl>(options, application, std::move(tls));
     asio::co_spawn(impl->acceptor_strand, impl->accept_connections(), asio::detached);
-    // One may be running a transaction.
+    // One may be reading from a slow disk.
     for (std::size_t i = 0; i < std::max<std::size_t>(2, options.io_threads); ++i)
       impl->add_thread(impl->loops[i % impl->loops.size()]);
     impl->supervisor = std::jthread(
@@ -208,7 +208,6 @@ void HttpServer::stop() {
   for (Impl::Loop& loop : impl_->loops) loop.work.reset();
   // Joins the threads, which end once no connection has anything left to do.
   impl_->threads.clear();
-  HandedOver::wait_until_none();
 }
 
 }  // namespace quorate

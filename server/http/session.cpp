@@ -147,7 +147,7 @@ asio::awaitable<void> Session::serve_requests() {
     // The body may hold what others need, and the client may take long to close the connection.
     response.stream.reset();
     if (sent == Sent::cut || (keep_alive && !parser_->is_done())) co_return co_await linger();
-    // The thread that has brought the result may have sent the response, but has other work, too.
+    // A client that sends its requests ahead must not keep the thread from other connections.
     if (input_.size() != 0) co_await asio::post(asio::use_awaitable);
   }
   if (rejection_ || !parser_->is_done() || !is_quiet()) co_await linger();

@@ -6,6 +6,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/basic_stream_socket.hpp>
 #include <boost/asio/buffer.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
@@ -19,14 +20,13 @@
 #include "core/telemetry/repeated_events.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/http/application.hpp"
-#include "server/http/connection_executor.hpp"
 #include "server/http/request_parser.hpp"
 #include "server/http/subscriber_body.hpp"
 #include "server/tls/tls_stream.hpp"
 
 namespace quorate {
 
-using ConnectionStrand = boost::asio::strand<ConnectionExecutor>;
+using ConnectionStrand = boost::asio::strand<boost::asio::io_context::executor_type>;
 using ConnectionSocket = boost::asio::basic_stream_socket<boost::asio::ip::tcp, ConnectionStrand>;
 
 // State shared by all connections of a server. Outlives them.

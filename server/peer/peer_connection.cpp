@@ -15,7 +15,6 @@
 #include <utility>
 
 #include "config/setting_values.hpp"
-#include "core/runtime/thread_executor.hpp"
 #include "server/peer/peer_handshake.hpp"
 
 namespace quorate {
@@ -219,8 +218,6 @@ asio::awaitable<void> PeerConnection::read_frames(std::shared_ptr<PeerConnection
 }
 
 void PeerConnection::handle_input() {
-  // This thread is awake anyway, so let it run the tasks that the messages cause.
-  const ThreadLoan loan;
   while (is_open_) {
     const auto payload = reader_.next();
     if (!payload) return close(payload.error().message);

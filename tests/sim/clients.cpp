@@ -170,7 +170,7 @@ void World::send_write_to(MultiDbCoordinator& coordinator, Write& write, std::fu
   auto answered = std::make_shared<bool>(false);
   const std::int64_t version = write.expected ? register_version(write.expected->first) : 0;
   coordinator.write(
-      std::move(transaction), {.deadline = deadline, .lends_thread = write.key % 2 == 0},
+      std::move(transaction), {.deadline = deadline},
       [this, &write, answered, version, earlier,
        then = std::move(then)](const Result<WriteReceipt>& receipt) {
         if (std::exchange(*answered, true))

@@ -43,13 +43,17 @@ void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
   const Repetition repetition{.clock_ms = 1, .seed = static_cast<std::uint64_t>(next_turn_)};
   step.statements.push_back({.sql = turn->to_send.back(), .repetition = repetition});
   if (gives_up) step.statements.clear();
-  auto go_on = [this, turn, step, replays, gives_up](const Result<WriteReceipt>& receipt) {
+  auto go_on = [this, turn, step, replays, gives_up,
+                floor = acknowledged_](const Result<WriteReceipt>& receipt) {
     const bool is_lost =
         !replays && !receipt && receipt.error().code == ErrorCode::version_conflict;
     if (is_lost) return later(0, [this, turn] { send_step(turn, true); });
     if (!receipt || gives_up || scheduler_.random.chance(50)) return run_client(turn->client);
     const StatementResult& result = receipt->result.statements.back();
-    if (turn->answered.empty()) turn->counter = std::get<std::int64_t>(result.rows.at(0).at(0));
+    if (turn->answered.empty()) {
+      turn->counter = std::get<std::int64_t>(result.rows.at(0).at(0));
+      check_read(turn->counter, floor, "opening");
+    }
     Statement answered = step.statements.back();
     Repetition told = answered.repetition.value_or(Repetition{});
     told.answer = answer_digest(result);

@@ -63,11 +63,9 @@ HandlerResult post_transaction(const Services& services, const HttpRequest& requ
   Result<TransactionRequest> decoded = take_transaction(services, request, std::move(*body));
   if (!decoded) co_return fail(decoded);
 
-  // Writing to the server's log may take long.
-  const After after = services.settings.now().log_requests ? After::more : After::response;
   Result<WriteReceipt> receipt = co_await write_transaction(
       services, std::move(decoded->transaction),
-      {.deadline = deadline_after(decoded->timeout), .context = request.context}, after);
+      {.deadline = deadline_after(decoded->timeout), .context = request.context});
   if (!receipt) co_return fail(receipt);
 
   HttpResponse response{.index = receipt->index};

@@ -48,7 +48,7 @@ TEST_CASE("the consensus never waits for the writer's work on the database") {
   limits.flush_entries = 1;
   // One transaction per batch, so the next one follows in the same task.
   limits.batch_transactions = 1;
-  ThreadExecutor consensus("a-raft", 1, ThreadExecutor::Borrows::all);
+  ThreadExecutor consensus("a-raft");
   ThreadExecutor writer("a-writer");
   ThreadExecutor readers("a-reader");
   MemoryTransport transport;
