@@ -8,18 +8,13 @@ readonly CPU_PACKAGES=(valgrind)
 command_bench() {
   local commit report log status=0
   case ${1:-} in
+    table) set -- --table "${@:2}" ;;
     curves) set -- --curves "${@:2}" ;;
     compare) set -- --compare "${@:2}" ;;
     history)
       commit=$(git describe --always --dirty 2>/dev/null || echo unknown)
       build release quorate quorate-bench
       exec build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" --history "${@:2}"
-      ;;
-    stream)
-      install_packages "${TEST_PACKAGES[@]}"
-      install_postgres
-      build release quorate
-      exec /usr/bin/python3 -m tests.bench.stream "${@:2}"
       ;;
     dump | large | turns | vectors)
       install_packages "${TEST_PACKAGES[@]}"
@@ -45,6 +40,11 @@ command_bench() {
       ;;
   esac
   install_packages "${PLOT_PACKAGES[@]}"
+  if [[ ! -v QUORATE_BENCH_POSTGRES ]]; then
+    install_postgres
+    QUORATE_BENCH_POSTGRES=$(postgres_programs)
+    export QUORATE_BENCH_POSTGRES
+  fi
   install_tool matplotlib "$MATPLOTLIB" get_matplotlib
   commit=$(git describe --always --dirty 2>/dev/null || echo unknown)
   build release quorate quorate-bench

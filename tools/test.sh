@@ -77,11 +77,15 @@ show_failures() {
     tail -n 200
 }
 
+postgres_programs() {
+  echo "${QUORATE_POSTGRES_PROGRAMS:-$(dirname "$(find /usr/lib/postgresql -name initdb | sort -V | tail -n 1)")}"
+}
+
 # Starts a server of PostgreSQL for the tests, which find it by QUORATE_TEST_POSTGRES. It ends with this script.
 # QUORATE_POSTGRES_PROGRAMS names the folder of initdb and pg_ctl, if they are not to be Debian's.
 start_postgres() {
   local programs folder as_owner=()
-  programs=${QUORATE_POSTGRES_PROGRAMS:-$(dirname "$(find /usr/lib/postgresql -name initdb | sort -V | tail -n 1)")}
+  programs=$(postgres_programs)
   folder=$(mktemp -d /tmp/quorate-postgres-XXXXXX)
   if ((EUID == 0)); then  # as which it does not run
     chown postgres "$folder"

@@ -1,4 +1,4 @@
-"""Draws what `quorate-bench` has written: one SVG for each load of a table, and for each curve.
+"""Draws what `quorate-bench` has written: one SVG with all loads of a table, and one for each curve.
 
 `python3 -m tests.bench.plot REPORT.json`, where matplotlib is. The pictures go beside the report.
 """
@@ -32,25 +32,33 @@ def save(figure, report, name):
     print(path)
 
 
-def draw_bars(report, name, connections, measurements):
-    figure, axes = pyplot.subplots(figsize=SIZE_INCHES)
+def draw_bars(axes, name, connections, measurements):
     rates = [one["per_second_median"] for one in measurements]
     of_runs = [[run["per_second"] for run in one["runs"]] for one in measurements]
     low = [rate - min(runs) for rate, runs in zip(rates, of_runs)]
     high = [max(runs) - rate for rate, runs in zip(rates, of_runs)]
-    bars = axes.barh([one["target"] for one in measurements], rates, xerr=[low, high], capsize=3)
+    bars = axes.barh([one["target"] for one in measurements], rates, xerr=[low, high], capsize=2,
+                     color=["tab:blue" if one["target"].startswith("Quorate") else "silver" for one in measurements])
     axes.bar_label(bars, [f"{rate:,.0f}" for rate in rates], padding=6)
     axes.invert_yaxis()
-    axes.set_xlabel("per second: median, slowest and fastest round")
-    axes.set_title(f"{name}, {connections} connection{'s' if connections > 1 else ''}")
-    save(figure, report, f"{name} {connections}")
+    axes.margins(x=0.25)
+    axes.set_xticks([])
+    axes.set_title(f"{name}, {connections} connection{'s' if connections > 1 else ''}", fontsize="medium", loc="right")
 
 
 def draw_table(report, measurements):
-    for name, connections in dict.fromkeys((one["name"], one["connections"]) for one in measurements):
-        same = [one for one in measurements if (one["name"], one["connections"]) == (name, connections)]
-        if len(same) > 1:
-            draw_bars(report, name, connections, same)
+    loads = {}
+    for one in measurements:
+        loads.setdefault((one["name"], one["connections"]), []).append(one)
+    loads = {load: same for load, same in loads.items() if len(same) > 1}
+    if not loads:
+        return
+    rows = (len(loads) + 1) // 2
+    figure = pyplot.figure(figsize=(12, 1 + 1.5 * rows), layout="constrained")
+    for place, ((name, connections), same) in enumerate(loads.items(), 1):
+        draw_bars(figure.add_subplot(rows, 2, place), name, connections, same)
+    figure.suptitle("per second: median, slowest and fastest round")
+    save(figure, report, "loads")
 
 
 def draw_series(report, curve):
