@@ -140,7 +140,7 @@ void Connection::configure_writer(Access access) {
       // A large statement's undo data may not fit into memory.
       "PRAGMA temp_store = FILE;"
       // In KiB.
-      "PRAGMA cache_size = -65536");
+      "PRAGMA cache_size = -40960");
 }
 
 void Connection::configure_reader() {

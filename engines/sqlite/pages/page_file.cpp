@@ -17,7 +17,7 @@ PageFile::PageFile(const std::filesystem::path& file, Access access)
   const auto no_pages = [](void*, const char*, unsigned, unsigned, unsigned) { return 0U; };
   sqlite3_autovacuum_pages(database_.getHandle(), no_pages, nullptr, nullptr);
   use_write_ahead_log(database_);
-  database_.exec("PRAGMA cache_size = -49152");
+  database_.exec("PRAGMA cache_size = -40960");
 }
 
 // With writable_schema, SQLite goes on with as much of the schema as it could load. Interrupting

@@ -36,16 +36,21 @@ void Entrant::run(const Discipline& discipline) {
                {.name = discipline.name, .target = name_, .connections = discipline.connections}});
   }
   if (!load->workload) return;
-  // Few operations of the heavy kind fit into a burst, so the one that it cuts off would count.
-  RunResult run = run_target(
-      *target_,
-      {.port = target_->port(),
-       .connections = discipline.connections,
-       .warm_up = discipline.weight == 1 ? options_.warm_up : std::chrono::milliseconds(0),
-       .duration = options_.run_time,
-       .connects_first = true,
-       .waits_for_last = discipline.weight != 1},
-      *load->workload);
+  LoadOptions burst{.port = target_->port(),
+                    .connections = discipline.connections,
+                    .warm_up = options_.warm_up,
+                    .duration = options_.run_time,
+                    .connects_first = true};
+  RunResult warm_up;
+  // Few heavy operations fit into a burst, so none may lie across its start or its end.
+  if (discipline.weight != 1) {
+    burst.waits_for_last = true;
+    burst.duration = std::exchange(burst.warm_up, {});
+    warm_up = run_load(burst, *load->workload);
+    burst.duration = options_.run_time;
+  }
+  RunResult run = run_target(*target_, burst, *load->workload);
+  run.errors += warm_up.errors;
   run.operations *= discipline.weight;
   for (const pid_t node : target_->nodes())
     run.node_resident_kib = std::max(run.node_resident_kib, usage_of({node}).resident_kib);
