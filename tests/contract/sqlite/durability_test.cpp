@@ -270,7 +270,8 @@ TEST_CASE(
     const Statement replace =
         statement("REPLACE INTO t (rowid, a) VALUES (1, randomblob(9000000))");
     engine.apply(Batch{transaction({replace})});
-    REQUIRE(fs::file_size(engine.file().string() + "-wal") < 80'000'000);
+    // The limit of 66 MB, and the write of 18 MB that reaches it.
+    REQUIRE(fs::file_size(engine.file().string() + "-wal") < 85'000'000);
   }
 }
 
