@@ -1,6 +1,7 @@
 #include "tests/bench/work/entrant.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -67,8 +68,10 @@ void Entrant::settle() const {
   for (int looks = options_.quick ? 0 : 60; looks > 0; --looks) {
     const auto before = usage_of(target_->nodes()).processor;
     std::this_thread::sleep_for(kLook);
-    if (usage_of(target_->nodes()).processor - before < kLook / 3) return;
+    if (usage_of(target_->nodes()).processor - before < kLook / 3) break;
   }
+  // Otherwise the system would write its files during another target's burst.
+  if (!options_.quick) ::syncfs(quorate::File(directory_.path(), O_RDONLY).descriptor());
 }
 
 bool Entrant::finish(std::vector<Measurement>& measurements) {
