@@ -16,7 +16,7 @@ namespace {
 // Breaking these rules only costs messages or time, or matters only in a coincidence that random
 // runs hardly ever produce. Their controls drive the core directly, in
 // tests/unit/core: raft_test.cpp, raft_membership_test.cpp, snapshot_install_test.cpp,
-// early_answer_test.cpp, pipelining_test.cpp and log_epoch_test.cpp.
+// early_answer_test.cpp, pipelining_test.cpp, turn_opening_test.cpp and log_epoch_test.cpp.
 constexpr std::array kControlledByHand{
     Rule::conflict_hint,
     Rule::speak_only_as_owner,
@@ -35,6 +35,7 @@ constexpr std::array kControlledByHand{
     Rule::read_what_was_answered,
     Rule::propose_after_acceptance,
     Rule::drain_after_dropping,
+    Rule::open_turns_on_current_data,
 };
 
 struct Noticed {
