@@ -124,7 +124,11 @@ std::uint64_t count_etcd_keys(std::uint16_t port) {
 }
 
 TEST_CASE("rqlite: three nodes, and every answer right") {
-  check_peer("rqlite", "QUORATE_BENCH_RQLITED", start_rqlite, count_rqlite_rows);
+  Start* const start = [](const std::filesystem::path& program,
+                          const std::filesystem::path& directory) {
+    return start_rqlite(program, directory);
+  };
+  check_peer("rqlite", "QUORATE_BENCH_RQLITED", *start, count_rqlite_rows);
 }
 
 TEST_CASE("etcd: three nodes, and every answer right") {
