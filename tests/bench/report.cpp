@@ -223,4 +223,17 @@ std::filesystem::path write_json(const std::filesystem::path& directory, const s
   return path;
 }
 
+bool finish_report(const std::filesystem::path& directory, const std::string& name,
+                   nlohmann::json report, const std::vector<Measurement>& measurements) {
+  const nlohmann::json& conditions = report.at("conditions");
+  for (const nlohmann::json& target : conditions.at("targets")) {
+    fmt::print("- {} ({}): {}\n", target.at("name").get<std::string>(),
+               target.at("version").get<std::string>(), target.at("durability").get<std::string>());
+  }
+  fmt::print("\n{}\n", conditions_to_markdown(conditions));
+  report["measurements"] = to_json(measurements);
+  fmt::print("Written to {}\n", write_json(directory, name, report).string());
+  return std::ranges::all_of(measurements, [](const Measurement& m) { return m.errors() == 0; });
+}
+
 }  // namespace quorate::bench

@@ -56,4 +56,9 @@ std::string time_text(std::chrono::nanoseconds time);
 std::filesystem::path write_json(const std::filesystem::path& directory, const std::string& name,
                                  const nlohmann::json& content);
 
+// Prints the report's conditions with their "targets", and writes it with the measurements. Returns
+// false if one of them has errors.
+bool finish_report(const std::filesystem::path& directory, const std::string& name,
+                   nlohmann::json report, const std::vector<Measurement>& measurements);
+
 }  // namespace quorate::bench

@@ -148,15 +148,8 @@ bool measure_speed(const BenchOptions& options) {
   conditions["targets"] = table.targets();
 
   fmt::print("{}\n{}\n", to_markdown(measurements), ratios_to_markdown(measurements));
-  for (const nlohmann::json& target : conditions["targets"]) {
-    fmt::print("- {} ({}): {}\n", target.at("name").get<std::string>(),
-               target.at("version").get<std::string>(), target.at("durability").get<std::string>());
-  }
-  fmt::print("\n{}\n", conditions_to_markdown(conditions));
-  const nlohmann::json report{{"conditions", conditions}, {"measurements", to_json(measurements)}};
-  fmt::print("Written to {}\n", write_json(options.directory, "speed", report).string());
-  return table.is_clean() &&
-         std::ranges::all_of(measurements, [](const Measurement& m) { return m.errors() == 0; });
+  return finish_report(options.directory, "speed", {{"conditions", conditions}}, measurements) &&
+         table.is_clean();
 }
 
 }  // namespace quorate::bench

@@ -93,7 +93,8 @@ class Contest {
       order.push_back(&entrants.emplace_back(kind, options_));
       if (needs_tables) order.back()->set_up(sizes);
       const Target& target = order.back()->target();
-      about_[kind.name] = {{"version", target.version()}, {"durability", target.durability()}};
+      about_[kind.name] = {
+          {"name", kind.name}, {"version", target.version()}, {"durability", target.durability()}};
     }
     Measurement bare{.name = kBulkInserts, .target = kSqlite};
     for (int round = 0; round < options_.rounds; ++round) {
@@ -128,17 +129,9 @@ bool measure_work(const BenchOptions& options) {
   const std::vector<Goal> goals = judge(measurements, options.connections);
   fmt::print("{}\n", side_by_side(measurements));
   if (options.others.empty()) fmt::print("{}\n", to_markdown(goals));
-  for (const auto& [name, about] : contest.about().items()) {
-    fmt::print("- {} ({}): {}\n", name, about.at("version").get<std::string>(),
-               about.at("durability").get<std::string>());
-  }
-  fmt::print("\n{}\n", conditions_to_markdown(conditions));
-  const nlohmann::json report{{"conditions", conditions},
-                              {"measurements", to_json(measurements)},
-                              {"goals", to_json(goals)}};
-  fmt::print("Written to {}\n", write_json(options.directory, "work", report).string());
-  return contest.is_clean() &&
-         std::ranges::all_of(measurements, [](const Measurement& m) { return m.errors() == 0; });
+  return finish_report(options.directory, "work",
+                       {{"conditions", conditions}, {"goals", to_json(goals)}}, measurements) &&
+         contest.is_clean();
 }
 
 }  // namespace quorate::bench
