@@ -78,6 +78,7 @@ add_library(quorate_engines STATIC
   sqlite/pages/draft.cpp
   sqlite/pages/draft_vfs.cpp
   sqlite/pages/file_watch.cpp
+  sqlite/pages/gathered_frames.cpp
   sqlite/pages/history_keeper.cpp
   sqlite/pages/history_store.cpp
   sqlite/pages/own_row.cpp

@@ -223,6 +223,14 @@ ClusterStatus MultiDbCoordinator::known_status() const {
   return status;
 }
 
+std::string MultiDbCoordinator::known_cluster_id() const {
+  const std::shared_lock lock(impl_->slots_mutex);
+  for (const auto& [id, slot] : impl_->slots) {
+    if (slot.node != nullptr) return slot.node->cluster_id();
+  }
+  return {};
+}
+
 CoreCounts MultiDbCoordinator::counts() const {
   CoreCounts counts;
   counts.decided = impl_->decided;

@@ -57,6 +57,7 @@ class MultiDbCoordinator final : public Database {
   void change_member(MemberCall change, WriteOptions options,
                      Callback<std::uint64_t> done) override;
   ClusterStatus known_status() const override;
+  std::string known_cluster_id() const override;
   ConsistencyMode known_mode() const override;
   std::shared_ptr<const Accounts> known_accounts() const override;
   CoreCounts counts() const override;

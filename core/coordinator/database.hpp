@@ -128,6 +128,8 @@ class Database {
   // --- what this process knows; cheap ---
 
   virtual ClusterStatus known_status() const = 0;
+  // As in known_status(), without the cost of the rest.
+  virtual std::string known_cluster_id() const = 0;
   // `quorum` if no node of this process is a data node.
   virtual ConsistencyMode known_mode() const = 0;
   // The latest users and tokens that this process has heard of; null if it has heard of none yet.

@@ -60,6 +60,7 @@ class SharedDatabase final : public Database {
   void latest_accounts(Callback<std::shared_ptr<const Accounts>> done) override;
   void status(WriteOptions options, Callback<ClusterStatus> done) override;
   ClusterStatus known_status() const override;
+  std::string known_cluster_id() const override { return {}; }
   ConsistencyMode known_mode() const override;
   std::shared_ptr<const Accounts> known_accounts() const override;
   CoreCounts counts() const override;

@@ -96,6 +96,7 @@ class DbNode final : public MessageReceiver,
   Index known_commit() const override { return node_.driver->known_commit(); }
   bool has_caught_up() const override;
   bool is_stalled() const override;
+  const std::string& cluster_id() const override { return node_.cluster_id; }
   ClusterStatus status() const override;
 
  private:

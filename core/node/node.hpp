@@ -23,6 +23,7 @@ class Node {
  public:
   virtual ~Node() = default;
   virtual const NodeId& id() const = 0;
+  virtual const std::string& cluster_id() const = 0;
   virtual Leadership leadership() const = 0;
   // Whether a message that is sent to that node now may arrive.
   virtual bool reaches(const NodeId& node) const = 0;

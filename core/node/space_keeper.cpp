@@ -146,8 +146,9 @@ bool SpaceKeeper::has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
 // own and into the database. What the others have reported may be a moment old.
 SpaceKeeper::Room SpaceKeeper::room_for_batch(ConsistencyMode mode) const {
   if (node_.options.space == nullptr) return {};
+  const std::uint64_t free = node_.options.space->recent_free_bytes();
   const std::uint64_t share =
-      (std::max(free_bytes(), kMarginBytes) - kMarginBytes) / node_.membership.members.size();
+      (std::max(free, kMarginBytes) - kMarginBytes) / node_.membership.members.size();
   const std::uint64_t of_others = free_where_needed(mode, Stored::content).first;
   const bool may_grow = !is_full() && (mode != ConsistencyMode::dual_write || !is_any_copy_full());
   return {.growth_bytes = may_grow ? std::min(share, of_others) / 3 : 0,

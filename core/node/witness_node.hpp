@@ -54,6 +54,7 @@ class WitnessNode final : public MessageReceiver, public Node, private Consensus
   Index applied_index() const override { return driver_->view().commit; }
   Index known_commit() const override { return driver_->known_commit(); }
   bool has_caught_up() const override;
+  const std::string& cluster_id() const override { return options_.cluster_id; }
   ClusterStatus status() const override;
 
   // [any]

@@ -59,12 +59,19 @@ bool SpaceReserve::has_room_for(std::uint64_t entry_bytes, std::uint64_t logged_
   return has_free(needed) || (release() && free_bytes() >= needed);
 }
 
-bool SpaceReserve::has_free(std::uint64_t bytes) {
+std::uint64_t SpaceReserve::recent_free_bytes() {
   const auto now = std::chrono::steady_clock::now();
-  if (bytes <= kAmpleBytes / 4 && now < ample_until_.load()) return true;
+  if (now < ample_until_.load()) return ample_bytes_;
   const std::uint64_t free = free_bytes();
-  if (free >= kAmpleBytes) ample_until_ = now + kAmpleTime;
-  return free >= bytes;
+  if (free >= kAmpleBytes) {
+    ample_bytes_ = free;
+    ample_until_ = now + kAmpleTime;
+  }
+  return free;
+}
+
+bool SpaceReserve::has_free(std::uint64_t bytes) {
+  return (bytes <= kAmpleBytes / 4 ? recent_free_bytes() : free_bytes()) >= bytes;
 }
 
 bool SpaceReserve::release() {

@@ -34,6 +34,9 @@ class SpaceReserve {
   // Returns the free space, not counting the reserve. It is also low if there are few free inodes.
   std::uint64_t free_bytes() const;
 
+  // Like free_bytes(), but may be some milliseconds old if the disk has ample room.
+  std::uint64_t recent_free_bytes();
+
   // Like free_bytes() >= bytes, but rarely measures a disk that has ample room.
   bool has_free(std::uint64_t bytes);
 
@@ -57,6 +60,7 @@ class SpaceReserve {
   // The file exists, with all of its space allocated.
   bool is_held_ = false;
   std::atomic<std::chrono::steady_clock::time_point> ample_until_{};
+  std::atomic<std::uint64_t> ample_bytes_ = 0;
 };
 
 }  // namespace quorate

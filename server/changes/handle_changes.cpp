@@ -24,7 +24,7 @@ HandlerResult get_changes(const Services& services, const HttpRequest& request) 
   Result<FeedRequest> feed = decode_feed_request(request, services.limits, is_stream);
   if (!feed) co_return fail(feed);
   if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
-  const std::string cluster_id = services.database.known_status().cluster_id;
+  const std::string cluster_id = services.database.known_cluster_id();
   if (cluster_id.empty())
     co_return fail(ErrorCode::node_unavailable, "No node is running here yet. Retry shortly.");
   feed->format.mark = mark_of_cluster(cluster_id);

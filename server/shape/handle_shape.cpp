@@ -30,7 +30,7 @@ RowAnswer<Shape> find_shape(ShapeCall& call) {
   Result<HistoryTable> stored =
       co_await stored_columns(call.services, call.options, table->description);
   if (!stored) co_return fail(stored);
-  const std::string cluster_id = call.services.database.known_status().cluster_id;
+  const std::string cluster_id = call.services.database.known_cluster_id();
   if (cluster_id.empty())
     co_return fail(ErrorCode::node_unavailable, "The node is not running. Retry shortly.");
   co_return define_shape(call.request, table->description, std::move(*stored), cluster_id);

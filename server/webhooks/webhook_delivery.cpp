@@ -52,7 +52,7 @@ WebhookDelivery::WebhookDelivery(Database& database, const HistoryOptions& optio
     : database_(database),
       options_(options),
       webhook_(std::move(webhook)),
-      mark_(mark_of_cluster(database.known_status().cluster_id)),
+      mark_(mark_of_cluster(database.known_cluster_id())),
       ask_to_save_(std::move(ask_to_save)),
       connection_(options.webhook_timeout, stop_.get_token()),
       known_index_(known_index),

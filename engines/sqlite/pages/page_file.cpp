@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/pages/gathered_frames.hpp"
 
 namespace quorate {
 
@@ -83,7 +84,9 @@ void PageFile::write_first_page(std::string_view bytes, std::optional<PageNumber
 }
 
 void PageFile::commit() {
-  if (is_in_transaction()) statements_->commit.run();
+  if (!is_in_transaction()) return;
+  const GatheredFrames together(database_.getHandle(), frames_);
+  statements_->commit.run();
 }
 
 void PageFile::end_reading() noexcept {

@@ -57,6 +57,7 @@ class PageFile {
 
   SQLite::Database database_;
   std::optional<Statements> statements_;
+  std::string frames_;
 };
 
 }  // namespace quorate

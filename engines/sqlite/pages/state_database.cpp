@@ -8,6 +8,7 @@
 #include "core/storage/file.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/pages/gathered_frames.hpp"
 #include "engines/sqlite/pages/history_store.hpp"
 
 namespace quorate {
@@ -124,9 +125,10 @@ StateDatabase::StateDatabase(const std::filesystem::path& file, Access access)
       advance_(database_.getHandle(), "UPDATE state SET applied_index = ?"),
       find_(database_.getHandle(), "SELECT outcome FROM outcomes WHERE key = ? AND expires_us > ?"),
       keep_(database_.getHandle(), "INSERT OR REPLACE INTO outcomes VALUES (?, ?, ?)"),
+      // With a bare parameter as its limit, SQLite would compile it again for each run.
       remove_expired_(database_.getHandle(),
                       "DELETE FROM outcomes WHERE key IN (SELECT key FROM outcomes "
-                      "WHERE expires_us <= ? ORDER BY expires_us, key LIMIT ?)") {
+                      "WHERE expires_us <= ? ORDER BY expires_us, key LIMIT ? + 0)") {
   if (access == Access::read) return;
   use_write_ahead_log(database_);
   database_.exec("PRAGMA cache_size = -16384");
@@ -228,6 +230,7 @@ void StateDatabase::write(const std::function<void()>& writes) {
   begin_.run();
   try {
     writes();
+    const GatheredFrames together(database_.getHandle(), frames_);
     commit_.run();
   } catch (...) {
     database_.tryExec("ROLLBACK");

@@ -80,6 +80,7 @@ class StateDatabase {
   RawStatement find_;
   RawStatement keep_;
   RawStatement remove_expired_;
+  std::string frames_;
 };
 
 }  // namespace quorate

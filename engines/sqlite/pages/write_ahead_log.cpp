@@ -19,17 +19,16 @@
 namespace quorate {
 namespace {
 
-// 32 MiB. The later a checkpoint comes, the more changes of a page it writes at once.
-constexpr int kCheckpointPages = 8'000;
 // 8 MiB. The log grows by this much before a checkpoint that readers have held up is tried again.
 constexpr int kRetryPages = 2'000;
-constexpr std::size_t kCheckpointStepBytes = 1024UL * 1024;
+constexpr std::size_t kCheckpointStepBytes = 256UL * 1024;
 // 1 MiB. The writer copies this much itself.
 constexpr int kLittlePages = 256;
-// 64 MiB.
-constexpr int kRestartPages = 16'000;
-constexpr std::uint64_t kWritebackBytes = 64UL * 1024;
+// 64 MiB in one transaction.
+constexpr int kHugePages = 16'000;
+constexpr std::uint64_t kWritebackBytes = 512UL * 1024;
 constexpr std::uint64_t kFrameHeadBytes = 24;
+constexpr std::uint64_t kUsualFrameBytes = kFrameHeadBytes + 4'096;
 // The field nPage in the header of the log's index.
 constexpr std::size_t kDatabasePages = 5;
 constexpr int kRestartBusyTimeoutMs = 100;
@@ -80,8 +79,8 @@ WriteAheadLog::WriteAheadLog(SQLite::Database& connection, int growth_bytes)
       frame_bytes_(kFrameHeadBytes + connection.execAndGet("PRAGMA page_size").getInt64()),
       database_(connection.getFilename()),
       writeback_(kWritebackBytes),
-      checkpoint_at_(kCheckpointPages),
-      restart_at_(kRestartPages) {
+      checkpoint_at_(limit_ / 2),
+      restart_at_(limit_) {
   const auto file_bytes = system_disk().size_of(with_suffix(database_, "-wal"));
   most_pages_ = static_cast<int>(file_bytes.value_or(0) / frame_bytes_);
   sqlite3_wal_hook(connection.getHandle(), &WriteAheadLog::on_commit, this);
@@ -120,7 +119,7 @@ bool WriteAheadLog::is_large() const {
 }
 
 bool WriteAheadLog::is_overlong() const {
-  return is_large() && pages_ >= 2 * kRestartPages;
+  return is_large() && pages_ >= 2 * limit_;
 }
 
 int WriteAheadLog::on_commit(void* self, sqlite3*, const char*, int pages) {
@@ -129,10 +128,10 @@ int WriteAheadLog::on_commit(void* self, sqlite3*, const char*, int pages) {
   if (pages <= log.pages_) {
     log.pages_ = log.copied_ = 0;
     log.is_huge_ = false;
-    log.checkpoint_at_ = kCheckpointPages;
-    log.restart_at_ = kRestartPages;
+    log.checkpoint_at_ = log.limit_ / 2;
+    log.restart_at_ = log.limit_;
   }
-  if (const int added = pages - log.pages_; added >= kRestartPages) {
+  if (const int added = pages - log.pages_; added >= kHugePages) {
     // Others may write meanwhile, but a second huge transaction waits for the first.
     if (!log.is_huge_) log.restart_at_ = pages + added / 2;
     log.is_huge_ = true;
@@ -271,8 +270,8 @@ Result<void> WriteAheadLog::start_writing(PacedWriteback& writeback, std::uint64
 
 Result<void> WriteAheadLog::write_ahead(std::size_t pages) {
   // The latest ones are still in the cache.
-  if (pages <= kRestartPages) return {};
-  return disable_checkpoint_on_close(start_writing(uncommitted_writeback_, pages - kRestartPages));
+  if (pages <= kHugePages) return {};
+  return disable_checkpoint_on_close(start_writing(uncommitted_writeback_, pages - kHugePages));
 }
 
 Result<void> WriteAheadLog::work_off() {
@@ -320,8 +319,19 @@ Result<void> WriteAheadLog::copy_if_due() {
     return {};
   }
   if (!make_room(database_pages())) return {};
+  fit_limit_to_database();
   copying_ = std::async(std::launch::async, copy_log, database_);
   return {};
+}
+
+// The later a checkpoint comes, the more changes of a page it writes at once, and the more of its
+// pages lie next to each other. A small database gains nothing from a log that is larger than
+// itself.
+void WriteAheadLog::fit_limit_to_database() {
+  const auto limit = static_cast<int>(
+      std::clamp<std::int64_t>(database_pages(), kLeastLimitPages, kMostLimitPages));
+  if (std::exchange(limit_, limit) == limit) return;
+  connection_.tryExec("PRAGMA journal_size_limit = " + std::to_string(limit * kUsualFrameBytes));
 }
 
 }  // namespace quorate

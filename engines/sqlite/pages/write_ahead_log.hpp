@@ -19,6 +19,11 @@ namespace quorate {
 
 class WriteAheadLog {
  public:
+  // The log's limit is the size of the database, but between these: 64 and 128 MiB. A checkpoint
+  // begins at half of the limit, and at the limit commits wait for it.
+  static constexpr int kLeastLimitPages = 16'000;
+  static constexpr int kMostLimitPages = 32'000;
+
   // From now on, SQLite runs checkpoints only when asked to, and the database file grows by
   // `growth_bytes` at a time.
   explicit WriteAheadLog(SQLite::Database& connection, int growth_bytes = 1024 * 1024);
@@ -92,6 +97,7 @@ class WriteAheadLog {
   std::uint64_t free_bytes() const;
   Result<void> start_writing(PacedWriteback& writeback, std::uint64_t pages);
   Result<void> copy_if_due();
+  void fit_limit_to_database();
   Result<void> disable_checkpoint_on_close(Result<void> failure);
   static int on_commit(void* self, sqlite3* database, const char* schema, int pages);
   Result<void> run(int mode);
@@ -125,6 +131,8 @@ class WriteAheadLog {
   PacedWriteback writeback_;
   PacedWriteback uncommitted_writeback_;
   bool is_huge_ = false;
+  // Counts from the next restart on.
+  int limit_ = kLeastLimitPages;
   int checkpoint_at_;
   int restart_at_;
 };

@@ -18,7 +18,7 @@ std::string seal_of(std::string_view text) {
 
 // A process that has just started does not know its cluster yet.
 bool may_be_own(const Services& services, std::string_view cluster_seal) {
-  const std::string own = services.database.known_status().cluster_id;
+  const std::string own = services.database.known_cluster_id();
   return own.empty() || cluster_seal == seal_of(own) || cluster_seal == seal_of("");
 }
 
@@ -32,8 +32,8 @@ Result<std::string> to_token(const Services& services, const HttpRequest& reques
   }
   const std::optional<std::string> smaller =
       state.size() < kCompressedStateBytes ? std::nullopt : compress_chunk(state);
-  const std::string sealed = seal_of(services.database.known_status().cluster_id) +
-                             (smaller ? 'z' : 'p') + smaller.value_or(state);
+  const std::string sealed = seal_of(services.database.known_cluster_id()) + (smaller ? 'z' : 'p') +
+                             smaller.value_or(state);
   std::string text;
   append_base64(text, seal_of(request.context.user + '\n' + sealed) + sealed);
   return text;

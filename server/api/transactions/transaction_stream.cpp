@@ -24,6 +24,9 @@ constexpr std::size_t kMostPendingBytes = 4UL * 1024 * 1024;
 constexpr std::size_t kChunkBytes = 64UL * 1024;
 // If lines wait for each other longer than this, fewer are begun at once.
 constexpr std::chrono::milliseconds kMostQueueTime{250};
+// While they take a small part of that, each outcome makes room for several more.
+constexpr std::chrono::milliseconds kQuickTime = kMostQueueTime / 16;
+constexpr std::size_t kQuickGrowth = 7;
 // The core usually keeps the deadline itself.
 constexpr std::chrono::seconds kGrace{1};
 
@@ -126,7 +129,8 @@ void TransactionStream::adjust_window(const Pending& done, Deadline now,
   if (*done.outcome) fastest_ = std::min(fastest_, took);
   const bool is_late =
       took > (done.deadline - *done.begun_at) / 4 || (took - kMostQueueTime) / 4 > fastest_;
-  window_ = is_late ? window_ / 2 : std::min(window_ + 1, services_.limits.queue_transactions);
+  const std::size_t growth = *done.outcome && took < kQuickTime ? kQuickGrowth : 1;
+  window_ = is_late ? window_ / 2 : std::min(window_ + growth, services_.limits.queue_transactions);
   outcome_bytes_ = std::max(outcome_bytes, outcome_bytes_ - outcome_bytes_ / 16);
 }
 

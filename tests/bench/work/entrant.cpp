@@ -10,8 +10,14 @@
 
 #include "tests/bench/process_usage.hpp"
 #include "tests/bench/run_target.hpp"
+#include "tests/bench/workloads.hpp"
 
 namespace quorate::bench {
+namespace {
+
+constexpr std::chrono::milliseconds kNudgeTime{10};
+
+}  // namespace
 
 Entrant::Entrant(const TargetKind& kind, const BenchOptions& options)
     : name_(kind.name),
@@ -60,6 +66,16 @@ void Entrant::run(const Discipline& discipline) {
   if (run.errors > 0)
     fmt::print(stderr, "  {} errors, the first: {}\n", run.errors, run.first_error);
   load->measurement.runs.push_back(std::move(run));
+  settle();
+  if (has_transfers_ && !options_.quick) finish_checkpoint();
+}
+
+// A checkpoint may go on only with the next write, and would then slow down another load.
+void Entrant::finish_checkpoint() {
+  if (!nudge_) nudge_ = target_->inserts(1, kSmallRowBytes);
+  if (!nudge_) return;
+  run_load({.port = target_->port(), .connections = 1, .warm_up = {}, .duration = kNudgeTime},
+           *nudge_);
   settle();
 }
 

@@ -46,6 +46,7 @@ class Entrant {
   };
 
   void settle() const;
+  void finish_checkpoint();
 
   std::string name_;
   const BenchOptions& options_;
@@ -54,6 +55,7 @@ class Entrant {
   std::unique_ptr<Target> target_;
   std::optional<CachedFiles> cached_;
   std::vector<Load> loads_;
+  std::unique_ptr<Workload> nudge_;
 };
 
 }  // namespace quorate::bench
