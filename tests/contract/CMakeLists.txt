@@ -23,6 +23,7 @@ add_executable(contract_tests
   sqlite/authorizer_test.cpp
   sqlite/bounded_functions_test.cpp
   sqlite/checkpoint_test.cpp
+  sqlite/gathered_frames_test.cpp
   sqlite/constraint_test.cpp
   sqlite/deep_sql_test.cpp
   sqlite/durability_test.cpp

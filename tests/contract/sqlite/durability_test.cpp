@@ -12,6 +12,7 @@
 #include "core/storage/file.hpp"
 #include "core/storage/prepared_batch.hpp"
 #include "engines/registry.hpp"
+#include "engines/sqlite/pages/write_ahead_log.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {
@@ -241,6 +242,11 @@ TEST_CASE("sqlite: a full disk fails the batch and leaves nothing behind") {
   expect_ok(engine->check_health());
 }
 
+// The size of a write-ahead log with this limit, once a transaction of this size has reached it.
+std::uintmax_t most_log_bytes(int limit_pages, std::uintmax_t transaction_bytes) {
+  return (limit_pages + (transaction_bytes / 4'000) + 10) * 4'120;
+}
+
 TEST_CASE("sqlite: a long reader neither blocks the writer nor stops checkpoints for good") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (a)"});
@@ -257,8 +263,8 @@ TEST_CASE("sqlite: a long reader neither blocks the writer nor stops checkpoints
   CHECK(expect_value(engine->flush()) == 13);
   reader->unpin();
   for (int i = 0; i < 6; ++i) write();
-  // If copying is slow, the log reaches its limit of 66 MB again, with a write of 16 MB.
-  CHECK(log_bytes() < 83'000'000);
+  // If copying is slow, the log reaches its limit again. A write also clears the former value.
+  CHECK(log_bytes() < most_log_bytes(WriteAheadLog::kLeastLimitPages, 16'000'000));
 }
 
 TEST_CASE(
@@ -270,8 +276,8 @@ TEST_CASE(
     const Statement replace =
         statement("REPLACE INTO t (rowid, a) VALUES (1, randomblob(9000000))");
     engine.apply(Batch{transaction({replace})});
-    // The limit of 66 MB, and the write of 18 MB that reaches it.
-    REQUIRE(fs::file_size(engine.file().string() + "-wal") < 85'000'000);
+    REQUIRE(fs::file_size(engine.file().string() + "-wal") <
+            most_log_bytes(WriteAheadLog::kLeastLimitPages, 18'000'000));
   }
 }
 
@@ -294,11 +300,25 @@ TEST_CASE("sqlite: the write-ahead log is copied beside the writer, and started 
     REQUIRE(::setrlimit(RLIMIT_NOFILE, &former) == 0);
   }
   for (int i = 0; i < 300; ++i) write();
-  CHECK(fs::file_size(engine.file().string() + "-wal") < 80'000'000);
+  CHECK(fs::file_size(engine.file().string() + "-wal") <
+        most_log_bytes(WriteAheadLog::kMostLimitPages, 500'000));
   CHECK(fs::file_size(engine.file()) > 80'000'000);
   CHECK(engine.value("SELECT count(*) FROM t") == integer(rows));
   engine.reopen();
   CHECK(engine.value("SELECT count(*) FROM t") == integer(rows));
+}
+
+TEST_CASE("sqlite: a large database has a longer write-ahead log, which has a limit too") {
+  TestEngine engine("sqlite");
+  engine.detach_follower();
+  engine.apply({"CREATE TABLE t (a)"});
+  std::uintmax_t longest = 0;
+  for (int i = 0; i < 400; ++i) {
+    engine.apply({"INSERT INTO t VALUES (zeroblob(1000000))"});
+    longest = std::max(longest, fs::file_size(engine.file().string() + "-wal"));
+  }
+  CHECK(longest > WriteAheadLog::kLeastLimitPages * 4'120UL);
+  CHECK(longest < most_log_bytes(WriteAheadLog::kMostLimitPages, 1'000'000));
 }
 
 TEST_CASE("sqlite: what is no database is not opened") {
