@@ -303,6 +303,11 @@ asio::awaitable<bool> Session::serve_web_socket(const HttpResponse& response) {
       rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     }
     if (then == BodyStream::Progress::cut) {
+      // Despite its name, the first also limits the wait for the client's confirmation.
+      socket.set_option(
+          websocket::stream_base::timeout{.handshake_timeout = kChannelPatience,
+                                          .idle_timeout = websocket::stream_base::none(),
+                                          .keep_alive_pings = false});
       co_await socket.async_close(websocket::close_code::going_away, kNoThrow);
       co_return false;
     }

@@ -95,6 +95,21 @@ def test_the_server_stops_in_spite_of_open_connections(make_server):
         assert connection.is_closed()
 
 
+def test_the_server_stops_although_a_busy_client_does_not_confirm_the_end(make_server):
+    server = make_server("--shutdown-timeout-ms", "60000")
+    count = "WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c LIMIT 3e6) SELECT max(x) FROM c"
+    message = json.dumps(transaction(count)).encode().ljust(200)
+    with Connection(server) as connection:
+        connection.send(UPGRADE.format(host="x", more=""))
+        connection.response(head_only=True)
+        connection.send(bytes([0x81, 0x80 | 126]) + len(message).to_bytes(2, "big") + bytes(4) + message)
+        time.sleep(0.1)
+        stopping = threading.Thread(target=server.stop)
+        stopping.start()
+        stopping.join(15)
+        assert not stopping.is_alive()
+
+
 def test_idle_streams_take_no_turn_from_uploads(make_server):
     server = make_server("--max-ingests", "1")
     message = json.dumps(transaction("SELECT 1")).encode()
