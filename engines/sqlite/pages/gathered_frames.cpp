@@ -7,12 +7,11 @@ namespace {
 
 // SQLite's VFS writes less than 128 KiB at once.
 constexpr std::size_t kMostGatheredBytes = (128UL * 1024) - 1;
-// https://sqlite.org/fileformat.html#wal_file_format
-constexpr std::size_t kFrameHeaderBytes = 24;
+// In a frame's header.
 constexpr std::size_t kSizeAfterCommitField = 4;
 
 bool is_commit_header(std::string_view bytes) {
-  return bytes.size() == kFrameHeaderBytes && field_at(bytes, kSizeAfterCommitField) != 0;
+  return bytes.size() == kFrameHeadBytes && field_at(bytes, kSizeAfterCommitField) != 0;
 }
 
 }  // namespace

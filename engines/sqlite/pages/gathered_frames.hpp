@@ -10,6 +10,9 @@
 
 namespace quorate {
 
+// https://sqlite.org/fileformat.html#wal_file_format
+inline constexpr std::size_t kFrameHeadBytes = 24;
+
 class GatheredFrames {
  public:
   // To be created right before a COMMIT on this connection, and destroyed after it. Does nothing

@@ -14,6 +14,7 @@
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/base/paced_file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/pages/gathered_frames.hpp"
 #include "engines/sqlite/pages/page_file.hpp"
 
 namespace quorate {
@@ -27,7 +28,6 @@ constexpr int kLittlePages = 256;
 // 64 MiB in one transaction.
 constexpr int kHugePages = 16'000;
 constexpr std::uint64_t kWritebackBytes = 512UL * 1024;
-constexpr std::uint64_t kFrameHeadBytes = 24;
 constexpr std::uint64_t kUsualFrameBytes = kFrameHeadBytes + 4'096;
 // The field nPage in the header of the log's index.
 constexpr std::size_t kDatabasePages = 5;
