@@ -10,7 +10,6 @@
 
 #include "tests/bench/process_usage.hpp"
 #include "tests/bench/run_target.hpp"
-#include "tests/bench/workloads.hpp"
 
 namespace quorate::bench {
 namespace {
@@ -29,7 +28,9 @@ void Entrant::set_up(const DataSizes& sizes) {
   fmt::print(stderr, "preparing {}\n", name_);
   has_transfers_ = target_->set_up(sizes) && sizes.large_rows == 0;
   settle();
-  if (has_transfers_) cached_.emplace(directory_.path());
+  if (!has_transfers_) return;
+  cached_.emplace(directory_.path());
+  nudge_ = target_->client({Application(Work::inserts, sizes, 0)});
 }
 
 void Entrant::run(const Discipline& discipline) {
@@ -72,8 +73,6 @@ void Entrant::run(const Discipline& discipline) {
 
 // A checkpoint may go on only with the next write, and would then slow down another load.
 void Entrant::finish_checkpoint() {
-  if (!nudge_) nudge_ = target_->inserts(1, kSmallRowBytes);
-  if (!nudge_) return;
   run_load({.port = target_->port(), .connections = 1, .warm_up = {}, .duration = kNudgeTime},
            *nudge_);
   settle();
