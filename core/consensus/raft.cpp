@@ -50,8 +50,11 @@ Effects Raft::step(std::span<const Event> events) {
 TimeUs Raft::next_deadline() const {
   if (!started_) return 0;
   if (role_ != Role::leader) return election_deadline_;
-  return notice_deadline_ != 0 ? std::min(heartbeat_deadline_, notice_deadline_)
-                               : heartbeat_deadline_;
+  TimeUs next = heartbeat_deadline_;
+  for (const TimeUs deadline : {notice_deadline_, ask_all_at()}) {
+    if (deadline != 0) next = std::min(next, deadline);
+  }
+  return next;
 }
 
 std::map<NodeId, Raft::PeerView> Raft::peers() const {
@@ -78,6 +81,7 @@ void Raft::on(const Tick&) {
   if (role_ == Role::leader) {
     if (now_ >= heartbeat_deadline_) request_heartbeats();
     if (notice_deadline_ != 0 && now_ >= notice_deadline_) tell_commit(true);
+    if (const TimeUs due = ask_all_at(); due != 0 && now_ >= due) ask_all();
     if (handover_ && now_ >= handover_->deadline) handover_.reset();
     std::erase_if(peers_, [this](const auto& peer) {
       return peer.second.leaves_at != 0 && now_ >= peer.second.leaves_at;

@@ -29,7 +29,8 @@ struct RaftConfig {
   TimeUs heartbeat_us = 50'000;
   TimeUs election_timeout_us = 600'000;
   // How long followers may not know that entries are committed. Under load the next entries tell
-  // them, which saves half of all messages.
+  // them, which saves half of all messages. Also how long a read waits for the quickest followers,
+  // before the others are asked too.
   TimeUs commit_notice_us = 1'000;
   // While entries follow each other faster than this, a follower that the majority does not
   // need gets them together, at this interval. It gets them after commit_notice_us if no more come,
@@ -197,6 +198,8 @@ class Raft {
     std::size_t in_flight_bytes = 0;
     // Highest leadership round that it has confirmed.
     std::uint64_t round = 0;
+    // Enough others were faster to confirm that round, so it is not asked for reads at first.
+    bool confirms_late = false;
     TimeUs last_contact = 0;
     bool heartbeat_due = false;
     Index told_commit = 0;
@@ -288,6 +291,8 @@ class Raft {
   // raft_reads.cpp
   void on(const ReadRequest& event);
   void open_round();
+  TimeUs ask_all_at() const;
+  void ask_all();
   void count_rounds();
   void fail_reads();
 
@@ -329,6 +334,8 @@ class Raft {
     std::uint64_t id = 0;
     Index index = 0;
     std::uint64_t round = 0;
+    // When to ask the followers that confirm late; 0 once they have been asked.
+    TimeUs ask_all_at = 0;
   };
   std::deque<PendingRead> reads_;
   struct Beat {

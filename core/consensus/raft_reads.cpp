@@ -20,15 +20,32 @@ void Raft::on(const ReadRequest& event) {
     return;
   }
   open_round();
-  reads_.push_back({.id = event.id, .index = index, .round = round_});
+  // The read may be a follower's, which then has to apply the log up to the index.
+  for (auto& [id, peer] : peers_)
+    peer.heartbeat_due |= !peer.confirms_late || peer.told_commit < index;
+  reads_.push_back({.id = event.id,
+                    .index = index,
+                    .round = round_,
+                    .ask_all_at = now_ + config_.commit_notice_us});
+}
+
+// Returns 0 if every follower has been asked about every read.
+TimeUs Raft::ask_all_at() const {
+  // Those that all were asked about come first, and are many while no majority answers.
+  const auto first = std::ranges::partition_point(
+      reads_, [](const PendingRead& read) { return read.ask_all_at == 0; });
+  return first == reads_.end() ? 0 : first->ask_all_at;
+}
+
+void Raft::ask_all() {
+  for (auto& [id, peer] : peers_) peer.heartbeat_due = true;
+  for (PendingRead& read : reads_) read.ask_all_at = 0;
 }
 
 // Everything in a step that needs confirmation by a majority shares one round, because its requests
 // leave at the end of the step.
 void Raft::open_round() {
-  if (std::exchange(round_opened_, true)) return;
-  ++round_;
-  for (auto& [id, peer] : peers_) peer.heartbeat_due = true;
+  if (!std::exchange(round_opened_, true)) ++round_;
 }
 
 // A round is confirmed when a majority, including this node, has answered a request that was sent

@@ -93,6 +93,7 @@ void Raft::handle(const NodeId& from, const AppendReply& answer) {
   peer.last_contact = now_;
   peer.answered = true;
   if (answer.round > peer.round) {
+    peer.confirms_late = reached_by_majority(round_, &Progress::round) >= answer.round;
     peer.round = answer.round;
     count_rounds();
   }
@@ -131,6 +132,7 @@ void Raft::on_rejection(Progress& peer, const AppendReply& answer) {
 void Raft::request_heartbeats() {
   heartbeat_deadline_ = now_ + config_.heartbeat_us;
   open_round();
+  ask_all();
   beats_.push_back({.round = round_, .began = now_});
   // A single voter is a majority by itself.
   count_rounds();

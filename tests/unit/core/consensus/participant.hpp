@@ -42,6 +42,7 @@ struct Participant {
     REQUIRE(log.write(effects.log));
     std::ranges::move(effects.send, std::back_inserter(sent));
     if (effects.committed != 0) committed = effects.committed;
+    confirmed_reads += std::ranges::count(effects.reads, true, &ReadAnswer::confirmed);
     if (!writes) return;
     const Event persisted = Persisted{.hard_term = raft.term(), .last = raft.log().last()};
     carry_out(raft.step({&persisted, 1}), sent);
@@ -50,6 +51,7 @@ struct Participant {
   MemoryLog log;
   Raft raft;
   Index committed = 0;
+  std::ptrdiff_t confirmed_reads = 0;
 };
 
 }  // namespace quorate

@@ -59,30 +59,40 @@ TEST_CASE("control: without conflict hints it costs thousands") {
   CHECK(cost_of_stale_tail(Rule::conflict_hint) > 5'000);
 }
 
-TEST_CASE("the follower that the majority does not need gets entries together, but soon") {
-  const std::vector<NodeId> voters{"a", "b", "c"};
-  const RaftConfig times;
-  Participant a({.id = "a"}, log_with(voters));
-  Participant b({.id = "b"}, log_with(voters));
-  Participant c({.id = "c"}, log_with(voters));
-  bool b_hangs = false;
+// Three voters, of which a leads.
+struct Trio {
+  Trio() {
+    for (Participant* const follower : {&b, &c}) follower->step(Tick{.now = 1, .random = 1});
+    tell_leader(Tick{.now = 1, .random = 1});
+    tell_leader(Tick{.now = start});
+  }
+
   // Messages arrive in order, so b always answers first.
-  const auto tell_leader = [&](Event event) {
+  void tell_leader(Event event) {
     std::vector<RaftMessage> messages = a.step(std::move(event));
     for (std::size_t i = 0; i < messages.size(); ++i) {
       Participant& to = messages[i].to == "a" ? a : messages[i].to == "b" ? b : c;
       if (&to == &b && b_hangs) continue;
+      if (&to == &c) ++messages_to_c;
       std::ranges::move(to.step(Received{messages[i]}), std::back_inserter(messages));
     }
-  };
-  const auto propose = [&](bool is_awaited = false) {
+  }
+  void propose(bool is_awaited = false) {
     tell_leader(Proposal{.term = a.raft.term(), .payload = nothing(), .is_awaited = is_awaited});
-  };
-  const auto lag = [&] { return a.raft.log().last_index() - c.raft.log().last_index(); };
-  for (Participant* const follower : {&b, &c}) follower->step(Tick{.now = 1, .random = 1});
-  tell_leader(Tick{.now = 1, .random = 1});
+  }
+  Index lag() const { return a.raft.log().last_index() - c.raft.log().last_index(); }
+
+  const RaftConfig times = {};
   const TimeUs start = 2 * times.spare_interval_us;
-  tell_leader(Tick{.now = start});
+  Participant a{{.id = "a"}, log_with({"a", "b", "c"})};
+  Participant b{{.id = "b"}, log_with({"a", "b", "c"})};
+  Participant c{{.id = "c"}, log_with({"a", "b", "c"})};
+  bool b_hangs = false;
+  std::size_t messages_to_c = 0;
+};
+
+TEST_CASE_FIXTURE(Trio,
+                  "the follower that the majority does not need gets entries together, but soon") {
   propose();
   REQUIRE(lag() == 0);
   propose();
@@ -113,6 +123,36 @@ TEST_CASE("the follower that the majority does not need gets entries together, b
   }
   CHECK(lag() == 0);
   CHECK(a.committed == a.raft.log().last_index());
+}
+
+TEST_CASE_FIXTURE(Trio, "reads are confirmed by the quicker follower alone") {
+  tell_leader(ReadRequest{});
+  messages_to_c = 0;
+  tell_leader(ReadRequest{});
+  REQUIRE(a.confirmed_reads == 2);
+  REQUIRE(messages_to_c == 0);
+
+  SUBCASE("while the other one still gets heartbeats") {
+    tell_leader(Tick{.now = a.raft.next_deadline()});
+    CHECK(messages_to_c == 1);
+  }
+  SUBCASE("unless the other one lacks what a read of its own would wait for") {
+    propose();
+    propose();
+    REQUIRE(lag() != 0);
+    tell_leader(ReadRequest{});
+    CHECK(c.committed == a.committed);
+  }
+  SUBCASE("until it hangs, which delays one read") {
+    b_hangs = true;
+    tell_leader(ReadRequest{});
+    CHECK(a.confirmed_reads == 2);
+    REQUIRE(a.raft.next_deadline() == start + times.commit_notice_us);
+    tell_leader(Tick{.now = a.raft.next_deadline()});
+    CHECK(a.confirmed_reads == 3);
+    tell_leader(ReadRequest{});
+    CHECK(a.confirmed_reads == 4);
+  }
 }
 
 TEST_CASE("a single voter elects itself and commits alone") {
