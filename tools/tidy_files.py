@@ -33,7 +33,7 @@ class Unit:
 
 
 def sources_of(file: Path) -> list[Path]:
-    """A unity build compiles files that only include the sources."""
+    """A unity build compiles files that only include the sources, by their paths in the checkout."""
     if file.parent.name != "Unity":
         return [file]
     return [Path(name) for name in re.findall(r'^#include "(.*)"', file.read_text(), re.MULTILINE)]
