@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(quorate VERSION 0.3.0 LANGUAGES CXX)
+project(quorate VERSION 0.4.0 LANGUAGES CXX)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)
   message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} miscompiles coroutines. Build with clang 19 "
@@ -18,6 +18,9 @@ include(tools/unity.cmake)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Werror
                     -Wno-missing-designated-field-initializers)
+
+# For code that takes far longer to optimise than to run.
+set(QUICK_TO_COMPILE -O0)
 
 set(QUORATE_SANITIZE "" CACHE STRING "Sanitizers to build with: empty, 'address,undefined' or 'thread'")
 if(QUORATE_SANITIZE)

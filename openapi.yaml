@@ -1,7 +1,7 @@
 openapi: 3.0.3
 info:
   title: Quorate
-  version: 0.3.0
+  version: 0.4.0
   description: |
     Quorate writes each SQL transaction atomically to several database nodes, and keeps serving when nodes fail.
 
@@ -3427,7 +3427,7 @@ paths:
       operationId: getCluster
       x-permission: status
       summary: The state of the cluster and of each node
-      description: What this process knows now. It answers also while there is no leader.
+      description: The leader's view, and the health of this process. It responds within a second, also without a leader.
       parameters:
         - $ref: '#/components/parameters/RequestId'
       responses:
@@ -4049,8 +4049,8 @@ paths:
       security: []
       summary: Should this process get requests?
       description: |
-        Yes once a leader is known and a node of this process has caught up with it, until it is told to end. Otherwise
-        `detail` says of each node of this process what it lacks.
+        Yes if this process has just made a linearizable read within a second, and has not been told to stop. Otherwise
+        `detail` says why not. `health.can_read` of `GET /v1/cluster` is the same judgement.
       responses:
         '200':
           description: It should.
@@ -6499,8 +6499,43 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Node'
+        health:
+          $ref: '#/components/schemas/Health'
         backup:
           $ref: '#/components/schemas/BackupState'
+    Health:
+      type: object
+      description: How the process that you asked judges itself and its cluster.
+      required: [can_read, can_commit, safe_to_stop]
+      properties:
+        can_read:
+          allOf:
+            - $ref: '#/components/schemas/Verdict'
+          description: Whether this process answers a linearizable read within a second.
+        can_commit:
+          allOf:
+            - $ref: '#/components/schemas/Verdict'
+          description: Whether the cluster commits writes.
+        safe_to_stop:
+          allOf:
+            - $ref: '#/components/schemas/Verdict'
+          description: Whether the cluster would continue to read and commit without this process.
+    Verdict:
+      type: object
+      description: The result of a health check.
+      required: [ok]
+      properties:
+        ok:
+          description: Whether the check has passed.
+          type: boolean
+        reason:
+          description: |
+            Why not: `stopping`, `node_unavailable`, `behind`, `no_leader`, `leader_silent`, `upgrading`, `no_majority`,
+            `node_required`, `last_copy` or `disk_full`. Later releases may add reasons.
+          type: string
+        detail:
+          description: The same for people.
+          type: string
     BackupState:
       type: object
       description: The continuous backup. Absent unless the leader keeps one.
@@ -6566,8 +6601,13 @@ components:
           type: string
           enum: [running, starting, catching_up, repairing, installing, failed, quarantined, removed, stopped, unreachable, unknown]
           description: |
-            `repairing`: its copy is not trusted, and it is re-syncing from the others. `installing`: it is installing
-            a snapshot. `unknown`: only the leader knows.
+            `running`: it has applied what was committed a second ago. `repairing`: its copy is not trusted, and it is
+            re-syncing from the others. `installing`: it is installing a snapshot. `stopped`: also while it shuts down.
+            `unknown`: only the leader knows.
+        safe_to_stop:
+          allOf:
+            - $ref: '#/components/schemas/Verdict'
+          description: Whether the cluster would continue to read and commit without this node. Absent on PostgreSQL.
         detail:
           type: string
           description: |

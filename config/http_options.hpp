@@ -47,6 +47,8 @@ struct HttpTimeouts {
   std::chrono::milliseconds stream_write{30'000};
   // For requests in progress when the process is asked to stop.
   std::chrono::milliseconds shutdown{15'000};
+  // Before that, while the process is not ready but still serves.
+  std::chrono::milliseconds shutdown_delay{1'000};
 };
 
 // PEM files. Without a certificate, the server speaks plain HTTP.

@@ -17,15 +17,6 @@ Applied apply_log_format(ServeConfig& config, std::string_view given) {
   return {};
 }
 
-Applied apply_log_slow(ServeConfig& config, std::string_view given) {
-  config.log_slow = std::chrono::milliseconds(0);
-  if (given == "off") return {};
-  const Parsed<std::chrono::milliseconds> time = parse_milliseconds(given);
-  if (!time) return std::unexpected(time.error() + ", or off");
-  config.log_slow = *time;
-  return {};
-}
-
 Applied apply_log_level(ServeConfig& config, std::string_view given) {
   if (std::ranges::find(kLogLevels, given) == kLogLevels.end()) {
     return std::unexpected("must be trace, debug, info, warn, error or off");
@@ -56,7 +47,8 @@ void add_log_settings(std::vector<Setting>& settings, const std::string& group) 
                       .documentation = "Logs statements that take longer, without their values.",
                       .default_text = "off",
                       .is_live = true,
-                      .apply = apply_log_slow});
+                      .apply = setter([](ServeConfig& c) -> auto& { return c.log_slow; },
+                                      parse_milliseconds_or_off)});
   settings.push_back(
       {.name = "log-requests",
        .group = group,

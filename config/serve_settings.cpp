@@ -330,6 +330,15 @@ void add_http_settings(std::vector<Setting>& settings) {
       "shutdown-timeout-ms", times,
       [](ServeConfig& c) -> auto& { return c.http.timeouts.shutdown; },
       "How long requests in flight may take to finish after SIGTERM."));
+  add({.name = "shutdown-delay-ms",
+       .group = times,
+       .value_name = "MS|off",
+       .documentation =
+           "How long the server keeps serving after SIGTERM while /readyz fails, so that load "
+           "balancers notice. Without --node-id, it is off unless you set it.",
+       .default_text = std::to_string(HttpTimeouts().shutdown_delay.count()),
+       .apply = setter([](ServeConfig& c) -> auto& { return c.http.timeouts.shutdown_delay; },
+                       parse_milliseconds_or_off)});
 }
 
 // Returns true if the setting applies to a witness, which has no database and takes no part in

@@ -55,6 +55,13 @@ Parsed<std::chrono::milliseconds> parse_milliseconds(std::string_view text) {
   return std::chrono::milliseconds(*number);
 }
 
+Parsed<std::chrono::milliseconds> parse_milliseconds_or_off(std::string_view text) {
+  if (text == "off") return std::chrono::milliseconds(0);
+  const Parsed<std::chrono::milliseconds> time = parse_milliseconds(text);
+  if (!time) return std::unexpected(time.error() + ", or off");
+  return time;
+}
+
 Parsed<ListenAddress> parse_listen_address(std::string_view text) {
   const std::string wanted = "must be HOST:PORT, such as 127.0.0.1:8080 or [::1]:8080";
   const std::size_t colon = text.rfind(':');

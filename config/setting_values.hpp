@@ -23,6 +23,8 @@ std::string bytes_text(std::size_t bytes);
 
 // Parses a number of milliseconds, from 1 to one year.
 Parsed<std::chrono::milliseconds> parse_milliseconds(std::string_view text);
+// "off" is zero.
+Parsed<std::chrono::milliseconds> parse_milliseconds_or_off(std::string_view text);
 
 struct ListenAddress {
   std::string host;

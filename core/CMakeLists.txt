@@ -47,10 +47,12 @@ add_library(quorate_core STATIC
   node/content_verifier.cpp
   node/db_node.cpp
   node/db_node_opening.cpp
+  node/follower_progress.cpp
   node/format_switch.cpp
   node/held_batch.cpp
   node/index_repair.cpp
   node/last_copy.cpp
+  node/leadership_transfer.cpp
   node/log_applier.cpp
   node/log_replay.cpp
   node/log_room.cpp

@@ -55,6 +55,7 @@ add_library(quorate_server STATIC
   api/admin/handle_health.cpp
   api/admin/handle_metrics.cpp
   api/admin/handle_vacuum.cpp
+  api/active_transactions.cpp
   api/handler_tools.cpp
   api/http_metrics.cpp
   api/idempotency_header.cpp
@@ -189,6 +190,10 @@ add_library(quorate_server STATIC
   history/handle_timeline.cpp
   history/history_access.cpp
   history/past_rows.cpp
+  health/cluster_verdicts.cpp
+  health/health.cpp
+  health/planned_stop.cpp
+  health/verdict.cpp
   http/accepted_media.cpp
   http/client_network.cpp
   http/connection_registry.cpp
@@ -361,9 +366,12 @@ target_link_libraries(quorate_server
          CLI11::CLI11 OpenSSL::SSL
   PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::EXPAT PkgConfig::CJOSE ZLIB::ZLIB PkgConfig::LIBEDIT CURL::libcurl
 )
+if(QUORATE_SANITIZE)
+  target_compile_options(quorate_server PRIVATE ${QUICK_TO_COMPILE})
+endif()
 compile_by_directory(quorate_legacy)
 compile_by_directory(quorate_server
-  TOGETHER "api|app" "rows|libsql|json" "cli|migrations" "client|shell" "peer|tls" "cluster|legacy" "access|backup")
+  TOGETHER "api|app|health" "rows|libsql|json" "cli|migrations" "client|shell" "peer|tls" "cluster|legacy" "access|backup")
 
 add_executable(quorate main.cpp)
 target_link_libraries(quorate PRIVATE quorate_server quorate_allocator)

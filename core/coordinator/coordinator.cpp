@@ -200,6 +200,8 @@ void MultiDbCoordinator::change_member(MemberCall change, WriteOptions options,
 }
 
 void MultiDbCoordinator::status(WriteOptions options, Callback<ClusterStatus> done) {
+  // Its writer thread may be busy with a long transaction.
+  if (impl_->with_own_leader([](const DbNode&) {})) return done(known_status());
   const std::int64_t latest = impl_->options.executor.now_us() + kStatusWaitUs;
   impl_->ask({.body = StatusCall{},
               .deadline_us = std::min(to_us(options.deadline), latest),
@@ -279,6 +281,13 @@ Result<void> MultiDbCoordinator::check_ready() const {
     if (!detail.empty()) lacks += ' ' + detail;
   }
   return fail(code, std::move(lacks));
+}
+
+void MultiDbCoordinator::announce_stop() {
+  const std::shared_lock lock(impl_->slots_mutex);
+  for (const auto& [id, slot] : impl_->slots) {
+    if (slot.data != nullptr) slot.data->announce_stop();
+  }
 }
 
 bool MultiDbCoordinator::drain(Deadline deadline) {

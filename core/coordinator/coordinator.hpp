@@ -66,6 +66,9 @@ class MultiDbCoordinator final : public Database {
 
   const CoreLimits& limits() const;
 
+  // See DbNode::announce_stop().
+  void announce_stop();
+
   // Refuses new writes with shutting_down, and waits until all accepted writes are answered or the
   // deadline passes. Returns false if some are left. This is the only member that blocks.
   bool drain(Deadline deadline);

@@ -187,6 +187,7 @@ ClusterStatus SharedDatabase::known_status() const {
     if (!server.is_leader || impl_->shortfall.empty()) continue;
     std::string& detail = status.nodes.back().detail;
     detail += (detail.empty() ? "" : " ") + ("Writes are refused: " + impl_->shortfall);
+    status.write_refusal = {.code = ErrorCode::node_unavailable, .message = impl_->shortfall};
   }
   for (const std::string& name : impl_->missing_servers) {
     // It is listed already if it catches up.

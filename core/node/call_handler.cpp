@@ -64,6 +64,11 @@ bool CallHandler::serve_at_once(const NodeId& from, Call& call) {
     tell_accounts(*known, deadline_us, replier(outbox_, from, call, node_.now_us()));
     return true;
   }
+  if (std::holds_alternative<StatusCall>(call.body)) {
+    replier(outbox_, from, call,
+            node_.now_us())(status_of(node_.view(), node_.id(), node_.options.timing));
+    return true;
+  }
   auto* read = std::get_if<QueryCall>(&call.body);
   if (read == nullptr) return false;
   serve_query(std::move(*read), deadline_us, replier(outbox_, from, call, node_.now_us()));

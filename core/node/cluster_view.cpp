@@ -8,12 +8,14 @@
 namespace quorate {
 namespace {
 
-std::string state_of(const AppliedReport& report, std::uint64_t lag, bool in_contact) {
+std::string state_of(const AppliedReport& report, std::uint64_t lag, bool in_contact,
+                     bool keeps_up) {
   if (!in_contact) return "unreachable";
   switch (report.state) {
     case NodeState::running: {
       // The detail then tells what keeps it from catching up.
-      const bool is_behind = lag > kCaughtUpLag || (lag != 0 && !report.detail.empty());
+      const bool is_behind =
+          !keeps_up || lag > kCaughtUpLag || (lag != 0 && !report.detail.empty());
       return is_behind ? "catching_up" : "running";
     }
     case NodeState::repairing: return "repairing";
@@ -37,8 +39,26 @@ AppliedReport own_report(const NodeView& view) {
           .version = kVersion};
 }
 
+void add_detail(NodeStatus& node, const std::string& sentence) {
+  node.detail += (node.detail.empty() ? "" : " ") + sentence;
+}
+
+// Corrects the state of a data node that answers heartbeats, but is about to stop or does no work.
+void note_activity(NodeStatus& node, bool is_stopping, std::int64_t silence_us,
+                   const Timing& timing) {
+  if (node.state == "unreachable") return;
+  if (is_stopping) {
+    node.state = "stopped";
+    add_detail(node, "It is shutting down.");
+  } else if (silence_us > 2 * to_us(timing.degrade_after)) {
+    if (node.state == "running") node.state = "unreachable";
+    add_detail(node, "Its database has not responded for " +
+                         std::to_string(silence_us / 1'000'000) + " s.");
+  }
+}
+
 NodeStatus status_of_member(const Member& member, const NodeView& view, const NodeId& viewer,
-                            std::int64_t contact_us) {
+                            const Timing& timing) {
   const bool leads = view.leadership.role == Role::leader;
   const bool is_viewer = member.id == viewer;
   NodeStatus node = status_of(member, view.leadership.leader);
@@ -53,32 +73,41 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   } else if (is_viewer && leads) {
     node.match_index = view.commit;
   }
+  const auto connected = view.followers.find(member.id);
   const bool in_contact =
-      is_viewer || (peer != view.peers.end() && view.now - peer->second.last_contact < contact_us);
+      is_viewer || (connected != view.followers.end() &&
+                    view.now - peer->second.last_contact < 2 * to_us(timing.election_timeout));
+  const auto follower =
+      connected != view.followers.end() ? connected->second : FollowerProgress::Follower();
+  const Index goal = std::min(follower.goal, view.commit);
   node.detail = report.detail;
   node.disk_free_bytes = report.free_bytes;
   node.version = report.version;
   if (member.witness) {
     if (leads) node.lag = view.commit - std::min(view.commit, node.match_index);
-    node.state = leads ? state_of(report, node.lag, in_contact) : "unknown";
+    node.state =
+        leads ? state_of(report, node.lag, in_contact, node.match_index >= goal) : "unknown";
     return node;
   }
   const bool is_known = is_viewer || reported != view.reports.end();
   node.engine = report.engine;
   node.engine_version = report.engine_version;
-  node.applied_index = report.applied.index;
+  node.applied_index = follower.applied.value_or(report.applied.index);
   node.digest = is_known ? to_string(report.digest) : "";
   node.url = report.api_url;
-  node.lag =
-      view.commit - std::min(view.commit, is_known ? report.applied.index : node.match_index);
-  node.state = !leads && !is_viewer      ? "unknown"
-               : !is_known && in_contact ? "starting"
-                                         : state_of(report, node.lag, in_contact);
-  const auto backup = is_viewer ? backup_report().load() : nullptr;
-  if (backup && !backup->failure.empty()) {
-    if (!node.detail.empty()) node.detail += ' ';
-    node.detail += "The backup is not up to date: " + backup->failure;
+  node.lag = view.commit - std::min(view.commit, is_known ? node.applied_index : node.match_index);
+  const bool has_reported = is_viewer || (is_known && follower.applied);
+  node.state = !leads && !is_viewer ? "unknown"
+               : !has_reported && in_contact
+                   ? "starting"
+                   : state_of(report, node.lag, in_contact, node.applied_index >= goal);
+  if (has_reported) {
+    note_activity(node, is_viewer ? view.is_stopping : follower.is_stopping,
+                  is_viewer ? 0 : view.now - follower.reported_us, timing);
   }
+  const auto backup = is_viewer ? backup_report().load() : nullptr;
+  if (backup && !backup->failure.empty())
+    add_detail(node, "The backup is not up to date: " + backup->failure);
   return node;
 }
 
@@ -90,11 +119,11 @@ ClusterStatus status_of(const NodeView& view, const NodeId& viewer, const Timing
                        .term = view.leadership.term,
                        .commit_index = view.commit,
                        .leader = view.leadership.leader,
-                       .source = viewer};
+                       .source = viewer,
+                       .write_refusal = view.write_refusal};
   if (const auto backup = backup_report().load()) status.backup = *backup;
-  const std::int64_t contact_us = 2 * to_us(timing.election_timeout);
   for (const Member& member : view.membership.members)
-    status.nodes.push_back(status_of_member(member, view, viewer, contact_us));
+    status.nodes.push_back(status_of_member(member, view, viewer, timing));
   return status;
 }
 

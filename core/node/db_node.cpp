@@ -29,13 +29,18 @@ DbNode::~DbNode() {
                       .message = "Node " + id() + " has stopped."};
   reads_.fail_all();
   verifier_.fail_all(stopped);
-  members_.fail_all(stopped);
+  transfer_.abort(stopped);
   if (!untouched.empty()) node_.options.observer.on_returned(std::move(untouched));
 }
 
 void DbNode::start() {
   node_.driver->start();
   node_.options.writer.post([this] { sweep(); });
+}
+
+void DbNode::announce_stop() {
+  node_.is_stopping = true;
+  node_.post([this] { report_progress(true); });
 }
 
 void DbNode::stop() {
@@ -103,6 +108,7 @@ void DbNode::turn() {
   }
   if (node_.options.trusts_content) verifier_.trust_copy();
   writes_.process_queue();
+  transfer_.advance(writes_.busy_until_us());
 }
 
 void DbNode::on_committed(Committed committed) {
@@ -182,7 +188,7 @@ void DbNode::take_leadership(Leadership leadership, Index leader_commit) {
     // A held batch may still be committed, so it is not released here. The log tells when to
     // discard it, or sweep() does so after a while.
   }
-  members_.check_handover();
+  transfer_.check();
   turn();
 }
 
@@ -198,13 +204,17 @@ void DbNode::sweep() {
   reads_.expire(now, space_.is_short());
   verifier_.expire(now);
   if (!node_.is_up()) return;
+  node_.followers.note_commit(known_commit(), now);
   snapshots_.maintain();
+  transfer_.advance(writes_.busy_until_us());
+  transfer_.check();
   members_.maintain();
   verifier_.maintain(now);
   restore_.maintain();
   switch_.maintain();
   writes_.maintain();
   make_room();
+  node_.publish_refusal(write_refusal());
   check_database(now);
   writes_.expire(now);
   const Timing& timing = node_.options.timing;
@@ -241,26 +251,36 @@ void DbNode::make_room() {
   report_progress(true);
 }
 
+std::optional<Error> DbNode::write_refusal() const {
+  if (stops_writes())
+    return Error{.code = ErrorCode::not_supported, .message = "Writes wait for an upgrade."};
+  if (!space_.is_full()) return std::nullopt;
+  return Error{.code = ErrorCode::disk_full,
+               .message = "The disk of node " + space_.full_node() +
+                          " is nearly full, so writes that need more room are refused."};
+}
+
 void DbNode::report_progress(bool now) {
   if (!now && node_.now_us() - last_report_us_ < kReportIntervalUs) return;
   last_report_us_ = node_.now_us();
   node_.report_due = false;
   const NodeId& leader = node_.leadership.leader;
   if (leader.empty() || leader == id()) return;
-  node_.send(leader,
-             AppliedReport{.applied = node_.applied,
-                           .durable = node_.durable,
-                           .digest = node_.options.engine->get_digest(),
-                           .state = node_.state,
-                           .doubt = verifier_.doubt(),
-                           .is_short_of_space = space_.is_short(),
-                           .free_bytes = space_.free_bytes(),
-                           .reaches_majority = members_.reaches_majority() && switch_.could_lead(),
-                           .detail = node_.detail,
-                           .engine = node_.options.engine_name,
-                           .engine_version = node_.options.engine_version,
-                           .api_url = node_.options.api_url,
-                           .version = kVersion});
+  node_.send(leader, AppliedReport{.applied = node_.applied,
+                                   .durable = node_.durable,
+                                   .digest = node_.options.engine->get_digest(),
+                                   .state = node_.state,
+                                   .doubt = verifier_.doubt(),
+                                   .is_short_of_space = space_.is_short(),
+                                   .free_bytes = space_.free_bytes(),
+                                   .reaches_majority = members_.reaches_majority() &&
+                                                       switch_.could_lead() && !node_.is_stopping,
+                                   .detail = node_.detail,
+                                   .engine = node_.options.engine_name,
+                                   .engine_version = node_.options.engine_version,
+                                   .api_url = node_.options.api_url,
+                                   .version = kVersion,
+                                   .is_stopping = node_.is_stopping});
 }
 
 void DbNode::go_down(NodeState state, Error why) {
@@ -285,6 +305,10 @@ void DbNode::go_down(NodeState state, Error why) {
 void DbNode::receive(Message message) {
   if (auto* raft = std::get_if<RaftBody>(&message.body)) {
     return node_.driver->receive(std::move(message.from), message.instance, std::move(*raft));
+  }
+  if (const auto* report = std::get_if<AppliedReport>(&message.body)) {
+    node_.followers.note_report(message.from, report->applied.index, report->is_stopping,
+                                node_.now_us());
   }
   auto* reply = std::get_if<CallReply>(&message.body);
   if (reply != nullptr && !members_.has_asked(reply->id))
@@ -333,6 +357,7 @@ void DbNode::take_report(const NodeId& from, AppliedReport& report) {
 
 void DbNode::on_unreachable(const NodeId& node) {
   node_.driver->peer_lost(node);
+  node_.followers.note_gone(node);
   node_.options.observer.on_unreachable(node);
   node_.post([this, node] {
     if (!node_.is_up()) return;

@@ -43,6 +43,8 @@ class DbNode final : public MessageReceiver,
   // [any] Starts an election at once, unless there is an active leader. For callers that know that
   // no other node is about to do so.
   void campaign() { node_.driver->campaign(); }
+  // [any] Tells the leader that this node will stop soon, and so must not get leadership.
+  void announce_stop();
   // [any] Starts no more work. Then stop the executors, then destroy the node.
   void stop();
 
@@ -118,6 +120,7 @@ class DbNode final : public MessageReceiver,
   void take_leadership(Leadership leadership, Index leader_commit);
   void sweep();
   void make_room();
+  std::optional<Error> write_refusal() const;
   void check_database(std::int64_t now);
   void report_progress(bool now);
   void take(const NodeId& from, MessageBody& body);
@@ -128,6 +131,7 @@ class DbNode final : public MessageReceiver,
   ContentVerifier verifier_;
   ReadService reads_;
   SnapshotTransfer snapshots_;
+  LeadershipTransfer transfer_;
   MembershipManager members_;
   ContentRestore restore_;
   SpaceKeeper space_;

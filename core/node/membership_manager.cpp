@@ -1,6 +1,7 @@
 #include "core/node/membership_manager.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 namespace quorate {
@@ -85,26 +86,14 @@ std::optional<Result<WriteReceipt>> MembershipManager::transfer(const NodeId& to
       report != node_.reports.end() && report->second.state != NodeState::running)
     return fail(ErrorCode::node_unavailable,
                 "Node " + to + " cannot lead now. " + report->second.detail);
-  if (handover_) {
+  if (node_.followers.of(to).is_stopping)
+    return fail(ErrorCode::node_unavailable, "Node " + to + " is shutting down.");
+  if (transfer_.is_awaited()) {
     done(fail(ErrorCode::overloaded, "A leadership transfer is already in progress."));
     return std::nullopt;
   }
-  const std::int64_t patience = node_.now_us() + 2 * to_us(node_.options.timing.election_timeout);
-  handover_ = {.to = to, .deadline_us = std::min(deadline_us, patience), .done = std::move(done)};
-  node_.driver->transfer(to);
+  transfer_.begin(to, deadline_us, std::move(done));
   return std::nullopt;
-}
-
-void MembershipManager::check_handover() {
-  if (!handover_) return;
-  if (node_.leadership.leader == handover_->to) {
-    auto done = std::move(std::exchange(handover_, std::nullopt)->done);
-    return done(IndexAnswer{node_.applied.index});
-  }
-  if (node_.now_us() < handover_->deadline_us) return;
-  Handover late = std::move(*std::exchange(handover_, std::nullopt));
-  late.done(
-      fail(ErrorCode::node_unavailable, "Node " + late.to + " did not become leader in time."));
 }
 
 void MembershipManager::on_leadership_change() {
@@ -180,7 +169,6 @@ bool MembershipManager::reaches_majority() const {
 // As leader, makes one change at a time: promotes learners that have caught up, and takes nodes out
 // of dual_write and back in.
 void MembershipManager::update_members() {
-  check_handover();
   if (!node_.leads || is_changing_) return;
   const ConsensusDriver::View view = node_.driver->view();
   const std::int64_t now = node_.now_us();
@@ -221,23 +209,21 @@ void MembershipManager::return_to_preferred_leader(const ConsensusDriver::View& 
   const bool wanted =
       preferred != node_.membership.members.end() && (self == nullptr || !self->preferred);
   const auto peer = wanted ? view.peers.find(preferred->id) : view.peers.end();
-  if (handover_ || peer == view.peers.end() ||
-      !can_lead(*preferred, peer->second, view.last_index)) {
+  const bool is_well =
+      peer != view.peers.end() && can_lead(*preferred, peer->second, view.last_index);
+  if (!is_well) transfer_.withdraw();
+  if (!is_well || transfer_.is_pending()) {
     preferred_well_since_us_ = now;
     return;
   }
   if (now - preferred_well_since_us_ < to_us(node_.options.timing.hand_back_after)) return;
   // If it does not take over, it is asked again after the same time.
   preferred_well_since_us_ = now;
-  node_.driver->transfer(preferred->id);
+  transfer_.begin(preferred->id, std::numeric_limits<std::int64_t>::max(), nullptr);
 }
 
 void MembershipManager::handle(const CallReply& reply) {
   if (removal_.is_removed(reply)) node_.actions.go_down(NodeState::removed, removal_.error());
-}
-
-void MembershipManager::fail_all(const Error& why) {
-  if (handover_) std::exchange(handover_, std::nullopt)->done(fail(why));
 }
 
 }  // namespace quorate

@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 
+#include "core/node/leadership_transfer.hpp"
 #include "core/node/node_context.hpp"
 #include "core/node/removal_check.hpp"
 
@@ -16,10 +17,11 @@ namespace quorate {
 
 class MembershipManager {
  public:
-  using Answer = std::move_only_function<void(Result<CallResponse>)>;
+  using Answer = LeadershipTransfer::Answer;
 
-  explicit MembershipManager(NodeContext& node)
+  MembershipManager(NodeContext& node, LeadershipTransfer& transfer)
       : node_(node),
+        transfer_(transfer),
         removal_({.id = node.id(),
                   .instance = node.instance,
                   .cluster_id = node.cluster_id,
@@ -49,21 +51,12 @@ class MembershipManager {
   bool reaches_majority() const;
 
   void maintain();
-  void check_handover();
 
   // [any] Whether this node made the call itself, to find out if it is still a member.
   bool has_asked(std::uint64_t call_id) const { return removal_.has_asked(call_id); }
   void handle(const CallReply& reply);
 
-  void fail_all(const Error& why);
-
  private:
-  struct Handover {
-    NodeId to;
-    std::int64_t deadline_us = 0;
-    Answer done;
-  };
-
   void submit_change(Member member);
   bool has_live_majority(const Membership& membership) const;
   bool is_caught_up(const NodeId& member_id, const Raft::PeerView& peer, Index last_index) const;
@@ -76,7 +69,7 @@ class MembershipManager {
   void return_to_preferred_leader(const ConsensusDriver::View& view);
 
   NodeContext& node_;
-  std::optional<Handover> handover_;
+  LeadershipTransfer& transfer_;
   // A membership change that this node started as leader is in progress.
   bool is_changing_ = false;
   std::int64_t preferred_well_since_us_ = 0;

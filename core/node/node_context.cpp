@@ -79,6 +79,11 @@ void NodeContext::publish_reports() {
   view_.reports = reports;
 }
 
+void NodeContext::publish_refusal(std::optional<Error> refusal) {
+  const std::lock_guard lock(view_mutex_);
+  view_.write_refusal = std::move(refusal);
+}
+
 NodeView NodeContext::view() const {
   NodeView view;
   {
@@ -95,6 +100,10 @@ NodeView NodeContext::view() const {
   view.commit = consensus.commit;
   if (consensus.membership) view.membership = *consensus.membership;
   view.peers = consensus.peers;
+  for (const auto& [peer, known] : view.peers) {
+    if (reaches(peer)) view.followers[peer] = followers.of(peer);
+  }
+  view.is_stopping = is_stopping;
   view.now = options.consensus.now_us();
   return view;
 }

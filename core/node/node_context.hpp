@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "core/cluster/accounts.hpp"
+#include "core/node/follower_progress.hpp"
 #include "core/node/held_batch.hpp"
 #include "core/node/node.hpp"
 #include "core/node/stall_watch.hpp"
@@ -87,6 +88,11 @@ struct NodeView {
   std::map<NodeId, Raft::PeerView> peers;
   // Only on the leader.
   std::map<NodeId, AppliedReport> reports;
+  // Only on the leader: the peers whose connection is open.
+  std::map<NodeId, FollowerProgress::Follower> followers;
+  // See ClusterStatus::write_refusal.
+  std::optional<Error> write_refusal;
+  bool is_stopping = false;
   TimeUs now = 0;
 };
 
@@ -164,6 +170,7 @@ class NodeContext {
   // request may depend on it.
   void publish();
   void publish_reports();
+  void publish_refusal(std::optional<Error> refusal);
   // [any]
   NodeView view() const;
   // [any] The users and tokens, as of the last applied entry.
@@ -198,6 +205,10 @@ class NodeContext {
   std::atomic<Index> answered_index = 0;
   // [any] It receives a snapshot, because the leader has compacted the entries that it lacks.
   std::atomic<bool> fetches_snapshot = false;
+  // [any] Its process has been told to stop.
+  std::atomic<bool> is_stopping = false;
+  // [any]
+  FollowerProgress followers;
   StallWatch stall_watch;
 
   NodeState state = NodeState::running;

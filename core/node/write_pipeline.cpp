@@ -55,6 +55,12 @@ void WritePipeline::maintain() {
           }});
 }
 
+std::optional<std::int64_t> WritePipeline::busy_until_us() const {
+  if (!pending_.turns.is_held() && !pending_.open && pending_.in_flight.empty())
+    return std::nullopt;
+  return pending_.turns.held_until_us();
+}
+
 bool WritePipeline::may_prepare() const {
   if (!node_.is_running() || node_.stopped || !node_.leads || !node_.to_apply.empty()) return false;
   if (space_.writes_wait()) return false;
@@ -126,6 +132,10 @@ bool WritePipeline::may_run(std::int64_t now_us) const {
 bool WritePipeline::run_next(std::int64_t now_us) {
   auto& open = pending_.open;
   if (pending_.turns.is_held()) return serve_turn(now_us);
+  if (transfer_.holds_writes()) {
+    if (open) open->is_full = true;
+    return false;
+  }
   if (now_us < former_holder_.awaited_until_us() &&
       pending_.queue.has_any([](const Submission& each) { return each.transaction.turn != 0; }))
     return serve_former_holder(now_us);

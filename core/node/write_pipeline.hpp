@@ -24,9 +24,11 @@ namespace quorate {
 class WritePipeline {
  public:
   WritePipeline(NodeContext& node, OutcomeLookup& outcomes, const MembershipManager& members,
-                const ContentRestore& restore, SpaceKeeper& space)
+                const LeadershipTransfer& transfer, const ContentRestore& restore,
+                SpaceKeeper& space)
       : node_(node),
         members_(members),
+        transfer_(transfer),
         restore_(restore),
         space_(space),
         pending_(node.options.limits),
@@ -46,6 +48,9 @@ class WritePipeline {
   // As leader: submits an empty transaction if the engine needs a batch. One that fails is not
   // repeated in the same term.
   void maintain();
+
+  // See LeadershipTransfer::advance().
+  std::optional<std::int64_t> busy_until_us() const;
 
   BatchDecider& decider() { return decider_; }
   // Sends the answer, which depends only on committed data, once leadership is confirmed.
@@ -80,6 +85,7 @@ class WritePipeline {
 
   NodeContext& node_;
   const MembershipManager& members_;
+  const LeadershipTransfer& transfer_;
   const ContentRestore& restore_;
   SpaceKeeper& space_;
   PendingWrites pending_;

@@ -81,6 +81,8 @@ struct AppliedReport {
   std::string api_url = {};
   // Its release of Quorate.
   std::string version = {};
+  // Its process has been told to stop.
+  bool is_stopping = false;
 };
 
 // From the leader to a data node whose copy differs from the majority's: re-sync from a snapshot.

@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 19};
+const WireVersions kWireVersions{.oldest = 13, .newest = 20};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -105,6 +105,7 @@ void fields(auto& visit, Like<ReleaseBatch> auto& m) {
 void fields(auto& visit, Like<AppliedReport> auto& m) {
   visit(m.applied, m.durable, m.digest, m.state, m.doubt, m.is_short_of_space, m.free_bytes,
         m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version);
+  if (visit.version() >= 20) visit(m.is_stopping);
 }
 void fields(auto& visit, Like<RepairContent> auto& m) {
   visit(m.term, m.why);
@@ -234,6 +235,7 @@ void fields(auto& visit, Like<ClusterStatus> auto& m) {
   visit.node(m.source);
   visit(m.nodes);
   if (visit.version() >= 18) visit(m.backup);
+  if (visit.version() >= 20) visit(m.write_refusal);
 }
 void fields(auto& visit, Like<CallReply> auto& m) {
   visit(m.id, m.answer);

@@ -14,6 +14,7 @@
 #include "server/access/authenticator.hpp"
 #include "server/access/shared_slots.hpp"
 #include "server/access/user_quota.hpp"
+#include "server/api/active_transactions.hpp"
 #include "server/api/http_metrics.hpp"
 #include "server/api/kept_statements.hpp"
 #include "server/api/live_settings.hpp"
@@ -62,8 +63,11 @@ struct Services {
   mutable SharedSlots transaction_streams;
   mutable SharedSlots streams;
   mutable KeptStatements kept_statements{limits.result_memory_bytes / 4};
-  // Set once, on shutdown. /readyz then reports it, and connections close after their current
-  // request.
+  mutable ActiveTransactions active_transactions{limits.turn_silence};
+  // Set once, when the process is told to stop. /readyz then fails, and connections close after
+  // their next response, but every request is still served.
+  std::atomic<bool> draining = false;
+  // Set once, after that, when the server stops accepting requests.
   std::atomic<bool> stopping = false;
 };
 

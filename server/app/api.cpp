@@ -301,6 +301,7 @@ void Api::begin(HttpRequest& request) const {
 void Api::complete(HttpResponse& response, const HttpRequest& request) const {
   if (response.problem && request.route != nullptr && request.route->body == RouteBody::libsql)
     explain_to_libsql(response);
+  if (services_.draining) response.close = true;
   if (!response.index) response.index = services_.database.applied_index();
   // If the memory budget is exhausted, the response is sent anyway, because it may report a
   // committed write. Further results are rejected until memory is free again.

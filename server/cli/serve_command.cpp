@@ -29,6 +29,7 @@
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
+#include "server/health/planned_stop.hpp"
 #include "server/http/http_server.hpp"
 #include "server/legacy/sql_log_upgrade.hpp"
 #include "server/telemetry/logging.hpp"
@@ -124,15 +125,18 @@ void announce(const RunningCluster& cluster, const HttpServer& server) {
             << R"(-d '{"sql":"SELECT 1 + 1 AS two"}')" << std::endl;
 }
 
-// The order matters: stop accepting requests, complete those in progress, stop the nodes, then
-// close the connections.
+// The order matters: leave the cluster's work to others, stop accepting requests, complete those in
+// progress, stop the nodes, then close the connections.
 void shut_down(Services& services, HttpServer& server, RunningCluster& cluster,
-               std::chrono::milliseconds time_to_finish) {
+               std::chrono::milliseconds delay, std::chrono::milliseconds time_to_finish) {
+  const Deadline deadline = std::chrono::steady_clock::now() + delay + time_to_finish;
+  drain_process(services, delay, deadline - time_to_finish / 2);
   services.stopping = true;
   server.begin_stop();
   stop_change_hub(services);
   stop_webhooks(services);
-  if (!server.wait_for_connections(time_to_finish)) {
+  const auto time_left = deadline - std::chrono::steady_clock::now();
+  if (!server.wait_for_connections(std::chrono::ceil<std::chrono::milliseconds>(time_left))) {
     spdlog::warn("some requests were not finished in time");
   }
   if (services.backup_keeper) services.backup_keeper->finish();
@@ -295,8 +299,12 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   }
   wait_for_ending_signal([&] { reload(read_config, loaded.given, settings); });
   first_admin = {};
-  const ShutdownWatchdog deadline(2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
-  shut_down(services, **server, **cluster, config.http.timeouts.shutdown);
+  // A process with all nodes has nobody to leave its clients to.
+  const bool delays =
+      !config.cluster.member.id.empty() || loaded.given.contains("shutdown-delay-ms");
+  const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
+  const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
+  shut_down(services, **server, **cluster, delay, config.http.timeouts.shutdown);
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();
   services.webhooks.reset();

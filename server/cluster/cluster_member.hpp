@@ -29,6 +29,7 @@ class ClusterMember final : public RunningCluster {
   const ClusterConfig& config() const override;
   void add_node(NodeId node, std::string peer, Deadline deadline,
                 Database::Callback<std::uint64_t> done) override;
+  void announce_stop() override { coordinator().announce_stop(); }
   bool stop(std::chrono::milliseconds grace) override;
 
  private:

@@ -20,6 +20,8 @@ class RunningCluster {
   // malformed_request (all nodes of this cluster run in this process).
   virtual void add_node(NodeId node, std::string peer, Deadline deadline,
                         Database::Callback<std::uint64_t> done) = 0;
+  // Tells the other processes of the cluster, if there are any, that this one will stop soon.
+  virtual void announce_stop() {}
   // Waits up to `grace` for accepted writes, then stops all nodes and closes their files. Returns
   // false if some accepted writes got no response. Blocks; idempotent.
   virtual bool stop(std::chrono::milliseconds grace = std::chrono::seconds(10)) = 0;

@@ -81,6 +81,8 @@ function NodeCard({ node, logBytes, canChange, onLead, onRemove }) {
         ${node.last_contact_ms !== undefined && html`
           <${Fact} name="Last contact">
             ${node.last_contact_ms < 1000 ? "now" : `${Math.round(node.last_contact_ms / 1000)} s ago`}<//>`}
+        ${node.safe_to_stop && html`
+          <${Fact} name="Safe to stop">${node.safe_to_stop.ok ? "yes" : `no. ${node.safe_to_stop.detail}`}<//>`}
         ${node.disk_free_bytes && html`<${Fact} name="Free disk">${formatBytes(node.disk_free_bytes)}<//>`}
         ${logBytes !== undefined && html`<${Fact} name="Log on disk">${formatBytes(logBytes)}<//>`}
         ${node.version && html`<${Fact} name="Quorate">${node.version}<//>`}
@@ -156,11 +158,15 @@ export function Overview({ session }) {
   const [report, setReport] = useState(null);
   const canChange = session.isAdmin && !session.isPostgres;
   const running = cluster.nodes.filter((node) => node.state === "running").length;
+  // Behind a load balancer, a server of release 0.3 may respond, which gives no verdicts.
+  const { can_read = { ok: true }, can_commit = { ok: true } } = cluster.health ?? {};
   const choose = (kind) => () => setChange({ kind });
   return html`
     <h1>Overview</h1>
     <${ProblemBox} problem=${problem}><p>What you see below is from before. The console keeps trying.</p><//>
     ${!cluster.leader && html`<${Note}>No leader is elected. Writes wait until there is one.<//>`}
+    ${cluster.leader && !can_commit.ok && html`<${Note}>The cluster cannot commit. ${can_commit.detail}<//>`}
+    ${cluster.leader && !can_read.ok && html`<${Note}>This server is not ready for reads. ${can_read.detail}<//>`}
     <dl class="card facts">
       <${Fact} name="Nodes running">${running} of ${cluster.nodes.length}<//>
       <${Fact} name="Leader">${cluster.leader ?? "none"}<//>

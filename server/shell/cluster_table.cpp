@@ -15,10 +15,12 @@ namespace quorate {
 namespace {
 
 constexpr std::chrono::seconds kInterval{1};
+constexpr std::chrono::milliseconds kWaitPause{200};
 
 struct Flags : ServerFlags {
   bool watches = false;
   bool is_json = false;
+  unsigned wait_s = 0;
 };
 
 std::string free_disk(const JsonTree& node) {
@@ -69,17 +71,52 @@ bool has_sound_backup(const JsonTree& cluster) {
          backup.value("restore_check", JsonTree::object()).value("state", "") != "failed";
 }
 
-bool is_healthy(const JsonTree& cluster) {
-  return cluster["leader"].is_string() && has_sound_backup(cluster) &&
+// A server of release 0.3 gives no verdicts.
+JsonTree verdict_of(const JsonTree& cluster, const char* check) {
+  return cluster.value("health", JsonTree::object()).value(check, JsonTree{{"ok", true}});
+}
+
+std::string verdict_text(const JsonTree& verdict) {
+  if (verdict.value("ok", false)) return "yes";
+  return on_one_line("no (" + verdict.value("reason", "") + "). " + verdict.value("detail", ""));
+}
+
+std::string health_lines(const JsonTree& cluster) {
+  if (!cluster.contains("health")) return "";
+  return "This server can read: " + verdict_text(verdict_of(cluster, "can_read")) +
+         "\nThe cluster can commit: " + verdict_text(verdict_of(cluster, "can_commit")) +
+         "\nThis server is safe to stop: " + verdict_text(verdict_of(cluster, "safe_to_stop")) +
+         "\n";
+}
+
+std::string safe_to_stop_cell(const JsonTree& node) {
+  if (!node.contains("safe_to_stop")) return "";
+  return node["safe_to_stop"].value("ok", false) ? "yes" : "no";
+}
+
+bool serves_with_all_nodes(const JsonTree& cluster) {
+  return cluster["leader"].is_string() && verdict_of(cluster, "can_read").value("ok", false) &&
+         verdict_of(cluster, "can_commit").value("ok", false) &&
          std::ranges::all_of(cluster["nodes"], [](const JsonTree& node) {
-           return node.value("state", "") == "running" &&
-                  !node.value("detail", "").contains("Writes are refused: ");
+           return node.value("state", "") == "running";
          });
+}
+
+// Returns the last status, or why there was none.
+Result<JsonTree> wait_for_all_nodes(Flags& flags) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(flags.wait_s);
+  while (true) {
+    Result<JsonTree> cluster = flags.server.learn_nodes();
+    const bool is_over = cluster ? serves_with_all_nodes(*cluster)
+                                 : cluster.error().code == ErrorCode::not_permitted;
+    if (is_over || std::chrono::steady_clock::now() >= deadline) return cluster;
+    std::this_thread::sleep_for(kWaitPause);
+  }
 }
 
 int show_status(Flags& flags) {
   do {
-    const Result<JsonTree> cluster = flags.server.learn_nodes();
+    const Result<JsonTree> cluster = wait_for_all_nodes(flags);
     if (flags.watches) std::cout << "\033[H\033[J";
     if (!cluster && !flags.watches) return report_failure(cluster.error().message);
     if (!cluster)
@@ -88,7 +125,11 @@ int show_status(Flags& flags) {
       std::cout << cluster->dump(2) << std::endl;
     else
       std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
-    if (!flags.watches) return is_healthy(*cluster) ? EXIT_SUCCESS : EXIT_FAILURE;
+    if (!flags.watches) {
+      const bool is_healthy =
+          serves_with_all_nodes(*cluster) && (flags.wait_s != 0 || has_sound_backup(*cluster));
+      return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;
+    }
     std::this_thread::sleep_for(kInterval);
   } while (true);
 }
@@ -103,7 +144,7 @@ std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
   out += ", index " + std::to_string(cluster.value("commit_index", std::uint64_t{0})) + "\n";
   if (!has_leader) out += "That is all that this server knows. Ask the others, too, with --url.\n";
   TextTable table{.columns = {"node", "role", "state", "version", "behind", "free disk",
-                              "heard from", "address", "detail"}};
+                              "heard from", "safe to stop", "address", "detail"}};
   for (const JsonTree& node : cluster["nodes"]) {
     const auto text = [&node](const char* name) {
       return TextCell{.text = on_one_line(node.value(name, ""))};
@@ -116,11 +157,12 @@ std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
          {.text = std::to_string(node.value("lag", std::uint64_t{0})), .is_number = true},
          {.text = free_disk(node), .is_number = true},
          {.text = heard_from(node)},
+         {.text = safe_to_stop_cell(node)},
          text(node.contains("url") ? "url" : "peer"),
          text("detail")});
   }
   remove_empty_columns(table);
-  out += draw(table, width);
+  out += draw(table, width) + health_lines(cluster);
   return cluster.contains("backup") ? out + backup_lines(cluster["backup"]) : out;
 }
 
@@ -129,7 +171,14 @@ void add_status_command(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& command = add_client_command(
       app, "status", "Show the nodes of a cluster, and whether they are healthy", chosen,
       [flags] { return show_status(*flags); }, flags);
-  command.add_flag("--watch", flags->watches, "Show it again every second.");
+  auto* watch = command.add_flag("--watch", flags->watches, "Show it again every second.");
+  command
+      .add_option("--wait", flags->wait_s,
+                  "Wait up to so many seconds until every node runs and the cluster can commit. "
+                  "The backup does not count then.")
+      ->type_name("SECONDS")
+      ->check(CLI::PositiveNumber)
+      ->excludes(watch);
   command.add_flag("--json", flags->is_json, "Print what GET /v1/cluster returns.");
 }
 

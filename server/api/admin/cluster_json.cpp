@@ -38,6 +38,11 @@ JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
   return json;
 }
 
+JsonTree to_json(const Verdict& verdict) {
+  if (verdict.is_ok()) return {{"ok", true}};
+  return {{"ok", false}, {"reason", to_string(verdict.reason)}, {"detail", verdict.detail}};
+}
+
 const char* state_of(const BackupReport& backup) {
   if (!backup.failure.empty()) return "failing";
   if (unix_ms() > backup.due_ms) return "late";
@@ -76,9 +81,15 @@ JsonTree to_json(const VerifyReport::Node& node) {
 
 }  // namespace
 
-JsonTree to_json(const ClusterStatus& status, bool legacy_roles) {
+JsonTree to_json(const Health& health, bool legacy_roles) {
+  const ClusterStatus& status = health.cluster;
   JsonTree nodes = JsonTree::array();
-  for (const NodeStatus& node : status.nodes) nodes.push_back(to_json(node, legacy_roles));
+  for (const NodeStatus& node : status.nodes) {
+    nodes.push_back(to_json(node, legacy_roles));
+    const auto verdict = health.safe_to_stop_node.find(node.id);
+    if (verdict != health.safe_to_stop_node.end())
+      nodes.back()["safe_to_stop"] = to_json(verdict->second);
+  }
   JsonTree json{{"cluster_id", status.cluster_id},
                 {"mode", to_string(status.mode)},
                 {"term", status.term},
@@ -86,6 +97,9 @@ JsonTree to_json(const ClusterStatus& status, bool legacy_roles) {
                 {"leader", status.leader.empty() ? JsonTree() : JsonTree(status.leader)},
                 {"source", status.source},
                 {"nodes", std::move(nodes)}};
+  json["health"] = {{"can_read", to_json(health.can_read)},
+                    {"can_commit", to_json(health.can_commit)},
+                    {"safe_to_stop", to_json(health.safe_to_stop)}};
   if (status.backup) json["backup"] = to_json(*status.backup);
   return json;
 }

@@ -2,12 +2,13 @@
 #pragma once
 
 #include "core/coordinator/coordinator.hpp"
+#include "server/health/health.hpp"
 #include "server/json/json_tree.hpp"
 
 namespace quorate {
 
 // With `legacy_roles`, the leader is named "master", and a follower "backup".
-JsonTree to_json(const ClusterStatus& status, bool legacy_roles);
+JsonTree to_json(const Health& health, bool legacy_roles);
 JsonTree to_json(const VerifyReport& report);
 
 }  // namespace quorate

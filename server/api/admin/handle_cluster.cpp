@@ -91,14 +91,8 @@ HttpResponse changed(std::uint64_t index, const JsonTree& body) {
 HandlerResult get_cluster(const Services& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const Deadline deadline = deadline_after(services.limits.default_timeout);
-  auto start = [&services, &request, deadline](Database::Callback<ClusterStatus> done) {
-    services.database.status({.deadline = deadline, .context = request.context}, std::move(done));
-  };
-  const Result<ClusterStatus> status =
-      co_await await_result<ClusterStatus>(deadline, std::move(start));
-  if (!status) co_return fail(status);
-  co_return HttpResponse{.body = to_text(to_json(*status, services.legacy_roles))};
+  const Health health = co_await judge_health(services, request.context);
+  co_return HttpResponse{.body = to_text(to_json(health, services.legacy_roles))};
 }
 
 HandlerResult put_cluster_mode(const Services& services, const HttpRequest& request) {

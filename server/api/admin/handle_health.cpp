@@ -1,6 +1,7 @@
 // GET /healthz and GET /readyz
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/services.hpp"
+#include "server/health/health.hpp"
 
 namespace quorate {
 
@@ -9,12 +10,13 @@ HandlerResult get_healthz(const Services&, const HttpRequest&) {
 }
 
 HandlerResult get_readyz(const Services& services, const HttpRequest&) {
-  if (services.stopping) co_return fail(ErrorCode::shutting_down, "This server is shutting down.");
-  if (Result<void> ready = services.database.check_ready(); !ready) {
-    // Writes wait for an upgrade, which will end.
-    if (ready.error().code == ErrorCode::not_supported)
-      ready.error().code = ErrorCode::node_unavailable;
-    co_return fail(ready);
+  const Verdict verdict = co_await judge_reads(services);
+  if (!verdict.is_ok()) {
+    const ErrorCode code = verdict.reason == HealthReason::stopping ? ErrorCode::shutting_down
+                           : verdict.reason == HealthReason::no_leader
+                               ? ErrorCode::no_leader
+                               : ErrorCode::node_unavailable;
+    co_return fail(code, verdict.detail);
   }
   co_return HttpResponse{.body = R"({"status":"ready"})"};
 }

@@ -18,6 +18,7 @@
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/services.hpp"
 #include "server/changes/subscriber_counts.hpp"
+#include "server/health/health.hpp"
 #include "server/tls/tls_context.hpp"
 
 namespace quorate {
@@ -157,6 +158,15 @@ void append_cluster(std::string& out, const ClusterStatus& cluster,
          [](const NodeStatus& node) { return node.lag; });
 }
 
+void append_health(std::string& out, const Health& health) {
+  append_gauge(out, "quorate_can_read", "1 if this process can serve reads, as /readyz says.",
+               health.can_read.is_ok() ? 1 : 0);
+  append_gauge(out, "quorate_can_commit", "1 if the cluster can commit writes.",
+               health.can_commit.is_ok() ? 1 : 0);
+  append_gauge(out, "quorate_safe_to_stop", "1 if the cluster would continue without this process.",
+               health.safe_to_stop.is_ok() ? 1 : 0);
+}
+
 void append_writes(std::string& out) {
   const WriteHistograms& writes = write_histograms();
   append_metric_head(out, "quorate_log_sync_duration_seconds", "histogram",
@@ -253,6 +263,7 @@ void append_statements(std::string& out, const SharedValue<Rights>& rights) {
 }  // namespace
 
 HandlerResult get_metrics(const Services& services, const HttpRequest& request) {
+  const Health health = co_await judge_health(services, request.context);
   HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
   std::string& out = response.body;
   append_process(out, std::chrono::steady_clock::now() - services.began);
@@ -261,7 +272,8 @@ HandlerResult get_metrics(const Services& services, const HttpRequest& request) 
   append_transactions(out, counts);
   append_nodes(out, counts.nodes);
   append_disks(out, services.cluster.config().nodes);
-  append_cluster(out, services.database.known_status(), counts.nodes);
+  append_cluster(out, health.cluster, counts.nodes);
+  append_health(out, health);
   append_writes(out);
   append_subscribers(out, count_subscribers(services));
   append_statements(out, request.context.rights);

@@ -119,6 +119,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> mo
   }
   const bool commits = purpose == Purpose::commit;
   if (began_ms_ == 0) began_ms_ = unix_ms();
+  services_.active_transactions.note(turn());
   for (std::size_t i = 0; !commits && i < more.size(); ++i) more[i].repetition = new_repetition();
   const bool reads = !commits && is_reading() && more.size() == 1 &&
                      (kind_ == TransactionKind::read_only || may_be_read(more.front()));
@@ -134,6 +135,8 @@ awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> mo
     if (sent) receipt = co_await step(more, commits);
   }
   keep(std::move(more), receipt, purpose);
+  services_.active_transactions.note(turn());
+  if (commits && receipt) services_.active_transactions.end(turn());
   if (receipt) co_return receipt;
   if (!commits) receipt.error().outcome = Outcome::not_applied;
   co_return fail(co_await explain(std::move(receipt.error())));
@@ -347,12 +350,14 @@ awaitable<Result<void>> OpenTransaction::roll_back() {
     co_return fail(already_committed());
   if (!taken) co_return fail(taken);
   has_turn_ = may_continue_ = false;
+  services_.active_transactions.end(turn());
   services_.kept_statements.forget(log_.id());
   co_return Result<void>();
 }
 
 void OpenTransaction::give_up_turn() {
   may_continue_ = false;
+  if (began_ms_ != 0) services_.active_transactions.end(turn());
   end_moment();
   if (std::exchange(has_turn_, false)) quorate::give_up_turn(services_, request_.context, turn());
 }

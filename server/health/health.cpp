@@ -1,0 +1,78 @@
+#include "server/health/health.hpp"
+
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "server/api/services.hpp"
+#include "server/health/cluster_verdicts.hpp"
+#include "server/http/await_result.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::seconds kHealthTime{1};
+
+HealthReason reason_of_unreadiness(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::shutting_down: return HealthReason::stopping;
+    case ErrorCode::no_leader: return HealthReason::no_leader;
+    case ErrorCode::not_supported: return HealthReason::upgrading;
+    default: return HealthReason::node_unavailable;
+  }
+}
+
+// The read describes a table, because a statement would count in the metrics as a client's.
+boost::asio::awaitable<Verdict> judge_reads_until(const Services& services, Deadline deadline) {
+  if (services.draining)
+    co_return Verdict{.reason = HealthReason::stopping, .detail = "This server is shutting down."};
+  if (const Result<void> ready = services.database.check_ready(); !ready) {
+    co_return Verdict{.reason = reason_of_unreadiness(ready.error().code),
+                      .detail = ready.error().message};
+  }
+  auto start = [&services, deadline](Database::Callback<QueryResponse> done) {
+    services.database.query(
+        {.kind = QueryKind::schema, .sql = "_cluster_meta", .deadline = deadline},
+        {.deadline = deadline}, std::move(done));
+  };
+  const Result<QueryResponse> read =
+      co_await await_result<QueryResponse>(deadline, std::move(start));
+  if (read && std::chrono::steady_clock::now() <= deadline) co_return Verdict();
+  const ErrorCode code = read ? ErrorCode::deadline_exceeded : read.error().code;
+  const bool lacks_leader = code == ErrorCode::no_leader || code == ErrorCode::leadership_lost;
+  co_return Verdict{.reason = lacks_leader ? HealthReason::leader_silent : HealthReason::behind,
+                    .detail = lacks_leader
+                                  ? "No leader has confirmed a read within a second."
+                                  : "A linearizable read did not succeed within a second." +
+                                        (read ? "" : " " + read.error().message)};
+}
+
+}  // namespace
+
+boost::asio::awaitable<Verdict> judge_reads(const Services& services) {
+  return judge_reads_until(services, std::chrono::steady_clock::now() + kHealthTime);
+}
+
+boost::asio::awaitable<Health> judge_health(const Services& services, RequestContext context) {
+  const Deadline deadline = std::chrono::steady_clock::now() + kHealthTime;
+  auto start = [&services, &context, deadline](Database::Callback<ClusterStatus> done) {
+    services.database.status({.deadline = deadline, .context = context}, std::move(done));
+  };
+  Result<ClusterStatus> status = co_await await_result<ClusterStatus>(deadline, std::move(start));
+  Health health{.cluster = status ? std::move(*status) : services.database.known_status()};
+  health.can_read = co_await judge_reads_until(services, deadline);
+
+  const ClusterConfig& config = services.cluster.config();
+  const CommitRules rules{.is_shared = services.dialect == SqlDialect::postgres,
+                          .degrades = config.dual_write_degrade};
+  std::set<std::string> own;
+  for (const NodeConfig& node : config.nodes) own.insert(node.id);
+  health.can_commit = can_commit(health.cluster, rules);
+  health.safe_to_stop = safe_to_stop(health.cluster, rules, own);
+  if (rules.is_shared) co_return health;
+  for (const NodeStatus& node : health.cluster.nodes)
+    health.safe_to_stop_node[node.id] = safe_to_stop(health.cluster, rules, {node.id});
+  co_return health;
+}
+
+}  // namespace quorate

@@ -1,0 +1,16 @@
+// The first half of a stop, during which the process still serves every request.
+#pragma once
+
+#include <chrono>
+
+#include "core/data/query.hpp"
+
+namespace quorate {
+
+struct Services;
+
+// Makes /readyz fail and tells the leader, serves for `delay` so that load balancers notice, lets
+// the open transactions finish, and transfers leadership. Blocks, until the deadline at the latest.
+void drain_process(Services& services, std::chrono::milliseconds delay, Deadline deadline);
+
+}  // namespace quorate

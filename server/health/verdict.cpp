@@ -1,0 +1,22 @@
+#include "server/health/verdict.hpp"
+
+namespace quorate {
+
+std::string_view to_string(HealthReason reason) {
+  switch (reason) {
+    case HealthReason::none: break;
+    case HealthReason::stopping: return "stopping";
+    case HealthReason::node_unavailable: return "node_unavailable";
+    case HealthReason::behind: return "behind";
+    case HealthReason::no_leader: return "no_leader";
+    case HealthReason::leader_silent: return "leader_silent";
+    case HealthReason::upgrading: return "upgrading";
+    case HealthReason::no_majority: return "no_majority";
+    case HealthReason::node_required: return "node_required";
+    case HealthReason::last_copy: return "last_copy";
+    case HealthReason::disk_full: return "disk_full";
+  }
+  return "none";
+}
+
+}  // namespace quorate
