@@ -18,9 +18,11 @@ from xml.etree import ElementTree
 from tools.new_files import NoHistoryError, require_commit
 
 # Each release with the settings that its clients need today.
-RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}}
+RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}, "de06dacc": {}}
 EXCEPTIONS = Path("tests/released_exceptions.toml")
 TIMEOUT_S = 3600
+TEST_TIMEOUT_S = 600
+WORKERS = 3
 # With this line, a release's tests reject every field that its openapi.yaml does not name. Its clients do not.
 CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'
 
@@ -93,6 +95,7 @@ def check_release(release: str, files: list[str], binary: Path) -> bool:
     print(f"{release}: running its tests, see {os.path.relpath(log)}", flush=True)
     tests = [f"tests/api/{file}" for file in files] or ["tests/api"]
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--rootdir=.", f"--junitxml={report}"]
+    command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={WORKERS}", "--dist=loadfile", "--durations=20"]
     command += [f"--deselect=tests/api/{name}" for name in read_exceptions(release, is_skipped=True)]
     environment = {**os.environ, "QUORATE_BINARY": str(with_settings(binary, RELEASES[release], tree))}
     with log.open("w") as output:
@@ -108,8 +111,8 @@ def check_release(release: str, files: list[str], binary: Path) -> bool:
         f"{release}: {len(outcomes.passed)} passed, {len(outcomes.failed) - excepted} failed, "
         f"{excepted} failed as excepted, {len(outcomes.skipped)} skipped"
     )
-    print(*problems, summary, sep="\n")
-    return not problems
+    print(*problems, *(f"SKIPPED {name}" for name in sorted(outcomes.skipped)), summary, sep="\n")
+    return not problems and not (outcomes.skipped and os.environ.get("QUORATE_TEST_FAIL_SKIPS"))
 
 
 def main() -> int:

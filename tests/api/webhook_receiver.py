@@ -74,8 +74,8 @@ class Receiver(http.server.ThreadingHTTPServer):
 
     HANG = 0
 
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), Handler)
+    def __init__(self, port: int = 0) -> None:
+        super().__init__(("127.0.0.1", port), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.respond: Callable[[Message], int] = lambda _: 200
         self.response_body = b""

@@ -19,6 +19,9 @@ PATIENCE_S = float(os.environ.get("QUORATE_TEST_PATIENCE_S", "90"))
 POLL_S = 0.03
 # Members store each other's addresses, so a fixture keeps its ports: ten, below those of all other tests.
 PORTS_PER_FIXTURE = 10
+# Of the fixtures that have a history.
+HISTORY_FLAGS = ("--webhook-hosts", "127.0.0.1", "--backup-to", "backups", "--backup-every-ms", "50",
+                 "--backup-key-file", "backup.key")
 
 Json = Any
 Found = TypeVar("Found")
@@ -105,6 +108,7 @@ class Deployment:
     def __init__(self, binary: pathlib.Path, directory: pathlib.Path, layout: str, first_port: int) -> None:
         self.directory = directory
         self.layout = layout
+        self.receiver_port = first_port + PORTS_PER_FIXTURE - 1
         self.lock = (pathlib.Path(tempfile.gettempdir()) / f"quorate-ports-{first_port}.lock").open("a")
         fcntl.flock(self.lock, fcntl.LOCK_EX)
         if layout == "embedded":

@@ -10,6 +10,7 @@ import argparse
 import datetime
 import json
 import pathlib
+import secrets
 import shutil
 import signal
 import subprocess
@@ -19,9 +20,11 @@ import time
 from collections.abc import Callable
 
 import shop
-from deployment import PORTS_PER_FIXTURE, Deployment, Json, Process, transaction
+from deployment import HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, Json, Process, transaction
 
 BACKUPS = ("--backup-to", "backups", "--backup-every-ms", "50")
+# The tests must find the history for as long as the release is supported.
+KEEP_S = 50 * 365 * 24 * 3600
 
 
 class Recording:
@@ -92,7 +95,8 @@ class Recording:
         directory = self.cluster.directory / node
         process.send(signal.SIGSTOP)
         time.sleep(0.1)
-        files = {name: (directory / name).read_bytes() for name in ("data.db", "data.db-wal")}
+        names = ("data.db", "data.db-wal", "data.db-state", "data.db-state-wal")
+        files = {name: (directory / name).read_bytes() for name in names if (directory / name).exists()}
         process.send(signal.SIGCONT)
 
         def lose_writes() -> None:
@@ -203,9 +207,43 @@ def shared_witness_stopped(recording: Recording) -> None:
     cluster.stop()
 
 
+def record_history(recording: Recording) -> None:
+    """With users, an encrypted backup, a history, and a webhook whose receiver has not been there yet."""
+    cluster = recording.cluster
+    recording.begin(with_users=True)
+    cluster.stop()
+    (cluster.directory / "backup.key").write_text(secrets.token_hex(32))
+    (cluster.directory / "backup.key").chmod(0o600)
+    cluster.start(*HISTORY_FLAGS)
+    server = cluster.first()
+    server.call("PUT", "/v1/history", json={"tables": ["customer", "purchase", "stock"], "keep_seconds": KEEP_S})
+    after = server.call("GET", "/v1/cluster")["commit_index"]
+    webhook = {"url": f"http://127.0.0.1:{cluster.receiver_port}/stock", "tables": ["stock"]}
+    recording.manifest["webhook"] = server.call("PUT", "/v1/webhooks/stock", json=webhook)
+    cluster.wait_until(lambda: server.call("GET", "/v1/cluster").get("backup", {}).get("index"))
+    for _ in range(2):
+        recording.write_round()
+        recording.note_moment()
+    paths = [f"/v1/changes?after={after}", "/v1/tables/customer/rows/4/versions",
+             f"/v1/tables/stock/rows?as_of={recording.manifest['moments'][0]['index']}"]
+    recording.manifest["history"] = {path: server.call("GET", path) for path in paths}
+
+
+def history_stopped(recording: Recording) -> None:
+    record_history(recording)
+    recording.cluster.stop()
+
+
+def history_killed(recording: Recording) -> None:
+    record_history(recording)
+    recording.write_round()
+    recording.cluster.kill()
+
+
 SCENARIOS = [("embedded", embedded_stopped), ("embedded", embedded_killed), ("embedded", embedded_restored),
              ("processes", processes_stopped), ("processes", processes_killed), ("witness", witness_killed),
              ("shared-witness", shared_witness_stopped)]
+HISTORY_SCENARIOS = [("embedded", history_stopped), ("processes", history_killed)]
 
 
 def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
@@ -223,7 +261,8 @@ def main() -> None:
     options = subprocess.run([arguments.binary, "serve", "--help"], capture_output=True, text=True, check=True).stdout
     target = pathlib.Path(__file__).with_name(arguments.commit)
     target.mkdir(exist_ok=True)
-    for number, (layout, scenario) in enumerate(SCENARIOS):
+    scenarios = SCENARIOS + (HISTORY_SCENARIOS if "--webhook-hosts" in options else [])
+    for number, (layout, scenario) in enumerate(scenarios):
         with tempfile.TemporaryDirectory() as scratch:
             directory = pathlib.Path(scratch) / "data"
             directory.mkdir()

@@ -60,9 +60,10 @@ def run(cluster, *arguments):
 
 def check_restored(cluster, rows, *target):
     run(cluster, "restore", "--from", "backups", *target, "--db", "restored.db")
-    server = cluster["all"]
-    server.command = [word for word in server.command if word not in ("--data-dir", ".")]
-    cluster.start("--db", "restored.db")
+    server = cluster.servers()[0]
+    server.command = [str(BINARY), "serve", *server.command[-2:]]
+    server.start("--db", "restored.db")
+    cluster.wait_ready(server)
     assert {sql: server.rows(sql) for sql in rows} == rows
 
 
