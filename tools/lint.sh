@@ -25,6 +25,7 @@ command_lint() {
   local bad=0
   check_file_names || bad=1
   /usr/bin/python3 -m tools.includes || bad=1
+  /usr/bin/python3 -m tools.duplicate_types || bad=1
   shellcheck --external-sources dev tools/*.sh .ci/run deploy/debian/p* tests/packages/*.sh || bad=1
   cpp_files | xargs clang-format-19 --dry-run -Werror || bad=1
   ((bad == 0)) && echo "lint: clean"
