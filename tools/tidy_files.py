@@ -2,7 +2,7 @@
 
 Sources that the build compiles as one are checked as one too, because most of the time goes to the headers that they
 share. A header is checked as part of a source that includes it, or by itself if none of the sources does. A clean
-result is remembered in build/tidy until one of its files, their flags or the checks change.
+result is remembered in ~/.cache/quorate/tidy, for all checkouts, until its files, their flags or the checks change.
 """
 
 import hashlib
@@ -19,7 +19,8 @@ CLANG_TIDY = "clang-tidy-19"
 # Beyond the checks of .clang-tidy, which older files pass too.
 FURTHER_CHECKS = "--checks=readability-function-size"
 COMPILE_COMMANDS = Path("build/release/compile_commands.json")
-CLEAN_RESULTS = Path("build/tidy")
+JOINED_SOURCES = Path("build/tidy")
+CLEAN_RESULTS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorate/tidy"
 DIAGNOSTIC = re.compile(r"^(\S[^:\n]*):\d+:\d+: (?:fatal error|error|warning): .*$", re.MULTILINE)
 
 
@@ -30,6 +31,10 @@ class Unit:
     file: Path
     flags: list[str]
     inputs: set[Path]
+
+
+def in_any_checkout(text: str) -> bytes:
+    return text.replace(str(Path.cwd()), ".").encode()
 
 
 def sources_of(file: Path) -> list[Path]:
@@ -60,7 +65,8 @@ def join_sources(sources: list[Path], known: dict[Path, list[str]]) -> list[Path
         left.difference_update(group)
         text = "".join(f'#include "{source}"\n' for source in group)
         # Only under such a name does the static analyzer look into the sources that a file includes.
-        file = (CLEAN_RESULTS / f"UnifiedSource-{hashlib.sha256(text.encode()).hexdigest()[:16]}.cpp").resolve()
+        digest = hashlib.sha256(in_any_checkout(text)).hexdigest()[:16]
+        file = (JOINED_SOURCES / f"UnifiedSource-{digest}.cpp").resolve()
         file.write_text(text)
         known[file] = known[group[0]]
         joined.append(file)
@@ -101,9 +107,12 @@ def check_unit(unit: Unit, files: set[Path]) -> list[str]:
     reported = sorted(unit.inputs & files)
     headers = "|".join(re.escape(f"/{file.name}") + "$" for file in reported)
     command = [CLANG_TIDY, "--quiet", FURTHER_CHECKS, f"--header-filter={headers}", str(unit.file), "--", *unit.flags]
-    digest = hashlib.sha256(repr((command, reported)).encode())
-    for file in [Path(".clang-tidy"), Path(__file__), *sorted(unit.inputs)]:
-        digest.update(file.read_bytes())
+    digest = hashlib.sha256(in_any_checkout(repr((command, reported))))
+    inputs = sorted(unit.inputs, key=lambda file: in_any_checkout(str(file)))
+    for file in [Path(".clang-tidy"), Path(__file__), *inputs]:
+        # The name of a joined source stands for its text, which has absolute paths.
+        if file.parent != JOINED_SOURCES.resolve():
+            digest.update(file.read_bytes())
     clean = CLEAN_RESULTS / digest.hexdigest()
     if clean.exists():
         return []
@@ -120,7 +129,8 @@ def tidy(names: list[str]) -> bool:
     """Prints each finding once. Returns True if there is none."""
     files = {Path(name).resolve() for name in names}
     known = read_flags()
-    CLEAN_RESULTS.mkdir(parents=True, exist_ok=True)
+    for directory in (JOINED_SOURCES, CLEAN_RESULTS):
+        directory.mkdir(parents=True, exist_ok=True)
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         sources = join_sources([file for file in files if file.suffix != ".hpp"], known)
         units = list(pool.map(lambda file: make_unit(file, known), sources))

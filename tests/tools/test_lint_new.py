@@ -37,8 +37,9 @@ def write(directory, files):
 
 
 def lint(directory, *files, status):
+    environment = {**os.environ, "PYTHONPATH": str(ROOT), "XDG_CACHE_HOME": str(directory.parent / "cache")}
     done = subprocess.run([sys.executable, "-m", "tools.lint_new", "--since", "base", *files], cwd=directory, text=True,
-                          env={**os.environ, "PYTHONPATH": str(ROOT)}, capture_output=True, timeout=300)
+                          env=environment, capture_output=True, timeout=300)
     assert done.returncode == status, done.stdout + done.stderr
     return done.stdout + done.stderr
 
@@ -157,6 +158,18 @@ def test_sources_that_are_built_as_one_are_all_checked(repository):
     assert "FirstName" in output and "Division by zero" in output and "lib/old" not in output
     write(repository, {"lib/first.cpp": "int first() { return 1; }\n", "lib/second.cpp": "int second();\n"})
     lint(repository, status=0)
+
+
+def test_a_clean_result_holds_in_another_checkout_until_the_file_changes(repository, tmp_path):
+    write(repository, {"lib/new.cpp": "int good_name() { return 1; }\n"})
+    lint(repository, status=0)
+    other = shutil.copytree(repository, tmp_path / "other")
+    commands = other / "build/release/compile_commands.json"
+    commands.write_text(commands.read_text().replace(str(repository), str(other)))
+    lint(other, status=0)
+    assert len(list((tmp_path / "cache/quorate/tidy").iterdir())) == 1
+    write(other, {"lib/new.cpp": "int BadName() { return 1; }\n"})
+    lint(other, status=1)
 
 
 def test_code_that_does_not_compile_is_not_clean(repository):
