@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "engines/registry.hpp"
+#include "tests/time_limit.hpp"
 
 int main(int argc, char** argv) {
   quorate::prepare_engines();

@@ -45,11 +45,6 @@ command_package() {
   fi
 }
 
-command_image() {
-  install_packages buildah debootstrap curl git
-  exec tests/packages/image.sh "$@"
-}
-
 command_docs() {
   install_packages "${TEST_PACKAGES[@]}"
   build release quorate

@@ -64,18 +64,14 @@ command_released() {
   /usr/bin/python3 -m tools.released "$@"
 }
 
-# upgrades REF: with the release that this commit or tag stands for.
+# upgrades [REF]: from the last release, or from 0.2.
 command_upgrades() {
-  local former=build/former
-  (($#)) || die "name the commit or tag of the earlier release"
-  install_packages "${BUILD_PACKAGES[@]}" "${TEST_PACKAGES[@]}"
+  local release=${1:-$LAST_RELEASE} binary tests=test_rolling_upgrade.py
+  setup
   build release quorate
-  rm -rf "$former"
-  git clone -q . "$former"
-  git -C "$former" checkout -q "$1"
-  "$former/dev" build
-  QUORATE_PREVIOUS="$PWD/$former/build/release/quorate" \
-    /usr/bin/python3 -m pytest -q -s -p no:cacheprovider tests/cluster/test_previous_release.py
+  binary=$(release_binary "$release")
+  [[ $release != 661975b* ]] || tests=test_previous_release.py
+  QUORATE_LAST_RELEASE=$binary QUORATE_PREVIOUS=$binary /usr/bin/python3 -m pytest -q -s -p no:cacheprovider "tests/cluster/$tests"
 }
 
 command_generators() {

@@ -11,8 +11,8 @@ readonly BUILD_PACKAGES=(
 )
 # What the tests need on top of that.
 readonly TEST_PACKAGES=(
-  python3 python3-jsonschema python3-prometheus-client python3-pytest python3-pytest-xdist python3-requests python3-yaml
-  python3-cryptography sqlite3 curl git openssl ca-certificates unicode-data iso-codes
+  python3 python3-jsonschema python3-prometheus-client python3-pytest python3-pytest-timeout python3-pytest-xdist
+  python3-requests python3-yaml python3-cryptography sqlite3 curl git openssl ca-certificates unicode-data iso-codes
 )
 
 as_root() {

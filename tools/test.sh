@@ -1,14 +1,18 @@
 # shellcheck shell=bash
 # Builds and runs the groups of tests, and counts their results.
 source tools/build.sh
+source tools/releases.sh
 
+readonly LAST_RELEASE=de06dacc  # .ci/run names it too
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
 readonly USUAL_GROUPS=(unit contract sim tools api)
 readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster released chaos packages)
 readonly TEST_GROUPS=("${USUAL_GROUPS[@]}" "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
-readonly PATIENT_GROUPS=(cluster api released chaos packages)  # they wait for processes and timeouts more than they compute
-readonly API_WORKERS=2  # each takes whole files; more of them would slow down the servers that they watch
+readonly PATIENT_GROUPS=(cluster api released chaos packages image)  # they wait for processes and timeouts more than they compute
+# Each worker takes whole files; more of them would slow down the servers that they watch.
+declare -rA WORKERS=([api]=3 [cluster]=3 [released]=3)
+readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
 readonly GROUP_TIMEOUT_S=1800
 readonly SANITIZER_SIM_SEEDS=200  # the sanitizers make each seed about ten times slower
 
@@ -27,17 +31,18 @@ count_ctest() {
     END { print passed + 0, failed + 0 }'
 }
 
-# Sums up pytest the same way: an error while collecting or setting up is a failure.
+# Sums up pytest as "passed failed skipped": an error while collecting or setting up is a failure.
 count_pytest() {
   tail -n 1 "$1" | awk '{ for (i = 2; i <= NF; i++) {
       if ($i ~ /^passed/) passed += $(i - 1)
-      if ($i ~ /^(failed|error)/) failed += $(i - 1) } }
-    END { print passed + 0, failed + 0 }'
+      if ($i ~ /^(failed|error)/) failed += $(i - 1)
+      if ($i ~ /^(skipped|xfailed)/) skipped += $(i - 1) } }
+    END { print passed + 0, failed + 0, skipped + 0 }'
 }
 
-# run_group PRESET GROUP: runs one built group and prints its line, below what failed.
+# run_group PRESET GROUP: runs one built group and prints its line, below what failed or was skipped.
 run_group() {
-  local preset=$1 group=$2 passed=0 failed=0 p f status started=$SECONDS log workers=()
+  local preset=$1 group=$2 passed=0 failed=0 skipped=0 p f status started=$SECONDS log workers=()
   log=$(log_file "$preset-$group")
   if has_cpp_tests "$group"; then
     status=0
@@ -49,14 +54,14 @@ run_group() {
   fi
   if [[ $preset == release ]] && has_python_tests "$group"; then
     status=0
-    [[ $group != api ]] || workers=(-n "$API_WORKERS" --dist loadfile)
-    timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider "${workers[@]}" "tests/$group" \
-      >"$log.pytest" 2>&1 || status=$?
-    read -r p f < <(count_pytest "$log.pytest")
+    [[ -z ${WORKERS[$group]:-} ]] || workers=(-n "${WORKERS[$group]}" --dist loadfile)
+    timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider -r fEsx --durations 20 \
+      --timeout "$TEST_TIMEOUT_S" "${workers[@]}" "tests/$group" >"$log.pytest" 2>&1 || status=$?
+    read -r p f skipped < <(count_pytest "$log.pytest")
     ((passed += p, failed += f == 0 && status != 0 && status != 5 ? 1 : f)) || true
-    ((status == 0 || status == 5)) || tail -n 200 "$log.pytest"
+    if ((status == 0 || status == 5)); then grep -E '^(SKIPPED|XFAIL)' "$log.pytest" || true; else tail -n 200 "$log.pytest"; fi
   fi
-  printf '%-9s %d passed, %d failed in %d s\n' "$group" "$passed" "$failed" $((SECONDS - started))
+  printf '%-9s %d passed, %d failed, %d skipped in %d s\n' "$group" "$passed" "$failed" "$skipped" $((SECONDS - started))
 }
 
 # run_groups PRESET GROUP...: one after the other.
@@ -99,19 +104,33 @@ start_postgres() {
   export QUORATE_TEST_POSTGRES="postgresql://postgres@${folder//\//%2F}/postgres"
 }
 
-# run_tests PRESET GROUP...: groups that compute run beside those that wait, and give way to them.
-run_tests() {
-  local preset=$1 group targets=() patient=() computing=() results=() passed failed
+# prepare PRESET GROUP...: installs and builds what these groups need.
+prepare() {
+  local preset=$1 group targets=()
   shift
   for group in "$@"; do
-    [[ " ${TEST_GROUPS[*]} " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
+    [[ " ${TEST_GROUPS[*]} image " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
-    if [[ $preset == release ]] && has_python_tests "$group"; then targets+=(quorate); fi
+    if [[ $preset == release && $group != image ]] && has_python_tests "$group"; then targets+=(quorate); fi
+  done
+  if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"; fi
+  for group in "$@"; do install_for_group "$group"; done
+  ((${#targets[@]} == 0)) || build "$preset" "${targets[@]}"
+  if [[ $preset == release && " $* " == *" cluster "* ]]; then
+    QUORATE_LAST_RELEASE=$(release_binary "$LAST_RELEASE")
+    export QUORATE_LAST_RELEASE
+  fi
+}
+
+# run_tests PRESET GROUP...: groups that compute run beside those that wait, and give way to them.
+run_tests() {
+  local preset=$1 group patient=() computing=() results=() passed failed skipped
+  prepare "$@"
+  shift
+  for group in "$@"; do
     if [[ " ${PATIENT_GROUPS[*]} " == *" $group "* ]]; then patient+=("$group"); else computing+=("$group"); fi
     results+=("$(log_file "$preset-$group.result")")
   done
-  for group in "$@"; do install_for_group "$group"; done
-  build "$preset" "${targets[@]}"
   export QUORATE_BINARY="$PWD/build/$preset/quorate"
   rm -f "${results[@]}"
   [[ " $* " != *" contract "* && " $* " != *" api "* ]] || start_postgres
@@ -122,9 +141,10 @@ run_tests() {
   local beside=$!  # which any <(...) changes
   run_groups "$preset" "${patient[@]}"
   wait "$beside"
-  read -r passed failed < <(awk '/ passed, [0-9]+ failed in / { passed += $2; failed += $4 } END { print passed, failed }' \
-    "${results[@]}")
-  echo "$passed passed, $failed failed"
+  read -r passed failed skipped < <(awk '/ failed, [0-9]+ skipped in [0-9]+ s$/ { passed += $2; failed += $4; skipped += $6 }
+    END { print passed, failed, skipped }' "${results[@]}")
+  echo "$passed passed, $failed failed, $skipped skipped"
+  [[ -z ${QUORATE_TEST_FAIL_SKIPS:-} ]] || ((skipped == 0)) || die "QUORATE_TEST_FAIL_SKIPS allows no skipped test"
   ((failed == 0 && passed > 0))
 }
 
@@ -133,15 +153,39 @@ sanitize() {
   local preset=$1
   shift
   (($#)) || set -- "${CPP_GROUPS[@]}"
-  install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"
   export QUORATE_SIM_SEEDS=${QUORATE_SIM_SEEDS:-$SANITIZER_SIM_SEEDS}
   export ASAN_SYMBOLIZER_PATH=/usr/lib/llvm-19/bin/llvm-symbolizer
   export UBSAN_OPTIONS=${UBSAN_OPTIONS:-print_stacktrace=1} TSAN_OPTIONS=${TSAN_OPTIONS:-second_deadlock_stack=1}
   run_tests "$preset" "$@"
 }
 
+# prepare PRESET GROUP...|all
+command_prepare() {
+  (($# > 1)) || die "name a preset, and groups of tests or 'all'"
+  if [[ $2 == all ]]; then prepare "$1" "${TEST_GROUPS[@]}" image; else prepare "$@"; fi
+}
+
+# image [RELEASE] [--build-only]
+command_image() {
+  local release=trixie storage=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/image driver=vfs
+  if [[ ${1:-} == [!-]* ]]; then
+    release=$1
+    shift
+  fi
+  prepare release image
+  # The kernel cannot put one overlay on another.
+  mkdir -p "$storage/tmp"
+  if grep -qw overlay /proc/filesystems && [[ $(stat -f -c %T "$storage") != overlayfs ]]; then driver=overlay; fi
+  printf '[storage]\ndriver = "%s"\ngraphroot = "%s"\nrunroot = "%s"\n' "$driver" "$storage/$driver" "$storage/run" \
+    >"$storage/storage.conf"
+  export CONTAINERS_STORAGE_CONF=$storage/storage.conf BUILDAH_ISOLATION=chroot QUORATE_TEST_IMAGE=localhost/quorate:$release
+  # buildah keeps the Dockerfile's cache in TMPDIR.
+  log_file image >/dev/null
+  TMPDIR=$storage/tmp flock "$storage" tools/image.sh "$release"
+  [[ ${1:-} == --build-only ]] || run_tests release image
+}
+
 command_test() {
-  setup
   case $* in
     "") set -- "${USUAL_GROUPS[@]}" ;;
     long) set -- "${LONG_GROUPS[@]}" ;;

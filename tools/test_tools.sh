@@ -113,6 +113,10 @@ install_for_group() {
   case $1 in
     contract) install_postgres ;;
     chaos) install_patroni ;;
+    image)
+      install_packages buildah debootstrap
+      install_s3_server
+      ;;
     packages) install_packages "${CHAOS_PACKAGES[@]}" systemd ;;
     api)
       install_postgres

@@ -66,10 +66,10 @@ add_executable(bench_tests bench_test.cpp goals_test.cpp load_test.cpp)
 target_link_libraries(bench_tests PRIVATE bench_kit doctest_main)
 add_test(NAME bench_tests COMMAND bench_tests)
 
-# A peer is tested when its environment variable names its program.
+# The cases that start a peer need its program, and so are run by hand: see CONTRIBUTING.md.
 add_executable(bench_peer_tests competitors/peers_test.cpp competitors/peer_targets_test.cpp)
 target_link_libraries(bench_peer_tests PRIVATE bench_kit doctest_main)
-add_test(NAME bench_peer_tests COMMAND bench_peer_tests)
+add_test(NAME bench_peer_tests COMMAND bench_peer_tests --source-file-exclude=*peer_targets_test.cpp)
 
 # Every measurement once, briefly: a wrong answer or a server that does not stop fails it.
 if(TARGET quorate)

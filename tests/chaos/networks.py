@@ -35,7 +35,7 @@ class LoopbackNetwork:
 
     def __init__(self, names):
         self.names = list(names)
-        self._ports = set()
+        self._reservations = []
 
     def address(self, _name):
         return "127.0.0.1"
@@ -50,14 +50,16 @@ class LoopbackNetwork:
     def _take_port(self):
         for _ in range(MAX_PORT_ATTEMPTS):
             port = random.randrange(FIRST_PORT, LAST_PORT)
-            if port in self._ports:
-                continue
+            # Keeps tests in other processes off the port, also while its node is down.
+            reservation = socket.socket(socket.AF_UNIX)
             with socket.socket() as probe:
                 try:
+                    reservation.bind(f"\0quorate-test-port-{port}")
                     probe.bind(("127.0.0.1", port))
                 except OSError:
+                    reservation.close()
                     continue
-            self._ports.add(port)
+            self._reservations.append(reservation)
             return port
         raise RuntimeError("no free port")
 
@@ -65,7 +67,8 @@ class LoopbackNetwork:
         """Nothing can be broken."""
 
     def close(self):
-        """Nothing to give back."""
+        for reservation in self._reservations:
+            reservation.close()
 
 
 class NamespaceNetwork:

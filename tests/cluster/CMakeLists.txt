@@ -8,4 +8,5 @@ target_link_libraries(quorate-next PRIVATE quorate_server quorate_allocator)
 set_target_properties(quorate-next PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
 add_test(NAME cluster_tests COMMAND cluster_tests)
+target_compile_options(cluster_tests PRIVATE ${QUICK_TO_COMPILE})
 compile_by_directory(cluster_tests)

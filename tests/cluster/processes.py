@@ -282,6 +282,7 @@ class Cluster:
         for node in [*self, *self.strangers]:
             node.close()
             node.session.close()
+        self.network.close()
 
 
 def content_of_file(node):

@@ -50,4 +50,5 @@ add_executable(contract_tests
 )
 target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 engine_main)
 add_test(NAME contract COMMAND contract_tests)
+target_compile_options(contract_tests PRIVATE ${QUICK_TO_COMPILE})
 compile_by_directory(contract_tests ALONE ticking_clock.cpp)

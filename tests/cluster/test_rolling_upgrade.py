@@ -1,0 +1,90 @@
+"""From the last release, whose binary QUORATE_LAST_RELEASE names, to this one: node by node, under load."""
+
+import os
+import pathlib
+import sqlite3
+import subprocess
+
+import pytest
+
+from load import Load
+from processes import BINARY, PATIENCE_S, PATIENT, wait_until
+
+FILL = ("CREATE TABLE item (id INTEGER PRIMARY KEY, body BLOB)",
+        "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500) "
+        "INSERT INTO item SELECT i, randomblob(1000) FROM n")
+
+
+@pytest.fixture
+def last_release():
+    return pathlib.Path(os.environ["QUORATE_LAST_RELEASE"])
+
+
+def start_all(cluster, binaries):
+    for node, binary in zip(cluster, binaries, strict=True):
+        node.binary = binary
+    return cluster.start()
+
+
+def upgrade(cluster, node):
+    assert node.terminate() == 0, node.log_tail()
+    node.binary = BINARY
+    cluster.start_node(node)
+    done = subprocess.run([BINARY, "status", "--url", node.url, "--wait", str(int(PATIENCE_S))], capture_output=True,
+                          text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def send_keyed(node):
+    response = node.session.post(node.url + "/v1/transactions", timeout=60, headers={"Idempotency-Key": "once"},
+                                 json={"statements": [{"sql": "INSERT INTO item (body) VALUES ('once')"}]})
+    assert response.status_code == 200, response.text
+    return response.json()["index"]
+
+
+@pytest.mark.parametrize(("mode", "order"),
+                         [("quorum", "n3 n2 n1"), ("quorum", "n1 n2 n3"), ("dual_write", "n2 n1 n3")])
+def test_rows_keys_history_and_backup_continue(make_cluster, last_release, tmp_path, mode, order):
+    backups = tmp_path / "backups"
+    cluster = make_cluster(flags=[*PATIENT, "--mode", mode, "--backup-to", backups, "--backup-every-ms", "200"],
+                           start=False)
+    start_all(cluster, [last_release] * 3).leader().must_write(*FILL)
+    assert cluster["n1"].request("PUT", "/v1/history", {"tables": ["item"]}).ok
+    first = send_keyed(cluster["n2"])
+    with Load(cluster, timeout_ms=30_000) as load:
+        for name in order.split():
+            upgrade(cluster, cluster[name])
+            load.wait_applied(50)
+            cluster.wait_writable(cluster[name], f"UPDATE item SET body = '{name}' WHERE id = 1")
+    load.check()
+    cluster.check_equal()
+    assert send_keyed(cluster["n3"]) == first
+    assert not any("quarantined" in node.log() for node in cluster), cluster.log_tails()
+    for node in cluster:
+        versions = node.request("GET", "/v1/tables/item/rows/1/versions").json()["versions"]
+        assert [version["after"]["body"] for version in reversed(versions)] == order.split()
+
+    index = cluster.wait_writable(cluster["n1"], "DELETE FROM item WHERE id > 10")["index"]
+    assert wait_until(lambda: cluster.leader().status().get("backup", {}).get("index", 0) >= index, PATIENCE_S)
+    for target, rows in ((first, 501), (index, 10)):
+        database = tmp_path / f"{target}.db"
+        subprocess.run([BINARY, "restore", "--from", backups, "--to", str(target), "--db", database], check=True)
+        assert sqlite3.connect(database).execute("SELECT count(*) FROM item").fetchone() == (rows,)
+
+
+@pytest.mark.parametrize("joins", ["old", "new"])
+def test_a_node_of_one_release_takes_a_restore_from_the_other(make_cluster, last_release, joins):
+    ours, theirs = (BINARY, last_release) if joins == "old" else (last_release, BINARY)
+    cluster = start_all(make_cluster(2, flags=PATIENT, start=False), [ours, ours])
+    cluster.leader().must_write(*FILL)
+    backup = cluster["n1"].request("GET", "/v1/backup").content
+    joining = cluster.add("n3")
+    joining.binary = theirs
+    cluster.join(joining, cluster["n1"])
+    cluster.check_equal()
+    cluster.wait_writable(joining, "DELETE FROM item")
+    response = joining.session.post(joining.url + "/v1/restore", data=backup, timeout=120,
+                                    headers={"Content-Type": "application/octet-stream"})
+    assert response.status_code == 200, response.text
+    cluster.check_equal()
+    assert joining.rows("SELECT count(*) FROM item", consistency="local") == [[500]]

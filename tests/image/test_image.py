@@ -1,0 +1,122 @@
+"""The container image, as `./dev image` has built it: its user, its libraries and its release of Debian."""
+
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+
+import pytest
+import requests
+
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ("api", ".")]
+
+from chaos.hosts import wait_until  # noqa: E402
+from s3_server import BUCKET, KEY, SECRET, free_ports, s3_server  # noqa: E402
+from test_recipes import ROOT, follow  # noqa: E402
+
+IMAGE = os.environ["QUORATE_TEST_IMAGE"]
+PATIENCE_S = 120
+# S3 lists so many objects in one response.
+PAGE = 1000
+
+
+def buildah(*arguments):
+    return subprocess.run(["buildah", *arguments], capture_output=True, text=True, check=True,
+                          timeout=PATIENCE_S).stdout.strip()
+
+
+class Container:
+    """Runs the image's entry point with its user and environment, in this machine's network."""
+
+    def __init__(self, directory):
+        self.name = buildah("from", "--pull=never", IMAGE)
+        self.settings = json.loads(buildah("inspect", self.name))["Docker"]["config"]
+        self.data = directory / "data"
+        self.data.mkdir()
+        os.chown(self.data, int(self.settings["User"]), -1)
+        self.log_path = directory / "log"
+        self.address = f"127.0.0.1:{free_ports(1)[0]}"
+        self.url = f"http://{self.address}"
+        self.environment = {"QUORATE_LISTEN": self.address}
+        self.server = None
+
+    def command(self, *words):
+        variables = [f"--env={name}={value}" for name, value in self.environment.items()]
+        return ["buildah", "run", *variables, f"--volume={self.data}:/data", self.name, "--", *words]
+
+    def run(self, *arguments):
+        done = subprocess.run(self.command(*self.settings["Entrypoint"], *arguments), capture_output=True, text=True,
+                              timeout=PATIENCE_S)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def serve(self, *flags):
+        command = self.command(*self.settings["Entrypoint"], *self.settings["Cmd"], *flags)
+        with self.log_path.open("ab") as log:
+            # In a process group of its own, because buildah does not pass signals on.
+            self.server = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                           start_new_session=True)
+        assert wait_until(lambda: self.server.poll() is not None or self.is_ready(), PATIENCE_S)
+        assert self.server.poll() is None, self.log_path.read_text()
+
+    def is_ready(self):
+        try:
+            return requests.get(self.url + "/readyz", timeout=PATIENCE_S).ok
+        except requests.ConnectionError:
+            return False
+
+    def post(self, path, body):
+        response = requests.post(self.url + path, json=body, timeout=PATIENCE_S)
+        assert response.ok, response.text
+        return response.json()
+
+    def kill(self):
+        if self.server is not None:
+            os.killpg(self.server.pid, signal.SIGKILL)
+            self.server.wait()
+            assert wait_until(lambda: not self.is_ready(), PATIENCE_S)
+            self.server = None
+
+
+@pytest.fixture
+def container(tmp_path):
+    started = Container(tmp_path)
+    yield started
+    started.kill()
+    buildah("rm", started.name)
+
+
+def test_it_runs_the_tour_and_keeps_the_rows_in_its_volume(container, tmp_path):
+    container.serve()
+    container.run("health")
+    answers = follow(ROOT / "docs/tour.md", container, tmp_path)
+    print(answers[1])
+    assert any('"version":4' in each for each in answers), answers
+    container.kill()
+    container.serve()
+    assert "Frances" in container.run("sql", "--url", container.url, "SELECT owner FROM account")
+
+
+def test_a_backup_with_more_objects_than_a_listing_has_is_restored(container, tmp_path):
+    (tmp_path / "s3").mkdir()
+    location = f"s3://{BUCKET}/shop+eu=1"
+
+    def is_backed_up(index):
+        backup = requests.get(container.url + "/v1/cluster", timeout=PATIENCE_S).json().get("backup", {})
+        assert backup.get("state") != "failing", backup
+        return backup.get("index", 0) >= index
+
+    with s3_server(tmp_path / "s3") as endpoint:
+        container.environment |= {"AWS_ENDPOINT_URL": endpoint, "AWS_ACCESS_KEY_ID": KEY, "no_proxy": "*",
+                                  "AWS_SECRET_ACCESS_KEY": SECRET}
+        container.serve("--backup-to", location, "--backup-every-ms", "1")
+        # Each write is in the backup before the next, and so in an object of its own.
+        for sql in ["CREATE TABLE item (value)", *["INSERT INTO item VALUES (1)"] * (PAGE + 20)]:
+            index = container.post("/v1/transactions", {"statements": [{"sql": sql}]})["index"]
+            assert wait_until(lambda index=index: is_backed_up(index), PATIENCE_S, 0.002)
+        container.kill()
+        container.run("restore", "--from", location, "--db", "restored.db")
+    container.serve("--db", "restored.db")
+    assert container.post("/v1/query", {"sql": "SELECT count(*) FROM item"})["rows"] == [[PAGE + 20]]

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# usage: tools/image.sh CODENAME
+#
+# Builds the Dockerfile from the checkout as localhost/quorate:CODENAME, for that release of Debian, with buildah and no
+# container engine. Needs root. `./dev image` chooses the storage, which keeps the base image and the layers.
+set -euo pipefail
+
+readonly RELEASE=$1
+readonly BASE=docker.io/library/debian:$RELEASE-slim
+readonly BASE_DAYS=7
+readonly LOG=$PWD/build/logs/image.log
+
+# From Debian's packages, so that no registry is needed.
+make_base() {
+  local root container
+  root=$(mktemp -d)
+  debootstrap --variant=minbase "$RELEASE" "$root"
+  rm "$root"/var/cache/apt/archives/*.deb
+  # Where a company checks what is downloaded, the image needs the same authorities as this machine.
+  cp -r /usr/local/share/ca-certificates "$root/usr/local/share/" 2>/dev/null || true
+  container=$(buildah from scratch)
+  buildah copy --quiet "$container" "$root" /
+  buildah commit --quiet --rm "$container" "$BASE"
+  rm -rf --one-file-system "$root"
+}
+
+has_recent_base() {
+  local created
+  created=$(buildah inspect --type image --format '{{.OCIv1.Created.Unix}}' "$BASE" 2>/dev/null) &&
+    ((EPOCHSECONDS - created < BASE_DAYS * 24 * 3600))
+}
+
+trap 'tail -n 40 "$LOG" >&2' ERR
+: >"$LOG"
+has_recent_base || make_base >>"$LOG" 2>&1
+compiled=$(ccache --get-config cache_dir)
+mkdir -p "$compiled"
+# Behind a proxy or a frozen mirror, apt needs the same settings as on this machine.
+apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' >"$TMPDIR/apt.conf" || true
+build=(buildah build --pull=never --layers --build-arg "DEBIAN=$RELEASE" --build-arg CCACHE_DIR=/ccache
+  --volume "$compiled:/ccache" --volume "$TMPDIR/apt.conf:/etc/apt/apt.conf.d/90builder:ro")
+# With a name, the stage's layers outlast the pruning of those that earlier builds have left.
+{
+  "${build[@]}" --target build --tag "quorate-build:$RELEASE" .
+  "${build[@]}" --tag "quorate:$RELEASE" .
+  buildah rmi --prune
+} >>"$LOG" 2>&1
+echo "the image for Debian $RELEASE has $(buildah images --format '{{.Size}}' "localhost/quorate:$RELEASE")"
