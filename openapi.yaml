@@ -57,8 +57,9 @@ info:
     that took part, with the trace id of a valid W3C `traceparent`. Quorate logs responses with status 500 and above,
     unknown outcomes and streams that were cut off; `log-requests` logs everything.
 
-    **Logging in.** On a server that only its own machine can reach, nobody has to log in until there are users. Then, and
-    always on other servers, requests need a token (`Authorization: Bearer TOKEN`) or a user's name and password (Basic).
+    **Logging in.** On a server that only its own machine can reach, nobody has to log in until there are users or a
+    node has an admin token. Then, and always on other servers,
+    requests need a token (`Authorization: Bearer TOKEN`) or a user's name and password (Basic).
     Users, their rights and their tokens are the same on all nodes. `/healthz`, `/readyz`, `/problems` and this document
     are open to everybody.
 

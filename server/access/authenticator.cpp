@@ -35,6 +35,10 @@ constexpr std::string_view kLogIn =
     "Log in: send a token as `Authorization: Bearer TOKEN`, or a user's name and password with "
     "Basic authentication.";
 
+constexpr std::string_view kTokenIsElsewhere =
+    "Another node has an admin token, so you must log in, but this node lacks that token and there "
+    "are no users. Start this node with --admin-token-file, or create a user through the other.";
+
 // Returns the rest after the scheme, which is compared without case; nullopt for another scheme.
 std::optional<std::string_view> after_scheme(std::string_view header, std::string_view scheme) {
   if (header.size() <= scheme.size() || header[scheme.size()] != ' ') return std::nullopt;
@@ -186,7 +190,9 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
   const bool knows_of_users = has_users_ || (own && own->version() != 0);
   if (!options_.is_local || knows_of_users || is_settled_) return std::nullopt;
   if (needed == Permission::status) return Identity{.role = UserRole::none, .rights = Rights{}};
-  if (needed == Permission::user && needs_no_users() && !logs_in && !comes_from_afar(request))
+  // Without data, it could only pass the request on to nodes that may have an admin token.
+  if (needed == Permission::user && own && needs_no_users() && !logs_in &&
+      !comes_from_afar(request))
     return Identity{.role = UserRole::none, .login = Login{}};
   return std::nullopt;
 }
@@ -246,6 +252,11 @@ Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& acco
                          request.context.id)));
   }
   const std::string_view header = request.headers.find("Authorization");
+  if (accounts->version() == 0 && !has_admin_token() && options_.peer_has_admin_token()) {
+    if (!header.empty()) return Refusal{.user = "", .detail = std::string(kTokenIsElsewhere)};
+    return Found(std::unexpected(problem_response(HttpProblem::unauthenticated, kTokenIsElsewhere,
+                                                  request.context.id, outcome_unseen(request))));
+  }
   const auto* const recent = static_cast<const RecentLogin*>(request.login.get());
   if (recent != nullptr && recent->is_of(request, header, accounts)) return Found(recent->identity);
   if (request.headers.count("Authorization") > 1)

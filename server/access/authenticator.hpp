@@ -5,6 +5,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -31,6 +32,8 @@ struct AccessOptions {
   bool is_local = true;
   // A token that is always an admin's. Empty if there is none.
   std::string admin_token = {};
+  // Whether another node has such a token. Clients must log in here too, then. Thread-safe.
+  std::function<bool()> peer_has_admin_token = [] { return false; };
   // Null: tokens of an identity provider are not accepted.
   std::shared_ptr<JwtVerifier> jwt = {};
   std::size_t concurrent_logins = 1'000;
@@ -94,7 +97,9 @@ class Authenticator {
                         const HttpRequest& request);
   boost::asio::awaitable<Found> check_password(KnownAccounts accounts, const HttpRequest& request,
                                                PasswordLogin given);
-  bool needs_no_users() const { return options_.is_local && options_.admin_token.empty(); }
+  bool needs_no_users() const {
+    return options_.is_local && options_.admin_token.empty() && !options_.peer_has_admin_token();
+  }
   Found refuse(const HttpRequest& request, const Refusal& why);
   void note_login(const HttpRequest& request, std::string_view user, std::string_view credential,
                   std::string_view role = {});

@@ -166,7 +166,8 @@ class ShutdownWatchdog {
   std::jthread thread_;
 };
 
-Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded) {
+Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded,
+                                                     AdminTokenHolders& token_holders) {
   const ClusterConfig& config = loaded.config.cluster;
   if (const auto engine = find_shared_engine(config.engine)) {
     return SharedCluster::open(config, *engine,
@@ -175,7 +176,7 @@ Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded)
                                 .must_stop = is_ending_signal_pending});
   }
   if (config.member.id.empty()) return EmbeddedCluster::open(config);
-  return ClusterMember::open(config);
+  return ClusterMember::open(config, token_holders);
 }
 
 // Prints the token once: it is stored nowhere.
@@ -244,7 +245,9 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
     spdlog::info("{}", upgraded.error().message);
     return EXIT_SUCCESS;
   }
-  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(loaded);
+  AdminTokenHolders token_holders(!access->is_open_to_all && !access->admin_token.empty());
+  access->peer_has_admin_token = [&token_holders] { return token_holders.includes_peer(); };
+  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(loaded, token_holders);
   if (!cluster && cluster.error().code == ErrorCode::shutting_down) {
     spdlog::info("{}", cluster.error().message);
     return EXIT_SUCCESS;

@@ -161,7 +161,8 @@ ClusterMember::~ClusterMember() {
   stop(std::chrono::seconds(10));
 }
 
-Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config) {
+Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
+                                                           AdminTokenHolders& token_holders) {
   if (auto checked = check_none_is_being_recovered(config.nodes); !checked) return fail(checked);
   NodeConfig& node = config.nodes.front();
   auto files = open_node_files(config.engine, node);
@@ -185,8 +186,10 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config)
   impl->id = node.id;
   impl->wanted_cluster_id = config.cluster_id;
   impl->belongs = files->belongs_to_cluster();
-  const auto options = member_peer_options(config, files->cluster_id(), files->stored.instance);
+  impl->token_holders = &token_holders;
+  auto options = member_peer_options(config, files->cluster_id(), files->stored.instance);
   if (!options) return fail(options);
+  options->self.has_admin_token = token_holders.includes_self();
   auto endpoint = PeerEndpoint::start(*options, *impl);
   if (!endpoint) return fail(endpoint);
   impl->endpoint = std::move(*endpoint);

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "core/coordinator/coordinator.hpp"
+#include "server/cluster/admin_token_holders.hpp"
 #include "server/cluster/running_cluster.hpp"
 
 namespace quorate {
@@ -17,9 +18,10 @@ namespace quorate {
 class ClusterMember final : public RunningCluster {
  public:
   // Opens the node without waiting for the others. `config.nodes` holds the one node of this
-  // process, and `config.member` says how it reaches the others. Errors: identity_mismatch,
-  // io_error, corrupt, not_found (engine).
-  static Result<std::unique_ptr<ClusterMember>> open(ClusterConfig config);
+  // process, and `config.member` says how it reaches the others. `token_holders` must outlive
+  // it. Errors: identity_mismatch, io_error, corrupt, not_found (engine).
+  static Result<std::unique_ptr<ClusterMember>> open(ClusterConfig config,
+                                                     AdminTokenHolders& token_holders);
 
   ~ClusterMember() override;
   ClusterMember(const ClusterMember&) = delete;

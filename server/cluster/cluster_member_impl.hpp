@@ -32,6 +32,7 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
                                                   wanted_cluster_id + ".");
   }
   void on_connected(const PeerHello& hello) override {
+    token_holders->note(hello.node, hello.has_admin_token);
     const std::lock_guard lock(mutex);
     peers[hello.node] = hello;
   }
@@ -80,6 +81,8 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   NodeId id;
   // From the configuration or the files. Set before the endpoint starts.
   std::string wanted_cluster_id;
+  // Set before the endpoint starts.
+  AdminTokenHolders* token_holders = nullptr;
   // Kept open while this node belongs to no cluster.
   NodeFiles files;
   // Only used on the executor.

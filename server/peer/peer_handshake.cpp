@@ -51,6 +51,7 @@ void append_hello(std::string& head, const PeerHello& self) {
   append_field(head, "Quorate-Peer-Address", self.peer_address);
   append_field(head, "Quorate-Api-Url", self.api_url);
   if (self.witness) append_field(head, "Quorate-Role", kWitness);
+  if (self.has_admin_token) append_field(head, "Quorate-Login", "required");
   if (!self.founder.empty()) append_field(head, "Quorate-Founder", self.founder);
   if (!hosted_nodes.empty()) head.append("Quorate-Also: ").append(hosted_nodes).append("\r\n");
   head += "\r\n";
@@ -123,6 +124,7 @@ std::expected<PeerHello, PeerRefusal> parse_hello(const http::fields& fields) {
   const std::string_view role = field(fields, "Quorate-Role");
   if (!role.empty() && role != kWitness) return bad("Quorate-Role");
   hello.witness = role == kWitness;
+  hello.has_admin_token = !field(fields, "Quorate-Login").empty();
   hello.founder = field(fields, "Quorate-Founder");
   if (!hello.founder.empty() && !is_node_id(hello.founder)) return bad("Quorate-Founder");
   hello.cluster_id = field(fields, "Quorate-Cluster");

@@ -36,6 +36,8 @@ struct PeerHello {
   // Other nodes that the process hosts at the moment (a lock-file witness).
   std::vector<NodeId> hosted_nodes;
   WireVersions formats = kWireVersions;
+  // Its clients must log in even while there are no users.
+  bool has_admin_token = false;
   bool operator==(const PeerHello&) const = default;
 
   bool hosts(const NodeId& id) const;
