@@ -3273,6 +3273,55 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/users/{name}/password:
+    put:
+      tags: [Access]
+      operationId: putPassword
+      x-permission: user
+      summary: Change a user's password
+      description: |
+        Changes the password and nothing else. The old one stops working, and the user's tokens stay valid.
+
+        An admin may change anybody's password. Other users may change their own, and must log in with their present
+        password for that: a token or a certificate is not enough.
+      parameters:
+        - $ref: '#/components/parameters/UserName'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PasswordRequest'
+            example: {password: correct horse battery staple}
+      responses:
+        '200':
+          $ref: '#/components/responses/User'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/tokens:
     get:
       tags: [Access]
@@ -6266,6 +6315,16 @@ components:
           minLength: 8
           maxLength: 1024
           description: Stored as an Argon2id hash. Without it, the user keeps the present one, or has none.
+    PasswordRequest:
+      type: object
+      description: A user's new password.
+      required: [password]
+      properties:
+        password:
+          type: string
+          minLength: 8
+          maxLength: 1024
+          description: Stored as an Argon2id hash.
     Token:
       type: object
       description: What is known about a token.

@@ -48,6 +48,7 @@ add_library(quorate_server STATIC
   access/secrets.cpp
   access/signed_token.cpp
   access/user_quota.cpp
+  api/admin/account_changes.cpp
   api/admin/cluster_json.cpp
   api/admin/handle_accounts.cpp
   api/admin/handle_backup.cpp

@@ -317,9 +317,11 @@ void Api::note(const CompletedRequest& answered) const {
   log_request(answered, services_.settings.now().log_requests);
   end_span(answered);
   const HttpRequest& request = answered.request;
-  const bool changes_cluster =
-      request.route != nullptr && request.route->needs == Permission::admin &&
-      request.method != HttpMethod::get && request.method != HttpMethod::head;
+  const bool changes_cluster = request.route != nullptr &&
+                               (request.route->needs == Permission::admin ||
+                                request.route->path.starts_with("/v1/users/")) &&
+                               request.method != HttpMethod::get &&
+                               request.method != HttpMethod::head;
   if (changes_cluster) services_.authenticator.note_change(request, answered.response);
 }
 

@@ -92,6 +92,8 @@ std::span<const Route> api_routes() {
       {HttpMethod::get, "/v1/users/{name}", get_user, RouteBody::none, Permission::admin},
       {HttpMethod::put, "/v1/users/{name}", put_user, RouteBody::json, Permission::admin},
       {HttpMethod::del, "/v1/users/{name}", delete_user, RouteBody::none, Permission::admin},
+      {HttpMethod::put, "/v1/users/{name}/password", put_password, RouteBody::json,
+       Permission::user},
       {HttpMethod::get, "/v1/tokens", get_tokens, RouteBody::none, Permission::admin},
       {HttpMethod::post, "/v1/tokens", post_token, RouteBody::json, Permission::admin},
       {HttpMethod::del, "/v1/tokens/{id}", delete_token, RouteBody::none, Permission::admin},

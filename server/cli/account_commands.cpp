@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 
+#include "core/util/ascii.hpp"
 #include "server/access/secrets.hpp"
 #include "server/client/client_command.hpp"
 #include "server/shell/text_table.hpp"
@@ -63,27 +64,73 @@ void warn_of_names(AccountFlags& flags, const JsonTree& tables) {
   }
 }
 
+bool names_table(const JsonTree& tables, const std::string& table) {
+  for (const auto& each : tables.items()) {
+    if (equal_ignoring_case(each.key(), table)) return true;
+  }
+  return false;
+}
+
+// --role replaces the exceptions too, which may open a table that was closed.
+void warn_of_lifted(const JsonTree& former, const JsonTree& tables) {
+  for (const auto& [name, access] : former.items()) {
+    if (names_table(tables, name)) continue;
+    std::cerr << "quorate: " << on_one_line(name) << "=" << access.get<std::string>()
+              << " no longer holds: --role replaces all permissions\n";
+  }
+}
+
+int set_password(AccountFlags& flags) {
+  const Result<std::string> password = read_password(flags.name + " (new)");
+  if (!password) return report_failure(password.error().message);
+  return finish(flags.server.send("PUT", path_of("users", flags.name) + "/password",
+                                  JsonTree{{"password", *password}}),
+                print_user);
+}
+
+// Returns the user's exceptions after the command.
+Result<JsonTree> tables_after(const AccountFlags& flags, const JsonTree& kept) {
+  JsonTree tables = JsonTree::object();
+  for (const std::string& table : flags.tables) {
+    const std::size_t equals = table.rfind('=');
+    if (equals == std::string::npos)
+      return fail(ErrorCode::malformed_request, "--table needs NAME=none, read or write.");
+    tables[table.substr(0, equals)] = table.substr(equals + 1);
+  }
+  for (const auto& [name, access] : kept.items()) {
+    if (!names_table(tables, name)) tables[name] = access;
+  }
+  return tables;
+}
+
 int set_user(AccountFlags& flags) {
+  const bool keeps_rights = flags.role.empty();
+  if (keeps_rights && flags.tables.empty() && flags.limits.empty()) {
+    if (flags.has_password) return set_password(flags);
+    return report_failure("Give --role, --table, --password or a limit.");
+  }
   const std::string path = path_of("users", flags.name);
   const Result<JsonTree> former = flags.server.send("GET", path);
   if (!former && former.error().code != ErrorCode::not_found)
     return report_failure(former.error().message);
-  JsonTree body{{"role", flags.role}, {"tables", JsonTree::object()}};
+  if (!former && keeps_rights)
+    return report_failure(former.error().message + " A new user needs --role.");
+  const Result<JsonTree> tables =
+      tables_after(flags, keeps_rights ? (*former)["tables"] : JsonTree::object());
+  if (!tables) return report_failure(tables.error().message);
+  JsonTree body{{"role", keeps_rights ? former->value("role", "") : flags.role}};
+  body["tables"] = *tables;
   body["limits"] = former ? (*former)["limits"] : JsonTree::object();
   for (const auto& [name, limit] : flags.limits) body["limits"][name] = limit;
-  for (const std::string& table : flags.tables) {
-    const std::size_t equals = table.rfind('=');
-    if (equals == std::string::npos)
-      return report_failure("--table needs NAME=none, read or write.");
-    body["tables"][table.substr(0, equals)] = table.substr(equals + 1);
-  }
   if (flags.has_password) {
     const Result<std::string> password = read_password(flags.name);
     if (!password) return report_failure(password.error().message);
     body["password"] = *password;
   }
   const int status = finish(flags.server.send("PUT", path, body), print_user);
-  if (status == EXIT_SUCCESS) warn_of_names(flags, body["tables"]);
+  if (status != EXIT_SUCCESS) return status;
+  if (former) warn_of_lifted((*former)["tables"], *tables);
+  warn_of_names(flags, *tables);
   return status;
 }
 
@@ -136,20 +183,21 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   add_account_command(user, "list", "List the users", chosen, list_users,
                       std::make_shared<AccountFlags>());
   const auto set_flags = std::make_shared<AccountFlags>();
-  CLI::App& set = add_account_command(user, "set", "Create a user, or replace their rights", chosen,
-                                      set_user, set_flags);
+  CLI::App& set =
+      add_account_command(user, "set", "Create or change a user", chosen, set_user, set_flags);
   set.add_option("name", set_flags->name, "The user's name.")->type_name("NAME")->required();
   set.add_option("--role", set_flags->role,
                  "What they may do with all tables: none, read or write; an admin may do "
-                 "everything. Required.")
-      ->type_name("ROLE")
-      ->required();
+                 "everything. It replaces all their permissions, also those of an earlier --table. "
+                 "Required for a new user.")
+      ->type_name("ROLE");
   set.add_option("--table", set_flags->tables,
                  "Another right to one table: none, read or write. Give it once for each.")
       ->type_name("NAME=RIGHT")
       ->allow_extra_args(false);
-  set.add_flag("--password", set_flags->has_password,
-               "Ask for a new password, or read it from a pipe.");
+  set.add_flag(
+      "--password", set_flags->has_password,
+      "Ask for a new password, or read it from a pipe. With --login, users can change their own.");
   const auto add_limit = [&](const std::string& option, const std::string& name,
                              const std::string& description) {
     set.add_option_function<std::uint32_t>(

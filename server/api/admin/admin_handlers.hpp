@@ -9,6 +9,7 @@ namespace quorate {
 HandlerResult get_users(const Services& services, const HttpRequest& request);
 HandlerResult get_user(const Services& services, const HttpRequest& request);
 HandlerResult put_user(const Services& services, const HttpRequest& request);
+HandlerResult put_password(const Services& services, const HttpRequest& request);
 HandlerResult delete_user(const Services& services, const HttpRequest& request);
 HandlerResult get_tokens(const Services& services, const HttpRequest& request);
 HandlerResult post_token(const Services& services, const HttpRequest& request);

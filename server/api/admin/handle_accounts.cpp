@@ -1,15 +1,12 @@
-// /v1/users[/{name}] and /v1/tokens[/{id}]
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <functional>
+// /v1/users[/{name}[/password]] and /v1/tokens[/{id}]
 #include <limits>
 
 #include "core/util/unix_time.hpp"
 #include "server/access/secrets.hpp"
+#include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
-#include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
@@ -18,7 +15,6 @@ namespace quorate {
 
 namespace {
 
-constexpr std::chrono::milliseconds kLookTime{5};
 constexpr std::size_t kMinPasswordBytes = 8;
 constexpr std::size_t kMaxPasswordBytes = 1'024;
 constexpr std::size_t kMaxNoteBytes = 200;
@@ -96,6 +92,26 @@ Result<UserLimits> decode_limits(const JsonPointer& place, JsonValue& value) {
   return limits;
 }
 
+Result<std::string> decode_password(const JsonPointer& place, JsonValue& value) {
+  Result<std::string> password = expect_string(place, value);
+  if (!password || (password->size() >= kMinPasswordBytes && password->size() <= kMaxPasswordBytes))
+    return password;
+  return malformed(place, "must have " + std::to_string(kMinPasswordBytes) + " to " +
+                              std::to_string(kMaxPasswordBytes) + " bytes.");
+}
+
+Result<std::string> decode_new_password(JsonValue& body) {
+  const JsonPointer root;
+  Result<JsonValue::Object*> object = expect_object(root, body);
+  if (!object) return fail(object);
+  Result<std::string> password = malformed(root, "needs the field \"password\".");
+  for (JsonMember& member : **object) {
+    if (member.name != "password") return unknown_field(root, member.name, "password");
+    password = decode_password(root.at(member.name), member.value);
+  }
+  return password;
+}
+
 struct UserRequest {
   User user;
   // Without one, the user keeps the password that there is.
@@ -121,7 +137,7 @@ Result<UserRequest> decode_user(JsonValue& body) {
     } else if (member.name == "limits") {
       store(decode_limits(place, member.value), request.user.limits, error);
     } else if (member.name == "password") {
-      store(expect_string(place, member.value), request.password, error);
+      store(decode_password(place, member.value), request.password, error);
     } else {
       return unknown_field(root, member.name, "role, tables, limits, password");
     }
@@ -129,12 +145,6 @@ Result<UserRequest> decode_user(JsonValue& body) {
   }
   if (!role) return malformed(root, "needs the field \"role\".");
   request.user.role = *role;
-  if (request.password && (request.password->size() < kMinPasswordBytes ||
-                           request.password->size() > kMaxPasswordBytes)) {
-    return malformed(root.at("password"), "must have " + std::to_string(kMinPasswordBytes) +
-                                              " to " + std::to_string(kMaxPasswordBytes) +
-                                              " bytes.");
-  }
   return request;
 }
 
@@ -176,78 +186,26 @@ Result<JsonValue> read_request(const Services& services, const HttpRequest& requ
   return read_json(request.body, services.json_limits);
 }
 
-// --- changes ---
-
-// Whoever takes away the last way in for an admin would lock everybody out.
-Result<void> check_admin_remains(const Accounts& accounts) {
-  if (accounts.has_lasting_admin()) return {};
-  return fail(ErrorCode::malformed_request,
-              "There must always be an admin with a password or with a token that does not expire. "
-              "Create the first user as an admin with a password.");
-}
-
-using SharedAccounts = std::shared_ptr<const Accounts>;
-
-template <typename Condition>
-boost::asio::awaitable<void> wait_until(Condition is_met, Deadline deadline) {
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (!is_met() && std::chrono::steady_clock::now() < deadline) {
-    pause.expires_after(kLookTime);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-}
-
-// Waits for a leader, because this process may just have been started.
-boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Services& services) {
-  SharedAccounts known;
-  const auto look = [&] { return (known = services.database.known_accounts()) != nullptr; };
-  co_await wait_until(look, deadline_after(services.limits.default_timeout));
-  if (known) co_return known;
-  co_return fail(ErrorCode::node_unavailable,
-                 "This process has not heard from a leader yet, so it does not know the users.");
-}
-
-using Change = std::function<Result<AccountsChange>(const Accounts&)>;
-
-// Applies the change to the latest accounts, and again if somebody else changes them meanwhile.
-// Returns once this process knows the result.
-boost::asio::awaitable<Result<std::uint64_t>> change_accounts(const Services& services,
-                                                              const HttpRequest& request,
-                                                              Change change) {
-  const Deadline deadline = deadline_after(services.limits.default_timeout);
-  while (true) {
-    const Result<SharedAccounts> known = co_await known_accounts(services);
-    if (!known) co_return fail(known);
-    // After the accounts were read, so that a change that ends the client's rights is not missed.
-    if (auto permitted = co_await check_still_permitted(services, request); !permitted)
-      co_return fail(permitted);
-    Accounts next = **known;
-    Result<AccountsChange> changed = change(next);
-    if (!changed) co_return fail(changed);
-    changed->version = next.version() + 1;
-    next.apply(*changed);
-    const Result<void> remains =
-        services.authenticator.has_admin_token() ? Result<void>{} : check_admin_remains(next);
-    if (!remains) co_return fail(remains);
-    auto start = [&](Database::Callback<std::uint64_t> done) {
-      services.database.set_accounts(next, {.deadline = deadline, .context = request.context},
-                                     std::move(done));
-    };
-    const Result<std::uint64_t> index =
-        co_await await_result<std::uint64_t>(deadline, std::move(start));
-    const bool is_outdated = !index && index.error().code == ErrorCode::precondition_failed;
-    if (!index && !is_outdated) co_return index;
-    const auto has_followed = [&] {
-      const SharedAccounts now = services.database.known_accounts();
-      return now && now->version() > (*known)->version();
-    };
-    co_await wait_until(has_followed, deadline);
-    if (!is_outdated || std::chrono::steady_clock::now() >= deadline) co_return index;
-  }
-}
-
 std::unexpected<Error> no_user(const std::string& name) {
   return fail(ErrorCode::not_found, "There is no user " + name + ".");
+}
+
+// Returns the user, if this client may set their password. A token may expire, and a JWT may only
+// share the user's role, so neither is enough to get a password.
+Result<User> find_for_new_password(const Accounts& accounts, const SharedValue<Login>& login,
+                                   const std::string& name) {
+  if (login && accounts.version() != 0) {
+    const Result<SharedValue<Rights>> rights = accounts.rights_of(*login);
+    if (!rights) return fail(rights);
+    const bool is_admin = !*rights;
+    if (!is_admin && (login->user != name || login->password.empty())) {
+      return fail(ErrorCode::not_permitted,
+                  "To change a password, log in with that password, or as an admin.");
+    }
+  }
+  const User* user = accounts.users().find(name);
+  if (user == nullptr) return no_user(name);
+  return *user;
 }
 
 HttpResponse answer_with(const JsonTree& json, std::optional<std::uint64_t> index = {},
@@ -306,6 +264,30 @@ HandlerResult put_user(const Services& services, const HttpRequest& request) {
   const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   co_return answer_with(to_json(user), *index, is_new ? 201 : 200);
+}
+
+HandlerResult put_password(const Services& services, const HttpRequest& request) {
+  Result<JsonValue> body = read_request(services, request);
+  if (!body) co_return fail(body);
+  const Result<std::string> password = decode_new_password(*body);
+  if (!password) co_return fail(password);
+  const std::string name = percent_decoded(request.path_arguments.front());
+  const Result<SharedAccounts> known = co_await current_accounts(services);
+  if (!known) co_return fail(known);
+  Result<User> user = find_for_new_password(**known, request.context.login, name);
+  if (!user) co_return fail(user);
+  const auto hash = co_await services.authenticator.hash(*password, user->password_hash);
+  if (!hash) co_return fail(hash);
+  const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
+    user = find_for_new_password(accounts, request.context.login, name);
+    if (!user) return fail(user);
+    user->password_hash = *hash;
+    return AccountsChange{.users = {{name, *user}}};
+  };
+  const Result<std::uint64_t> index =
+      co_await change_accounts(services, request, change, ChangePermission::checked_by_change);
+  if (!index) co_return fail(index);
+  co_return answer_with(to_json(*user), *index);
 }
 
 HandlerResult delete_user(const Services& services, const HttpRequest& request) {

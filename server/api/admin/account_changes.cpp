@@ -1,0 +1,92 @@
+#include "server/api/admin/account_changes.hpp"
+
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+
+#include "server/api/handler_tools.hpp"
+#include "server/api/services.hpp"
+#include "server/http/await_result.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::milliseconds kLookTime{5};
+
+// Whoever takes away the last way in for an admin would lock everybody out.
+Result<void> check_admin_remains(const Accounts& before, const Accounts& after) {
+  // The admin may be the token file of another node.
+  const bool had_none = before.version() != 0 && !before.has_lasting_admin();
+  if (after.has_lasting_admin() || had_none) return {};
+  return fail(ErrorCode::malformed_request,
+              "There must always be an admin with a password or with a token that does not expire. "
+              "Create the first user as an admin with a password.");
+}
+
+template <typename Condition>
+boost::asio::awaitable<void> wait_until(Condition is_met, Deadline deadline) {
+  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  while (!is_met() && std::chrono::steady_clock::now() < deadline) {
+    pause.expires_after(kLookTime);
+    co_await pause.async_wait(boost::asio::use_awaitable);
+  }
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Services& services) {
+  SharedAccounts known;
+  const auto look = [&] { return (known = services.database.known_accounts()) != nullptr; };
+  co_await wait_until(look, deadline_after(services.limits.default_timeout));
+  if (known) co_return known;
+  co_return fail(ErrorCode::node_unavailable,
+                 "This process has not heard from a leader yet, so it does not know the users.");
+}
+
+boost::asio::awaitable<Result<SharedAccounts>> current_accounts(const Services& services) {
+  const auto ask = [&services](auto done) { services.database.latest_accounts(std::move(done)); };
+  // Without a leader, the change that follows fails with the reason.
+  [[maybe_unused]] const Result<SharedAccounts> latest =
+      co_await await_result<SharedAccounts>(deadline_after(services.limits.default_timeout), ask);
+  co_return co_await known_accounts(services);
+}
+
+boost::asio::awaitable<Result<std::uint64_t>> change_accounts(const Services& services,
+                                                              const HttpRequest& request,
+                                                              AccountsEdit change,
+                                                              ChangePermission permission) {
+  const Deadline deadline = deadline_after(services.limits.default_timeout);
+  RequestContext context = request.context;
+  if (permission == ChangePermission::checked_by_change) context.login = {};
+  while (true) {
+    const Result<SharedAccounts> known = co_await known_accounts(services);
+    if (!known) co_return fail(known);
+    // After the accounts were read, so that a change that ends the client's rights is not missed.
+    if (auto permitted = co_await check_still_permitted(services, request); !permitted)
+      co_return fail(permitted);
+    Accounts next = **known;
+    Result<AccountsChange> changed = change(next);
+    if (!changed) co_return fail(changed);
+    changed->version = next.version() + 1;
+    next.apply(*changed);
+    const Result<void> remains = services.authenticator.has_admin_token()
+                                     ? Result<void>{}
+                                     : check_admin_remains(**known, next);
+    if (!remains) co_return fail(remains);
+    auto start = [&](Database::Callback<std::uint64_t> done) {
+      services.database.set_accounts(next, {.deadline = deadline, .context = context},
+                                     std::move(done));
+    };
+    const Result<std::uint64_t> index =
+        co_await await_result<std::uint64_t>(deadline, std::move(start));
+    const bool is_outdated = !index && index.error().code == ErrorCode::precondition_failed;
+    if (!index && !is_outdated) co_return index;
+    const auto has_followed = [&] {
+      const SharedAccounts now = services.database.known_accounts();
+      return now && now->version() > (*known)->version();
+    };
+    co_await wait_until(has_followed, deadline);
+    if (!is_outdated || std::chrono::steady_clock::now() >= deadline) co_return index;
+  }
+}
+
+}  // namespace quorate
