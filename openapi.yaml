@@ -70,7 +70,8 @@ info:
 
     **Browsers.** Web pages from other origins can use the API if the operator lists their origins (`cors-origins`;
     off by default). Preflight requests (OPTIONS with `Origin` and `Access-Control-Request-Method`) to any path in
-    this document then get 204. Other OPTIONS requests get 405.
+    this document then get 204. Other OPTIONS requests get 405. Pages of all other origins get 403 for a WebSocket, and
+    for every method but GET and HEAD.
 
     **Limits.** These are the defaults. The operator can change them (`quorate serve --help`).
 

@@ -89,6 +89,7 @@ add_library(quorate_server STATIC
   api/web_socket_upgrade.cpp
   app/access_options.cpp
   app/api.cpp
+  app/page_origin.cpp
   app/request_log.cpp
   app/request_span.cpp
   app/routes.cpp

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "server/api/router.hpp"
+#include "server/app/page_origin.hpp"
 #include "server/app/request_log.hpp"
 #include "server/app/request_span.hpp"
 #include "server/http/accepted_media.hpp"
@@ -133,6 +134,12 @@ HttpResponse refusal(const HttpRequest& request, Error error) {
   return problem_response(error, request.context.id);
 }
 
+std::optional<HttpResponse> check_page(const HttpRequest& request, const CorsPolicy& cors) {
+  Result<void> allowed = check_page_origin(request, cors);
+  if (allowed) return std::nullopt;
+  return refusal(request, std::move(allowed.error()));
+}
+
 std::unexpected<Error> unexpected_error(const HttpRequest& request,
                                         const std::exception& exception) {
   spdlog::error("request {} {} {}: {}", request.context.id, to_string(request.method), request.path,
@@ -213,6 +220,7 @@ boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
     response = admit(request, std::move(*identity));
   }
   if (!response) response = check_body(*request.route, request);
+  if (!response) response = check_page(request, services_.settings.now().cors);
   if (!response) {
     Result<HttpResponse> result = fail(ErrorCode::internal, "");
     try {

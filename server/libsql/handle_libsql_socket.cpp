@@ -43,7 +43,6 @@ HandlerResult get_libsql_socket(const Services& services, const HttpRequest& req
                    "There is nothing at / but the WebSocket for clients of libSQL. /openapi.yaml "
                    "lists all paths.");
   }
-  if (auto allowed = check_origin(services, request); !allowed) co_return fail(allowed);
   HttpResponse response{.status = 101};
   // A client that offers nothing speaks version 1.
   if (const std::string offered = request.headers.joined("Sec-WebSocket-Protocol");

@@ -82,7 +82,6 @@ HandlerResult get_stream(const Services& services, const HttpRequest& request) {
   if (!integers) co_return fail(integers);
   if (!asks_for_web_socket(request))
     co_return fail(ErrorCode::malformed_request, "Connect to this path with a WebSocket.");
-  if (auto allowed = check_origin(services, request); !allowed) co_return fail(allowed);
   HttpResponse response{.status = 101};
   response.web_socket = [&services, &request, style = *integers,
                          strand = co_await boost::asio::this_coro::executor](BodySource& source) {
