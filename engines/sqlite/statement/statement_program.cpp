@@ -22,18 +22,29 @@ constexpr int kMainDatabase = 0;
 struct Opened {
   std::set<std::int64_t> roots;
   std::set<std::string> virtual_tables;
+  // Those of `roots` that the statement's own code reads, as opposed to its prologue.
+  std::set<std::int64_t> read_roots;
 };
 
 Opened opened_by(sqlite3* database, const std::string& sql) {
   RawStatement program(database, "EXPLAIN " + sql);
   Opened opened;
-  while (program.step()) {
+  const auto number = [&program](int column) {
+    return std::get<std::int64_t>(program.column(column));
+  };
+  // A program first jumps to its prologue, which stands at its end. The programs of triggers
+  // follow, and each counts from 0 again.
+  std::int64_t prologue = 0;
+  for (std::int64_t row = 0; program.step(); ++row) {
     const auto name = std::get<std::string_view>(program.column(1));
+    if (row == 0 && name == "Init") prologue = number(3);
+    const bool is_prologue = prologue > 1 && row >= prologue && number(0) == row;
     if (name == "VOpen")
       opened.virtual_tables.emplace(std::get<std::string_view>(program.column(5)));
     const bool opens = name == "OpenRead" || name == "OpenWrite" || name == "ReopenIdx";
-    if (opens && std::get<std::int64_t>(program.column(4)) == kMainDatabase)
-      opened.roots.insert(std::get<std::int64_t>(program.column(3)));
+    if (!opens || number(4) != kMainDatabase) continue;
+    opened.roots.insert(number(3));
+    if (name != "OpenWrite" && !is_prologue) opened.read_roots.insert(number(3));
   }
   return opened;
 }
@@ -76,8 +87,13 @@ StatementReach whole_reach(sqlite3* database, const std::string& sql, StatementR
     table.bind(1, root);
     if (table.step()) {
       const auto name = std::get<std::string_view>(table.column(0));
-      // Every INSERT into an AUTOINCREMENT table uses it. SQLite tells of those who name it.
-      if (name != "sqlite_sequence") add(told.reads, name);
+      // SQLite's own tables tell about all others. An INSERT into an AUTOINCREMENT table reads its
+      // counter in the prologue, and writes it later, which shows nothing.
+      if (!name.starts_with("sqlite_")) {
+        add(told.reads, name);
+      } else if (opened.read_roots.contains(root)) {
+        told.reads_schema = true;
+      }
     } else {
       // The first page is the schema's own.
       told.reads_schema = true;
