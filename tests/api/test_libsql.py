@@ -202,8 +202,8 @@ def test_migrations_keep_the_rows_of_other_tables(server, stream, make_table):
     rebuild = batch("CREATE TABLE new_memo (id INTEGER PRIMARY KEY, note TEXT, more TEXT)",
                     "INSERT INTO new_memo (id, note) SELECT id, note FROM memo", "DROP TABLE memo",
                     "ALTER TABLE new_memo RENAME TO memo")
-    [refused] = stream.send({"type": "batch", "batch": rebuild})
-    assert refused["response"]["result"]["step_errors"][3]["extended_code"] == "SQLITE_CONSTRAINT_FOREIGNKEY"
+    [refused] = stream.send({"type": "batch", "batch": batch("DROP TABLE memo")})
+    assert refused["response"]["result"]["step_errors"][1]["extended_code"] == "SQLITE_CONSTRAINT_FOREIGNKEY"
     [_, done, _] = stream.send({"type": "execute", "stmt": {"sql": "PRAGMA foreign_keys=off"}},
                                {"type": "batch", "batch": rebuild},
                                {"type": "execute", "stmt": {"sql": "PRAGMA foreign_keys=on"}})

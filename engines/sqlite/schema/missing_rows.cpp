@@ -10,7 +10,6 @@
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
-#include "engines/sqlite/schema/rebuilt_table.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 
 namespace quorate {
@@ -100,14 +99,10 @@ MissingRows::MissingRows(SQLite::Database& database) {
   }
 }
 
-Result<void> MissingRows::check_none_added(SQLite::Database& database,
-                                           bool may_await_rename) const {
+Result<void> MissingRows::check_none_added(SQLite::Database& database) const {
   std::vector<BrokenKey> keys;
   add_broken_keys(database, "", keys);
   for (const BrokenKey& key : keys) {
-    if (may_await_rename && !find_table(database.getHandle(), key.parent) &&
-        has_successor(database, key.parent))
-      continue;
     bool is_new = known_.empty();
     const auto compare = [&](const MissingHashes& hashes, std::int64_t rows) {
       is_new |= std::ranges::none_of(hashes, [&](std::size_t hash) {

@@ -20,9 +20,8 @@ class MissingRows {
   explicit MissingRows(SQLite::Database& database);
 
   // Checks that there are no new ones. They are told by their values, because a rebuilt table has
-  // other row ids, and its copy another name. With `may_await_rename`, a row may be in the copy of
-  // a dropped table (rebuilt_table.hpp). Error: constraint_failed.
-  Result<void> check_none_added(SQLite::Database& database, bool may_await_rename) const;
+  // other row ids, and its copy another name. Error: constraint_failed.
+  Result<void> check_none_added(SQLite::Database& database) const;
 
  private:
   // By the hash of a key and of the table at either end: how many rows of one table refer to it.

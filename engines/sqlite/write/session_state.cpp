@@ -45,6 +45,9 @@ std::unexpected<Error> would_uncover(const std::string& name) {
 
 void SessionState::begin(const Transaction& transaction) {
   is_alone_ = transaction.statements.size() == 1 && !transaction.statements.front().repetition;
+  is_interactive_ = !transaction.is_load && !transaction.statements.empty() &&
+                    transaction.statements.front().repetition;
+  keeps_orphans_ = transaction.keeps_orphans;
   is_changed_ = has_set_auto_vacuum_ = false;
   missing_before_.reset();
   connection_.authorizer().forget_session();
@@ -53,7 +56,8 @@ void SessionState::begin(const Transaction& transaction) {
 }
 
 void SessionState::before_statement() {
-  if (!enforces_references_ && !missing_before_) missing_before_.emplace(connection_.database());
+  if (!enforces_references_ && !missing_before_ && !keeps_orphans_)
+    missing_before_.emplace(connection_.database());
 }
 
 // PRAGMA foreign_keys does nothing within a transaction.
@@ -124,8 +128,12 @@ Result<void> SessionState::vacuum() {
 Result<void> SessionState::before_drop(const std::string& table) {
   if (is_changed_ && setting(connection_.database(), "defer_foreign_keys") != 0)
     enforce_references(false);
-  if (is_alone_ && enforces_references_ && has_successor(connection_.database(), table))
+  const bool may_be_step = is_alone_ ? !keeps_orphans_ : is_interactive_ && enforces_references_;
+  if (may_be_step && has_successor(connection_.database(), table)) {
     enforce_references(false);
+    // The rows that others refer to are in the copy, which the next transaction renames.
+    keeps_orphans_ |= is_alone_;
+  }
   before_statement();
   return enforces_references_ ? check_droppable(connection_.database(), table) : Result<void>();
 }
@@ -158,9 +166,8 @@ Result<void> SessionState::check_temporary() {
 
 Result<void> SessionState::finish(const Transaction& last_step) {
   SQLite::Database& database = connection_.database();
-  if (missing_before_ && !last_step.keeps_orphans) {
-    if (auto checked = missing_before_->check_none_added(database, is_alone_); !checked)
-      return checked;
+  if (missing_before_ && !keeps_orphans_ && !last_step.keeps_orphans) {
+    if (auto checked = missing_before_->check_none_added(database); !checked) return checked;
   }
   if (!is_changed()) return {};
   if (auto checked = check_temporary(); !checked) return checked;

@@ -46,6 +46,10 @@ class SessionState {
 
   Connection& connection_;
   bool is_alone_ = false;
+  // A client sends it in several requests.
+  bool is_interactive_ = false;
+  // Its references are not checked at its end.
+  bool keeps_orphans_ = false;
   bool is_changed_ = false;
   bool is_stale_ = false;
   bool wants_references_ = true;
