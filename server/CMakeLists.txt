@@ -241,12 +241,14 @@ add_library(quorate_server STATIC
   libsql/libsql_replicas.cpp
   libsql/libsql_request.cpp
   libsql/libsql_response.cpp
+  libsql/libsql_settings.cpp
   libsql/libsql_socket.cpp
   libsql/libsql_socket_requests.cpp
   libsql/libsql_steps.cpp
   libsql/libsql_stream.cpp
   libsql/socket_login.cpp
   libsql/socket_stream.cpp
+  libsql/stream_pragmas.cpp
   migrations/flat_layout.cpp
   migrations/flyway_layout.cpp
   migrations/journal_layout.cpp

@@ -29,6 +29,7 @@ Result<std::string> LibsqlStream::baton() const {
     out.put(id);
     out.put(std::string_view(sql));
   }
+  pragmas_.put(out);
   return to_token(services_, request_, out.take());
 }
 
@@ -54,6 +55,8 @@ Result<void> LibsqlStream::resume(std::string_view baton) {
     const auto id = in.get<std::int64_t>();
     stored_[id] = in.get_string();
   }
+  pragmas_.get(in);
+  note_orphans();
   if (in.failed() || !in.at_end() || version != kVersion)
     return fail(ErrorCode::malformed_request, "The baton is none of this service.");
   return {};

@@ -4,14 +4,12 @@
 #include <array>
 #include <utility>
 
+#include "core/util/quoting.hpp"
+
 namespace quorate {
 
 bool is_begin(const SqlScan& scan) {
   return !scan.words.empty() && scan.words.front() == "BEGIN";
-}
-
-bool is_about_references(const SqlScan& scan) {
-  return scan.words.size() > 1 && scan.words[0] == "PRAGMA" && scan.words[1] == "FOREIGN_KEYS";
 }
 
 const Value* connection_setting(const SqlScan& scan) {
@@ -49,6 +47,14 @@ TransactionKind kind_begun_by(const SqlScan& scan) {
 bool is_query(const SqlScan& scan) {
   constexpr std::array<std::string_view, 4> kVerbs{"SELECT", "VALUES", "EXPLAIN", "PRAGMA"};
   return std::ranges::find(kVerbs, scan.verb) != kVerbs.end();
+}
+
+bool may_write_database(const SqlScan& scan) {
+  if (scan.verb != "PRAGMA" || scan.words.size() < 2) return !is_query(scan);
+  const std::string name = unquoted(scan.words[1]);
+  const bool is_stored =
+      name == "USER_VERSION" || name == "APPLICATION_ID" || name == "AUTO_VACUUM";
+  return (is_stored && scan.words.size() > 2) || name == "OPTIMIZE" || name == "INCREMENTAL_VACUUM";
 }
 
 }  // namespace quorate

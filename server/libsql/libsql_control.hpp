@@ -16,7 +16,8 @@ TransactionKind kind_begun_by(const SqlScan& scan);
 bool is_control(const SqlScan& scan);
 // Whether it cannot change anything.
 bool is_query(const SqlScan& scan);
-bool is_about_references(const SqlScan& scan);
+// Unlike is_query(), it knows the PRAGMAs that write.
+bool may_write_database(const SqlScan& scan);
 
 // What tools set for a connection of their own has no meaning here. Returns the value that it
 // always has, or null for something else.

@@ -48,8 +48,8 @@ void LibsqlCursor::append_entry(std::string& out) {
     out += R"({"type":"step_end","affected_row_count":)";
     append_json_integer(out, answer->rows_affected);
     out += ",\"last_insert_rowid\":";
-    answer->last_insert_id == 0 ? void(out += "null")
-                                : append_json_integer(out, answer->last_insert_id, row_ids_);
+    !answer->has_row_id() ? void(out += "null")
+                          : append_json_integer(out, answer->last_insert_id, row_ids_);
     end_step();
   }
   out += '}';

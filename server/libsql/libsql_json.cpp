@@ -363,9 +363,8 @@ void append_libsql_answer(std::string& out, const LibsqlAnswer& answer, Infinity
   out += ']';
   append_member(out, "affected_row_count", answer.rows_affected);
   out += ",\"last_insert_rowid\":";
-  answer.last_insert_id == 0
-      ? static_cast<void>(out += "null")
-      : append_json_integer(out, answer.last_insert_id, IntegerStyle::string);
+  !answer.has_row_id() ? static_cast<void>(out += "null")
+                       : append_json_integer(out, answer.last_insert_id, IntegerStyle::string);
   append_member(out, "rows_read", 0);
   append_member(out, "rows_written", answer.rows_affected);
   out += ",\"query_duration_ms\":0,\"replication_index\":null}";

@@ -45,6 +45,10 @@ struct LibsqlAnswer {
   std::int64_t rows_affected = 0;
   std::int64_t last_insert_id = 0;
   MemoryShare memory = {};
+  // It reports a row id even if that is 0.
+  bool is_insert = false;
+
+  bool has_row_id() const { return is_insert || last_insert_id != 0; }
 };
 LibsqlAnswer to_libsql_answer(StatementResult result);
 

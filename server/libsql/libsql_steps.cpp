@@ -73,6 +73,7 @@ awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlS
 awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
                                            StepAnswers& answers) {
   if (!is_in_transaction_ || broken_ != Broken::no) co_return false;
+  if (!pragmas_.unsent().empty() || pragmas_.is_on(StreamPragma::query_only)) co_return false;
   std::vector<Statement> statements;
   for (std::size_t i = answers.size(); i < steps.size(); ++i) {
     const std::optional<LibsqlCondition>& condition = steps[i].condition;
@@ -88,7 +89,7 @@ awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
   while (statements.size() >= 2) {
     Result<WriteReceipt> receipt = co_await transaction_.attempt(statements);
     if (receipt) {
-      add_answers(*receipt, true, answers);
+      add_answers(steps, *receipt, true, answers);
       co_return true;
     }
     statements.resize(std::min(receipt.error().statement.value_or(0), statements.size() - 1));
@@ -96,10 +97,15 @@ awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
   co_return false;
 }
 
-void LibsqlStream::add_answers(WriteReceipt& receipt, bool writes, StepAnswers& answers) {
+void LibsqlStream::add_answers(const std::vector<LibsqlStep>& steps, WriteReceipt& receipt,
+                               bool writes, StepAnswers& answers) {
   note_index(receipt.index);
-  for (StatementResult& result : receipt.result.statements)
-    answers.emplace_back(to_libsql_answer(std::move(result)));
+  for (StatementResult& result : receipt.result.statements) {
+    LibsqlAnswer answer = to_libsql_answer(std::move(result));
+    if (writes && answer.last_insert_id == 0)
+      add_row_id(answer, read_sql(steps[answers.size()].statement.statement.sql).verb);
+    answers.emplace_back(std::move(answer));
+  }
   if (writes) note_write(**answers.back());
   (*answers.back())->memory = std::move(receipt.result.memory);
 }
@@ -120,9 +126,12 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
     if (!follows) co_return false;
     const SqlScan scan = read_sql(steps[last].statement.statement.sql);
     if (is_control(scan) || (!may_write && !is_query(scan))) break;
+    if (stream_pragma_of(scan, services_.dialect) ||
+        (pragmas_.is_on(StreamPragma::query_only) && may_write_database(scan)))
+      co_return false;
     only_reads &= scan.verb == "SELECT" || scan.verb == "VALUES";
     // Within a transaction, this changes nothing.
-    const bool is_ignored = is_about_references(scan) || connection_setting(scan) != nullptr;
+    const bool is_ignored = connection_setting(scan) != nullptr;
     statements.push_back(is_ignored ? Statement{.sql = "PRAGMA foreign_keys"}
                                     : steps[last].statement.statement);
   }
@@ -133,11 +142,11 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
   if (only_reads) {
     receipt = co_await read_together(services_, request_, std::move(statements), deadline_);
   } else {
-    receipt = co_await write(std::move(statements));
+    receipt = co_await write_with_pragmas(std::move(statements));
   }
   if (receipt) {
     answers.emplace_back(LibsqlAnswer{});
-    add_answers(*receipt, !only_reads, answers);
+    add_answers(steps, *receipt, !only_reads, answers);
     answers.emplace_back(LibsqlAnswer{});
     co_return true;
   }

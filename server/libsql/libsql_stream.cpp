@@ -34,6 +34,8 @@ void LibsqlStream::end() {
   broken_ = Broken::no;
   transaction_.begin();
   savepoints_.clear();
+  pragmas_.end_transaction();
+  note_orphans();
 }
 
 // BEGIN and settings need no database. nullopt: it is something else.
@@ -49,20 +51,10 @@ std::optional<Result<LibsqlAnswer>> LibsqlStream::control(const SqlScan& scan) {
     if (is_in_transaction_) return std::nullopt;
     return fail(ErrorCode::sql_error, "cannot end a transaction - no transaction is active");
   }
-  if (is_about_references(scan)) return use_references(scan);
+  if (const auto use = stream_pragma_of(scan, services_.dialect)) return use_pragma(*use);
   if (const Value* value = connection_setting(scan))
     return LibsqlAnswer{.columns = {"value"}, .rows = {{*value}}};
   return std::nullopt;
-}
-
-// Like SQLite, ignores changes within a transaction.
-Result<LibsqlAnswer> LibsqlStream::use_references(const SqlScan& scan) {
-  if (scan.words.size() == 2)
-    return LibsqlAnswer{.columns = {"foreign_keys"},
-                        .rows = {{std::int64_t{transaction_.checks_references_at_end ? 0 : 1}}}};
-  const std::string& value = scan.words.size() > 3 ? scan.words[3] : scan.words.back();
-  if (!is_in_transaction_) transaction_.checks_references_at_end = is_off(value);
-  return LibsqlAnswer{};
 }
 
 // The latest one of this name.
@@ -93,6 +85,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::change_savepoints(const SqlScan& s
     done = co_await transaction_.release(*depth);
   } else {
     done = co_await transaction_.roll_back_to(*depth);
+    pragmas_.note_rollback();
     // What the client wants undone must not be committed.
     if (!done) broken_ = Broken::by_others;
   }
@@ -134,6 +127,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
     if (first == "SAVEPOINT" || first == "RELEASE" || (first == "ROLLBACK" && !is_rollback(scan)))
       co_return co_await change_savepoints(scan);
     if (auto answer = control(scan)) co_return std::move(*answer);
+    if (pragmas_.is_on(StreamPragma::query_only) && !is_control(scan) && may_write_database(scan))
+      co_return fail(ErrorCode::forbidden_sql, "attempt to write a readonly database");
   }
   if (!is_in_transaction_) {
     if (auto answer = answer_about_writes(statement, scan)) co_return std::move(*answer);
@@ -146,6 +141,9 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
   if (broken_ != Broken::no) co_return std::unexpected(refusal());
   if (is_read_only_ && !is_query(scan))
     co_return fail(ErrorCode::forbidden_sql, "attempt to write a readonly database");
+  if (!is_query(scan)) {
+    if (auto sent = co_await send_pragmas(); !sent) co_return fail(sent);
+  }
   co_return co_await try_next(std::move(statement));
 }
 
@@ -160,9 +158,10 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run_alone(Statement statement, con
   }
   std::vector<Statement> statements;
   statements.push_back(std::move(statement));
-  Result<WriteReceipt> receipt = co_await write(std::move(statements));
+  Result<WriteReceipt> receipt = co_await write_with_pragmas(std::move(statements));
   if (!receipt) co_return fail(receipt);
   LibsqlAnswer answer = take_answer(*receipt);
+  add_row_id(answer, scan.verb);
   note_write(answer);
   co_return answer;
 }
@@ -197,8 +196,9 @@ std::optional<LibsqlAnswer> LibsqlStream::answer_about_writes(const Statement& s
 awaitable<Result<LibsqlAnswer>> LibsqlStream::describe(Statement statement) {
   const SqlScan scan = read_sql(statement.sql);
   if (is_control(scan)) co_return LibsqlAnswer{};
-  if (connection_setting(scan) != nullptr || is_about_references(scan))
-    co_return LibsqlAnswer{.columns = {"value"}};
+  if (const auto use = stream_pragma_of(scan, services_.dialect))
+    co_return use->value ? LibsqlAnswer{} : use_pragma(*use);
+  if (connection_setting(scan) != nullptr) co_return LibsqlAnswer{.columns = {"value"}};
   Result<LibsqlAnswer> answer = co_await read(statement, 0);
   // A reader cannot even compile some definitions and settings. If they are forbidden in a
   // transaction too, running them says so.
@@ -239,7 +239,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::read(const Statement& statement,
 }
 
 awaitable<Result<WriteReceipt>> LibsqlStream::write(std::vector<Statement> statements) {
-  Transaction transaction{.checks_references_at_end = transaction_.checks_references_at_end};
+  Transaction transaction{.checks_references_at_end = transaction_.checks_references_at_end,
+                          .keeps_orphans = transaction_.keeps_orphans};
   transaction.statements = std::move(statements);
   Result<WriteReceipt> receipt = co_await write_transaction(
       services_, std::move(transaction), {.deadline = deadline_, .context = request_.context});
@@ -253,7 +254,9 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::try_next(Statement statement) {
   if (receipt) {
     note_index(receipt->index);
     LibsqlAnswer answer = take_answer(*receipt);
-    if (!is_query(read_sql(statement.sql))) note_write(answer);
+    const SqlScan scan = read_sql(statement.sql);
+    add_row_id(answer, scan.verb);
+    if (!is_query(scan)) note_write(answer);
     co_return answer;
   }
   const Error& error = receipt.error();

@@ -15,6 +15,7 @@
 #include "server/api/transactions/open_transaction.hpp"
 #include "server/http/http_message.hpp"
 #include "server/libsql/libsql_json.hpp"
+#include "server/libsql/stream_pragmas.hpp"
 
 namespace quorate {
 
@@ -73,7 +74,8 @@ class LibsqlStream {
   boost::asio::awaitable<bool> run_whole(std::vector<LibsqlStep>& steps, StepAnswers& answers);
   boost::asio::awaitable<bool> run_together(const std::vector<LibsqlStep>& steps,
                                             StepAnswers& answers);
-  void add_answers(WriteReceipt& receipt, bool writes, StepAnswers& answers);
+  void add_answers(const std::vector<LibsqlStep>& steps, WriteReceipt& receipt, bool writes,
+                   StepAnswers& answers);
   std::optional<Result<LibsqlAnswer>> control(const SqlScan& scan);
   std::optional<LibsqlAnswer> answer_about_writes(const Statement& statement,
                                                   const SqlScan& scan) const;
@@ -83,7 +85,13 @@ class LibsqlStream {
   void note_index(std::uint64_t index);
   void note_break(const Error& error);
   Error refusal() const;
-  Result<LibsqlAnswer> use_references(const SqlScan& scan);
+  LibsqlAnswer use_pragma(const PragmaUse& use);
+  void note_orphans();
+  // Must precede each write of the open transaction.
+  boost::asio::awaitable<Result<void>> send_pragmas();
+  boost::asio::awaitable<Result<WriteReceipt>> write_with_pragmas(
+      std::vector<Statement> statements);
+  void add_row_id(LibsqlAnswer& answer, std::string_view verb) const;
   boost::asio::awaitable<Result<LibsqlAnswer>> change_savepoints(const SqlScan& scan);
   std::optional<std::size_t> find_savepoint(const SqlScan& scan) const;
   void begin(TransactionKind kind);
@@ -111,6 +119,7 @@ class LibsqlStream {
   // Their names, by depth.
   std::vector<std::string> savepoints_;
   StoredSql stored_;
+  StreamPragmas pragmas_;
   std::int64_t last_insert_id_ = 0;
   std::int64_t changes_ = 0;
 };

@@ -216,6 +216,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::step(const std::vector<Statemen
   has_turn_ |= !commits && kind_ == TransactionKind::immediate;
   Transaction next{.statements = {continuation(log_.progress())},
                    .checks_references_at_end = checks_references_at_end,
+                   .keeps_orphans = keeps_orphans,
                    .turn = has_turn_ ? turn() : 0};
   next.statements.insert(next.statements.end(), more.begin(), more.end());
   // The key is for the same request, whether the earlier statements are sent or not.

@@ -76,6 +76,8 @@ class OpenTransaction {
 
   // See Transaction::checks_references_at_end.
   bool checks_references_at_end = false;
+  // See Transaction::keeps_orphans. It is no part of the state.
+  bool keeps_orphans = false;
 
   void put(Encoder& out) const;
   // Error: malformed_request, if it began too long ago.
