@@ -14,6 +14,7 @@
 #include "server/http/await_result.hpp"
 #include "server/http/client_network.hpp"
 #include "server/http/problem.hpp"
+#include "server/http/proxy_marks.hpp"
 #include "server/json/base64.hpp"
 
 namespace quorate {
@@ -58,14 +59,7 @@ bool names_other_host(std::string_view host) {
 // Whether a proxy or a web page has sent this. On this machine, they bring the whole world with
 // them.
 bool comes_from_afar(const HttpRequest& request) {
-  constexpr std::array<std::string_view, 10> kOfProxies{
-      "Forwarded",        "Via",       "X-Forwarded-For",  "X-Forwarded-Host", "X-Forwarded-Proto",
-      "X-Forwarded-Port", "X-Real-IP", "CF-Connecting-IP", "True-Client-IP",   "X-Client-IP"};
-  const auto is_sent = [&](std::string_view name) { return request.headers.count(name) != 0; };
-  // nginx adds none of them unless it is told to, but speaks HTTP/1.0, which hardly anybody else
-  // does.
-  return !request.http_1_1 || std::ranges::any_of(kOfProxies, is_sent) ||
-         names_other_host(request.headers.find("Host"));
+  return has_proxy_marks(request) || names_other_host(request.headers.find("Host"));
 }
 
 using TimePoint = std::chrono::steady_clock::time_point;

@@ -2,6 +2,8 @@
 
 #include "core/util/ascii.hpp"
 #include "server/api/web_socket_upgrade.hpp"
+#include "server/http/accepted_media.hpp"
+#include "server/http/proxy_marks.hpp"
 
 namespace quorate {
 namespace {
@@ -24,11 +26,22 @@ bool is_from_other_origin(const HttpRequest& request, std::string_view origin) {
          !is_origin_of(forwarded.substr(0, forwarded.find(',')), origin);
 }
 
+// Whether a browser sends this to another origin only after a preflight has allowed it.
+bool needs_preflight(const HttpRequest& request) {
+  if (request.method != HttpMethod::post) return !asks_for_web_socket(request);
+  const std::string_view type = request.headers.find("Content-Type");
+  return !type.empty() && !names_media_type("text/plain", type) &&
+         !names_media_type("application/x-www-form-urlencoded", type) &&
+         !names_media_type("multipart/form-data", type);
+}
+
 }  // namespace
 
 Result<void> check_page_origin(const HttpRequest& request, const CorsPolicy& cors) {
   const bool is_safe = request.method == HttpMethod::get || request.method == HttpMethod::head;
   if (is_safe && !asks_for_web_socket(request)) return {};
+  // A proxy may hide the page's own host, or answer preflights itself.
+  if (has_proxy_marks(request) && needs_preflight(request)) return {};
   const std::string_view origin = request.headers.find("Origin");
   if (!is_from_other_origin(request, origin) || cors.allows(origin)) return {};
   return fail(ErrorCode::not_permitted,

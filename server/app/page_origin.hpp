@@ -10,7 +10,8 @@
 namespace quorate {
 
 // Passes GET and HEAD unless they open a WebSocket, and every request of the server's own pages, of
-// an origin that `cors` allows, or of a client that is no browser. Error: not_permitted.
+// an origin that `cors` allows, or of a client that is no browser. Behind a proxy, it also passes
+// what needs a preflight. Error: not_permitted.
 Result<void> check_page_origin(const HttpRequest& request, const CorsPolicy& cors);
 
 }  // namespace quorate

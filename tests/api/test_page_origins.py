@@ -62,3 +62,12 @@ def test_own_and_listed_pages_are_served(make_server):
         page = {"Origin": origin, "X-Forwarded-Host": "db.example:81"}
         response = server.session.post(server.url + "/v1/vacuum", headers=page, auth=admin, timeout=60)
         assert response.status_code == status, origin
+
+
+def test_behind_a_proxy_that_hides_the_host_only_what_needs_a_preflight_is_served(make_server):
+    server = make_server("--insecure")
+    page = {"Origin": "http://db.example", "X-Forwarded-For": "127.0.0.1"}
+    assert server.post("/v1/query", {"sql": "SELECT 1"}, headers=page).status_code == 200
+    assert server.session.post(server.url + "/v1/vacuum", headers=page, timeout=60).status_code == 403
+    for content_type in ("text/plain", "Text/Plain; charset=latin1", "multipart/form-data; boundary=x"):
+        assert server.post_raw("/v1/vacuum", b"", content_type, **page).status_code in (403, 415)
