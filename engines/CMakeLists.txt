@@ -122,7 +122,7 @@ add_library(quorate_engines STATIC
   sqlite/undo/reversal.cpp
   sqlite/undo/row_difference.cpp
   sqlite/undo/table_match.cpp
-  sqlite/undo/table_writer.cpp
+  sqlite/undo/undo_writer.cpp
   sqlite/undo/text_indexes.cpp
   sqlite/undo/undo_report.cpp
   sqlite/undo/undo_runner.cpp

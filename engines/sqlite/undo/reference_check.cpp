@@ -62,7 +62,7 @@ void pass_values(const RawStatement& from, RawStatement& to, std::size_t count) 
 }  // namespace
 
 ReferenceCheck::ReferenceCheck(SQLite::Database& database, NetChanges& changes,
-                               std::span<TableWriter> writers, const SharedValue<Rights>& rights)
+                               std::span<UndoWriter> writers, const SharedValue<Rights>& rights)
     : database_(database), changes_(changes), writers_(writers), outgoing_(writers.size()) {
   const auto shown = [&rights](const std::string& table) {
     return !rights || rights->on(table) >= Access::read ? table : "another table";
@@ -146,7 +146,7 @@ void ReferenceCheck::report(const Incoming& incoming, std::int64_t id,
                             const OnConflict& on_conflict) {
   changes_.for_row(id, [&](const NetChange& change) {
     on_conflict(change, incoming.conflict);
-    TableWriter& table = writers_[change.table];
+    UndoWriter& table = writers_[change.table];
     for (Incoming& next : incoming_) {
       if (!next.add_values || next.key.child != table.match().name) continue;
       if (next.dangling_values.sql.empty())

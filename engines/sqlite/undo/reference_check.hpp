@@ -18,7 +18,7 @@
 #include "core/util/shared_value.hpp"
 #include "engines/sqlite/undo/foreign_key.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
-#include "engines/sqlite/undo/table_writer.hpp"
+#include "engines/sqlite/undo/undo_writer.hpp"
 
 namespace quorate {
 
@@ -29,7 +29,7 @@ class ReferenceCheck {
 
   // There is a writer for each table of `changes`. All must outlive the check. Conflicts name only
   // the tables that `rights` allow to read.
-  ReferenceCheck(SQLite::Database& database, NetChanges& changes, std::span<TableWriter> writers,
+  ReferenceCheck(SQLite::Database& database, NetChanges& changes, std::span<UndoWriter> writers,
                  const SharedValue<Rights>& rights);
 
   // Must be called for each row that exists, before anything is reversed.
@@ -76,7 +76,7 @@ class ReferenceCheck {
 
   SQLite::Database& database_;
   NetChanges& changes_;
-  std::span<TableWriter> writers_;
+  std::span<UndoWriter> writers_;
   std::vector<Incoming> incoming_;
   // For each table.
   std::vector<std::vector<Outgoing>> outgoing_;

@@ -7,13 +7,13 @@
 
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/undo/reference_check.hpp"
-#include "engines/sqlite/undo/table_writer.hpp"
+#include "engines/sqlite/undo/undo_writer.hpp"
 
 namespace quorate {
 namespace {
 
 using Rows = NetChanges::Rows;
-using RowId = TableWriter::RowId;
+using RowId = UndoWriter::RowId;
 
 // Each round reads all rows. One that finds a conflict is followed by another.
 constexpr int kMostRounds = 200;
@@ -41,7 +41,7 @@ class SwitchedOff {
 // them, so that what is committed and recorded has no such detours, and has passed every check.
 class Reversal {
  public:
-  Reversal(NetChanges& changes, std::vector<TableWriter> writers, const ReversalContext& context)
+  Reversal(NetChanges& changes, std::vector<UndoWriter> writers, const ReversalContext& context)
       : changes_(changes),
         context_(context),
         writers_(std::move(writers)),
@@ -90,21 +90,21 @@ class Reversal {
                                   "is too long to follow."});
   }
 
-  void each(Rows rows, bool is_backwards, void (Reversal::*step)(const NetChange&, TableWriter&)) {
+  void each(Rows rows, bool is_backwards, void (Reversal::*step)(const NetChange&, UndoWriter&)) {
     changes_.for_each(rows, is_backwards, [&](const NetChange& change) {
       (this->*step)(change, writers_[change.table]);
     });
   }
 
-  void check_present(const NetChange& change, TableWriter& table) {
+  void check_present(const NetChange& change, UndoWriter& table) {
     const std::optional<RowConflict> conflict = table.compare(change.after, change.before.empty());
     conflict ? add_conflict(change, *conflict) : references_.note_present(change);
   }
 
-  void remove(const NetChange& change, TableWriter& table) { table.remove(change.after); }
+  void remove(const NetChange& change, UndoWriter& table) { table.remove(change.after); }
 
   // Rows that have swapped unique values can only go back once all of them are out of the way.
-  void update(const NetChange& change, TableWriter& table) {
+  void update(const NetChange& change, UndoWriter& table) {
     const auto refusal = table.update(change.after, change.before);
     if (!refusal) return;
     if (!refusal->is_taken()) return refuse(change, table, *refusal);
@@ -112,17 +112,17 @@ class Reversal {
     table.remove(change.after);
   }
 
-  void insert_set_aside(const NetChange& change, TableWriter& table) {
+  void insert_set_aside(const NetChange& change, UndoWriter& table) {
     if (insert_with_its_id(change, table)) changes_.take_back(change.id);
   }
 
-  void insert(const NetChange& change, TableWriter& table) {
+  void insert(const NetChange& change, UndoWriter& table) {
     if (!insert_with_its_id(change, table)) changes_.set_aside(change.id, {});
   }
 
   // Returns false if another row has its hidden row id, which is not its key. It gets a new one,
   // but only after all others have theirs.
-  bool insert_with_its_id(const NetChange& change, TableWriter& table) {
+  bool insert_with_its_id(const NetChange& change, UndoWriter& table) {
     const auto refusal = table.insert(change.before, change.kept, RowId::recorded);
     if (!refusal) return true;
     if (refusal->code == SQLITE_CONSTRAINT_ROWID && !table.is_keyed_by_hidden_id(change.before))
@@ -131,20 +131,20 @@ class Reversal {
     return true;
   }
 
-  void insert_with_any_id(const NetChange& change, TableWriter& table) {
+  void insert_with_any_id(const NetChange& change, UndoWriter& table) {
     if (const auto refusal = table.insert(change.before, change.kept, RowId::any))
       refuse_insert(change, table, *refusal);
   }
 
-  void refuse_insert(const NetChange& change, TableWriter& table,
-                     const TableWriter::Refusal& refusal) {
+  void refuse_insert(const NetChange& change, UndoWriter& table,
+                     const UndoWriter::Refusal& refusal) {
     refuse(change, table, refusal);
     if (change.after.empty()) return;
     has_detour_ = true;
     insert_present(change, table);
   }
 
-  void refuse(const NetChange& change, TableWriter& table, const TableWriter::Refusal& refusal) {
+  void refuse(const NetChange& change, UndoWriter& table, const UndoWriter::Refusal& refusal) {
     if (!refusal.is_taken()) return add_conflict(change, {"constraint", refusal.message + "."});
     if (table.has_key_of(change.before))
       return add_conflict(change, {"key_taken", "Another row has its key now."});
@@ -155,13 +155,13 @@ class Reversal {
   // If a row that was reversed is in the way, the next attempt finds that conflict.
   void put_back(const NetChange& change) {
     has_detour_ = true;
-    TableWriter& table = writers_[change.table];
+    UndoWriter& table = writers_[change.table];
     if (change.after.empty()) return table.remove(change.before);
     if (change.before.empty()) return insert_present(change, table);
     table.update(change.before, change.after);
   }
 
-  static void insert_present(const NetChange& change, TableWriter& table) {
+  static void insert_present(const NetChange& change, UndoWriter& table) {
     if (table.insert(change.after, change.kept, RowId::recorded) &&
         !table.is_keyed_by_hidden_id(change.after))
       table.insert(change.after, change.kept, RowId::any);
@@ -175,7 +175,7 @@ class Reversal {
 
   NetChanges& changes_;
   const ReversalContext& context_;
-  std::vector<TableWriter> writers_;
+  std::vector<UndoWriter> writers_;
   ReferenceCheck references_;
   int rounds_ = 0;
   bool has_detour_ = false;
@@ -187,7 +187,7 @@ Result<void> reverse_changes(NetChanges& changes, const ReversalContext& context
   sqlite3* const database = context.connection.handle();
   const SwitchedOff triggers(database, SQLITE_DBCONFIG_ENABLE_TRIGGER);
   const SwitchedOff foreign_keys(database, SQLITE_DBCONFIG_ENABLE_FKEY);
-  std::vector<TableWriter> writers;
+  std::vector<UndoWriter> writers;
   for (const std::shared_ptr<const HistoryTable>& table : changes.tables()) {
     Result<TableMatch> match = match_table(context.connection.database(), table);
     if (!match) return fail(match);

@@ -8,8 +8,8 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
-#include "engines/sqlite/undo/table_writer.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
+#include "engines/sqlite/undo/undo_writer.hpp"
 
 namespace quorate {
 namespace {
@@ -56,7 +56,7 @@ class TableState {
   }
 
   SQLite::Database& database_;
-  TableWriter finder_;
+  UndoWriter finder_;
   std::string select_;
   RowStatement lookup_;
 };

@@ -1,4 +1,4 @@
-#include "engines/sqlite/undo/table_writer.hpp"
+#include "engines/sqlite/undo/undo_writer.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -41,12 +41,12 @@ std::string selected_columns(const TableMatch& match) {
 
 }  // namespace
 
-bool TableWriter::Refusal::is_taken() const {
+bool UndoWriter::Refusal::is_taken() const {
   return code == SQLITE_CONSTRAINT_UNIQUE || code == SQLITE_CONSTRAINT_PRIMARYKEY ||
          code == SQLITE_CONSTRAINT_ROWID;
 }
 
-TableWriter::TableWriter(sqlite3* database, TableMatch match)
+UndoWriter::UndoWriter(sqlite3* database, TableMatch match)
     : database_(database),
       match_(std::move(match)),
       source_("main." + quoted_name(match_.name) + " AS t"),
@@ -63,7 +63,7 @@ TableWriter::TableWriter(sqlite3* database, TableMatch match)
   remove_.sql = "DELETE FROM " + source_ + " WHERE";
 }
 
-bool TableWriter::is_keyed_by_hidden_id(const RowImage& row) const {
+bool UndoWriter::is_keyed_by_hidden_id(const RowImage& row) const {
   if (!match_.recorded->columns.back().is_row_id) return false;
   bool has_key = false;
   for (const TableMatch::Column& column : match_.columns) {
@@ -74,7 +74,7 @@ bool TableWriter::is_keyed_by_hidden_id(const RowImage& row) const {
   return !has_key;
 }
 
-RawStatement& TableWriter::at_row(RowStatement& statement, const RowImage& row) {
+RawStatement& UndoWriter::at_row(RowStatement& statement, const RowImage& row) {
   const bool is_by_row_id = is_keyed_by_hidden_id(row);
   if (is_by_row_id && match_.row_id.empty()) {
     throw ThrownError({.code = ErrorCode::precondition_failed,
@@ -104,7 +104,7 @@ RawStatement& TableWriter::at_row(RowStatement& statement, const RowImage& row) 
   return *form;
 }
 
-std::optional<RowConflict> TableWriter::compare(const RowImage& row, bool is_whole) {
+std::optional<RowConflict> UndoWriter::compare(const RowImage& row, bool is_whole) {
   RawStatement& found = at_row(select_, row);
   if (!found.step()) return RowConflict{"gone", "The row was deleted since, or has another key."};
   std::string differing;
@@ -122,14 +122,14 @@ std::optional<RowConflict> TableWriter::compare(const RowImage& row, bool is_who
   return RowConflict{"changed", "The row has changed since, in: " + differing + "."};
 }
 
-bool TableWriter::has_key_of(const RowImage& row) {
+bool UndoWriter::has_key_of(const RowImage& row) {
   RawStatement& found = at_row(select_, row);
   const bool has_row = found.step();
   found.reset();
   return has_row;
 }
 
-std::string TableWriter::added_values(const RowImage& row) {
+std::string UndoWriter::added_values(const RowImage& row) {
   std::string values;
   if (match_.added.empty()) return values;
   RawStatement& found = at_row(select_, row);
@@ -140,7 +140,7 @@ std::string TableWriter::added_values(const RowImage& row) {
   return values;
 }
 
-std::string TableWriter::insert_sql(bool has_added) const {
+std::string UndoWriter::insert_sql(bool has_added) const {
   std::string names;
   std::string values;
   const auto add = [&](const std::string& name, int number) {
@@ -157,13 +157,13 @@ std::string TableWriter::insert_sql(bool has_added) const {
   return "INSERT OR ABORT INTO " + source_ + " (" + names + ") VALUES (" + values + ")";
 }
 
-void TableWriter::bind_columns(RawStatement& statement, const RowImage& row) const {
+void UndoWriter::bind_columns(RawStatement& statement, const RowImage& row) const {
   int number = 0;
   for (const TableMatch::Column& column : match_.columns)
     statement.bind(++number, row[column.place]);
 }
 
-std::optional<TableWriter::Refusal> TableWriter::write(RawStatement& statement) {
+std::optional<UndoWriter::Refusal> UndoWriter::write(RawStatement& statement) {
   constexpr int kClassMask = 0xff;
   const int code = sqlite3_step(statement.handle());
   if (code != SQLITE_DONE && (code & kClassMask) != SQLITE_CONSTRAINT)
@@ -174,8 +174,8 @@ std::optional<TableWriter::Refusal> TableWriter::write(RawStatement& statement) 
   return refusal;
 }
 
-std::optional<TableWriter::Refusal> TableWriter::insert(const RowImage& row, std::string_view added,
-                                                        RowId row_id) {
+std::optional<UndoWriter::Refusal> UndoWriter::insert(const RowImage& row, std::string_view added,
+                                                      RowId row_id) {
   std::optional<RawStatement>& statement = inserts_[added.empty() ? 0 : 1];
   if (!statement) statement.emplace(database_, insert_sql(!added.empty()));
   bind_columns(*statement, row);
@@ -186,7 +186,7 @@ std::optional<TableWriter::Refusal> TableWriter::insert(const RowImage& row, std
   return write(*statement);
 }
 
-std::optional<TableWriter::Refusal> TableWriter::update(const RowImage& from, const RowImage& to) {
+std::optional<UndoWriter::Refusal> UndoWriter::update(const RowImage& from, const RowImage& to) {
   RawStatement& statement = at_row(update_, from);
   bind_columns(statement, to);
   // VACUUM may have given the row another id since, which it then keeps.
@@ -195,7 +195,7 @@ std::optional<TableWriter::Refusal> TableWriter::update(const RowImage& from, co
   return write(statement);
 }
 
-void TableWriter::remove(const RowImage& row) {
+void UndoWriter::remove(const RowImage& row) {
   at_row(remove_, row).run();
 }
 

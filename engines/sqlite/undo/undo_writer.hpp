@@ -23,7 +23,7 @@ struct RowStatement {
   std::array<std::optional<RawStatement>, 2> forms = {};
 };
 
-class TableWriter {
+class UndoWriter {
  public:
   // Why a row was not written; nothing has changed then.
   struct Refusal {
@@ -37,7 +37,7 @@ class TableWriter {
   enum class RowId : std::uint8_t { recorded, any };
 
   // The database must outlive the writer.
-  TableWriter(sqlite3* database, TableMatch match);
+  UndoWriter(sqlite3* database, TableMatch match);
 
   const TableMatch& match() const { return match_; }
   // "main.name AS t"
