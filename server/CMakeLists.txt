@@ -96,6 +96,7 @@ add_library(quorate_server STATIC
   app/spare_memory.cpp
   backup/aws/aws_credentials.cpp
   backup/aws/aws_profile.cpp
+  backup/aws/aws_signature.cpp
   backup/aws/s3_address.cpp
   backup/aws/s3_errors.cpp
   backup/aws/temporary_keys.cpp

@@ -1,15 +1,13 @@
 #include "server/backup/s3_store.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
-#include <array>
 #include <boost/url/pct_string_view.hpp>
 #include <charconv>
 #include <thread>
 
 #include "core/util/hex.hpp"
 #include "core/util/random_number.hpp"
+#include "server/backup/aws/aws_signature.hpp"
 #include "server/backup/aws/s3_errors.hpp"
 #include "server/backup/aws/xml_texts.hpp"
 #include "server/json/base64.hpp"
@@ -31,19 +29,17 @@ constexpr int kMostAttempts = 30;
 // The most that one PUT can store. Release 0.2 put a backlog of any size into one object.
 constexpr std::size_t kMostObjectBytes = 5UL << 30;
 constexpr std::size_t kMostPageBytes = 16UL * 1024 * 1024;
-// Of 1,000 names each.
+constexpr int kMostPageNames = 1'000;
 constexpr int kMostPages = 10'000;
 
-std::string hash_of(std::string_view bytes, const EVP_MD* kind) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> hash{};
-  unsigned size = 0;
-  EVP_Digest(bytes.data(), bytes.size(), hash.data(), &size, kind, nullptr);
-  return {hash.begin(), hash.begin() + size};
-}
-
-// libcurl adds it only from version 8 on.
-std::string content_hash_header(std::string_view body) {
-  return "x-amz-content-sha256: " + to_hex(hash_of(body, EVP_sha256()));
+Result<int> count_setting(const AwsProfile& profile, const char* variable, const std::string& key,
+                          int usual, int most) {
+  const std::string text = profile.setting(variable, key);
+  int count = usual;
+  const char* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, count).ptr != end || count < 1)
+    return fail(ErrorCode::malformed_request, std::string(variable) + " must be a number above 0.");
+  return std::min(count, most);
 }
 
 // Adds the names below `prefix`, without it. Returns the token of the next page; "" after the last.
@@ -75,13 +71,14 @@ Result<std::unique_ptr<BackupStore>> S3Store::open(const std::string& place) {
   if (!credentials) return fail(credentials);
   Result<S3Address> address = find_s3_address(place, *profile);
   if (!address) return fail(address);
-  const std::string text = profile->setting("AWS_MAX_ATTEMPTS", "max_attempts");
-  int attempts = kUsualAttempts;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, attempts).ptr != end || attempts < 1)
-    return fail(ErrorCode::malformed_request, "AWS_MAX_ATTEMPTS must be a number above 0.");
+  const Result<int> attempts =
+      count_setting(*profile, "AWS_MAX_ATTEMPTS", "max_attempts", kUsualAttempts, kMostAttempts);
+  if (!attempts) return fail(attempts);
+  const Result<int> page_names =
+      count_setting(*profile, "AWS_S3_PAGE_SIZE", "page_size", kMostPageNames, kMostPageNames);
+  if (!page_names) return fail(page_names);
   return std::make_unique<S3Store>(std::move(*address), std::move(*credentials),
-                                   std::min(attempts, kMostAttempts));
+                                   Limits{.attempts = *attempts, .page_names = *page_names});
 }
 
 std::string S3Store::url_of(const std::string& name) const {
@@ -89,7 +86,9 @@ std::string S3Store::url_of(const std::string& name) const {
 }
 
 Result<void> S3Store::send(FetchRequest request, const TakeBody& take) {
-  request.headers.push_back(content_hash_header(request.body));
+  const std::string body_hash = to_hex(sha256_bytes(request.body));
+  // Else curl would call the body a form.
+  request.headers.emplace_back("Content-Type: application/octet-stream");
   request.authorities = address_.authorities;
   request.uses_proxy = true;
   request.time = kTime;
@@ -97,29 +96,34 @@ Result<void> S3Store::send(FetchRequest request, const TakeBody& take) {
   request.is_cancelled = &is_cancelled;
   const auto began = std::chrono::steady_clock::now();
   for (int attempt = 1;; ++attempt) {
-    Result<std::string> body = send_once(request);
+    Result<std::string> body = send_once(request, body_hash);
     Result<void> done = !body ? fail(body) : take ? take(std::move(*body)) : Result<void>();
     if (done || done.error().code != ErrorCode::node_unavailable) return done;
     const auto spent = std::chrono::steady_clock::now() - began;
-    if (attempt >= attempts_ || spent > (has_responded_ ? kAttemptsTime : kFirstAttemptsTime) ||
-        !pause_after(attempt))
+    if (attempt >= limits_.attempts ||
+        spent > (has_responded_ ? kAttemptsTime : kFirstAttemptsTime) || !pause_after(attempt))
       return fail(ErrorCode::io_error, done.error().message);
   }
 }
 
-Result<std::string> S3Store::send_once(FetchRequest& request) {
+Result<std::string> S3Store::send_once(FetchRequest& request, const std::string& body_hash) {
   const Result<AwsKeys> keys = credentials_.get(is_cancelled);
   if (!keys) return fail(keys);
-  const AwsLogin login{
-      .key = keys->id, .secret = keys->secret, .session = keys->session, .region = address_.region};
   request.silence = has_responded_ ? kSilence : kFirstSilence;
-  request.aws = &login;
+  const std::vector<std::string> unsigned_headers = request.headers;
+  const S3Request sent{.method = request.method, .url = request.url, .body_hash = body_hash};
+  for (std::string& header : signed_headers(sent, *keys, address_.region, std::time(nullptr)))
+    request.headers.push_back(std::move(header));
   Result<FetchedResponse> response = fetch(request);
-  request.aws = nullptr;
+  request.headers = unsigned_headers;
   if (!response) return fail(unanswered(address_.url, response.error()));
   has_responded_ = true;
-  if (response->status / 100 == 2) return std::move(response->body);
-  const AwsRefusal refusal = read_refusal(*response);
+  if (response->status / 100 == 2) {
+    accepted_secret_ = keys->secret;
+    return std::move(response->body);
+  }
+  AwsRefusal refusal = read_refusal(*response);
+  refusal.was_secret_accepted = keys->secret == accepted_secret_;
   Error error = explain_refusal(refusal, request.url.substr(0, request.url.find('?')), address_,
                                 credentials_.source());
   if (refusal.concerns_keys()) {
@@ -145,7 +149,7 @@ bool S3Store::pause_after(int attempt) const {
 Result<void> S3Store::put(const std::string& name, std::string_view bytes) {
   // A bucket with Object Lock requires it.
   std::string checksum = "Content-MD5: ";
-  append_base64(checksum, hash_of(bytes, EVP_md5()));
+  append_base64(checksum, md5_bytes(bytes));
   Result<void> done = send(
       {.url = url_of(name), .method = "PUT", .headers = {checksum}, .body = std::string(bytes)},
       {});
@@ -176,10 +180,10 @@ Result<std::vector<std::string>> S3Store::list(const std::string& prefix) {
     return {};
   };
   for (int page = 0; page < kMostPages; ++page) {
-    // The signature needs the parameters in alphabetical order.
     const std::string query =
         (token.empty() ? "" : "continuation-token=" + aws_encoded(token) + "&") +
-        "encoding-type=url&list-type=2&prefix=" + aws_encoded(address_.prefix + prefix);
+        "encoding-type=url&list-type=2&max-keys=" + std::to_string(limits_.page_names) +
+        "&prefix=" + aws_encoded(address_.prefix + prefix);
     if (auto done = send({.url = address_.url + "/?" + query, .max_bytes = kMostPageBytes}, take);
         !done)
       return fail(ErrorCode::io_error, done.error().message);

@@ -16,8 +16,13 @@ class S3Store final : public BackupStore {
   // `place` is BUCKET or BUCKET/PREFIX. Sends no request. Errors: malformed_request, io_error.
   static Result<std::unique_ptr<BackupStore>> open(const std::string& place);
 
-  S3Store(S3Address address, AwsCredentials credentials, int attempts)
-      : address_(std::move(address)), credentials_(std::move(credentials)), attempts_(attempts) {}
+  struct Limits {
+    int attempts = 0;
+    // How many names one response of a listing has at most.
+    int page_names = 0;
+  };
+  S3Store(S3Address address, AwsCredentials credentials, Limits limits)
+      : address_(std::move(address)), credentials_(std::move(credentials)), limits_(limits) {}
 
   Result<void> put(const std::string& name, std::string_view bytes) override;
   Result<std::string> get(const std::string& name) override;
@@ -30,13 +35,15 @@ class S3Store final : public BackupStore {
 
   std::string url_of(const std::string& name) const;
   Result<void> send(FetchRequest request, const TakeBody& take);
-  Result<std::string> send_once(FetchRequest& request);
+  Result<std::string> send_once(FetchRequest& request, const std::string& body_hash);
   // Returns false if the store is cancelled.
   bool pause_after(int attempt) const;
 
   const S3Address address_;
   AwsCredentials credentials_;
-  const int attempts_;
+  const Limits limits_;
+  // The secret key of the last request that succeeded.
+  std::string accepted_secret_;
   // Until the service has responded once, its address may be wrong, and that is reported sooner.
   bool has_responded_ = false;
 };

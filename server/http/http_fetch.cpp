@@ -85,15 +85,6 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
     set(CURLOPT_READFUNCTION, give);
     set(CURLOPT_READDATA, &given);
   }
-  if (const AwsLogin* const aws = request.aws) {
-    set(CURLOPT_AWS_SIGV4, ("aws:amz:" + aws->region + ":s3").c_str());
-    set(CURLOPT_USERNAME, aws->key.c_str());
-    set(CURLOPT_PASSWORD, aws->secret.c_str());
-    if (!aws->session.empty()) add_header("x-amz-security-token: " + aws->session);
-    // Else curl would call the body a form.
-    add_header("Content-Type: application/octet-stream");
-    set(CURLOPT_HTTPHEADER, headers.get());
-  }
   if (!request.authorities.empty()) {
     set(CURLOPT_CAINFO, request.authorities.c_str());
     // Else those that the system trusts would count as well.

@@ -13,15 +13,6 @@
 
 namespace quorate {
 
-// For services that take Amazon's signatures (SigV4).
-struct AwsLogin {
-  std::string key;
-  std::string secret;
-  // Empty for keys that do not expire.
-  std::string session;
-  std::string region;
-};
-
 struct FetchRequest {
   std::string url;
   std::string method = "GET";
@@ -44,7 +35,6 @@ struct FetchRequest {
   bool is_repeatable = false;
   // If given, the request is given up once this is true.
   const std::atomic<bool>* is_cancelled = nullptr;
-  const AwsLogin* aws = nullptr;
   // If given, it gets the body of a response with status 200 as that arrives, whatever its size.
   // The request fails if it returns false.
   std::function<bool(std::string_view bytes)> take_body = {};

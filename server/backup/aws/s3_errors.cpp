@@ -45,6 +45,10 @@ std::string advice_on(const AwsRefusal& refusal, const S3Address& address,
   }
   if (code == "NoSuchBucket") return "The bucket " + address.bucket + " does not exist. ";
   if (has_unknown_key(refusal)) return "The access key from " + source + " is unknown. ";
+  if (code == "SignatureDoesNotMatch" && refusal.was_secret_accepted) {
+    return "The service has accepted the secret key from " + source +
+           " before. Either the key was replaced, or a proxy changes this request. ";
+  }
   if (code == "SignatureDoesNotMatch") return "The secret key from " + source + " is wrong. ";
   if (has_expired(refusal)) return "The session token from " + source + " is no longer valid. ";
   if (code == "RequestTimeTooSkewed") return "This machine's clock differs from the service's. ";

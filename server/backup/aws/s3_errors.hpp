@@ -17,6 +17,8 @@ struct AwsRefusal {
   // The region or endpoint that the bucket is in.
   std::string region = {};
   std::string endpoint = {};
+  // An earlier request with the same secret key has succeeded.
+  bool was_secret_accepted = false;
 
   bool is_transient() const;
   // Whether other keys might be accepted.
