@@ -45,7 +45,8 @@ Result<AwsCredentials> AwsCredentials::find(const AwsProfile& profile) {
   }
   if (!profile.setting("AWS_WEB_IDENTITY_TOKEN_FILE", "web_identity_token_file").empty())
     return from("the web identity", web_identity_keys(profile));
-  for (const std::string key : {"role_arn", "credential_process", "sso_session", "sso_start_url"}) {
+  for (const std::string key :
+       {"role_arn", "credential_process", "sso_session", "sso_start_url", "login_session"}) {
     if (profile.value(key).empty()) continue;
     return fail(
         ErrorCode::malformed_request,

@@ -38,14 +38,36 @@ Result<bool> has_bucket_in_host(const S3Address& address, const std::string& end
          consists_of_names(address.bucket, "-") && address.bucket == to_lower(address.bucket);
 }
 
+// With these, Amazon's tools use another host than the one that is configured.
+Result<void> check_no_endpoint_switch(const AwsProfile& profile) {
+  for (const auto& [variable, key] :
+       {std::pair("AWS_USE_FIPS_ENDPOINT", "use_fips_endpoint"),
+        std::pair("AWS_USE_DUALSTACK_ENDPOINT", "use_dualstack_endpoint"),
+        std::pair("AWS_S3_USE_ACCELERATE_ENDPOINT", "use_accelerate_endpoint"),
+        std::pair("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "ignore_configured_endpoint_urls")}) {
+    if (!equal_ignoring_case(profile.setting(variable, key), "true")) continue;
+    const std::string source =
+        aws_variable(variable).empty() ? key + (" in the profile " + profile.name()) : variable;
+    return fail(ErrorCode::malformed_request,
+                source + " is not supported. Set " + variable +
+                    "=false, and name the endpoint in AWS_ENDPOINT_URL_S3.");
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::string> find_aws_endpoint(const std::string& service, const AwsProfile& profile) {
   if (!consists_of_names(profile.region(), "-_"))
     return fail(ErrorCode::malformed_request, "AWS_REGION is no region: " + profile.region());
+  if (auto plain = check_no_endpoint_switch(profile); !plain) return fail(plain);
   std::string variable = "AWS_ENDPOINT_URL_" + to_upper(service);
   if (aws_variable(variable.c_str()).empty()) variable = "AWS_ENDPOINT_URL";
-  std::string endpoint = profile.setting(variable.c_str(), "endpoint_url");
+  std::string endpoint = aws_variable(variable.c_str());
+  if (endpoint.empty()) {
+    variable = "endpoint_url of the profile " + profile.name();
+    endpoint = profile.endpoint(service);
+  }
   if (endpoint.empty()) return amazon_endpoint(service, profile.region());
   while (endpoint.ends_with('/')) endpoint.pop_back();
   // As with curl.
