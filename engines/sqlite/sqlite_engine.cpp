@@ -7,6 +7,7 @@
 #include "core/history/history_block.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
+#include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/database_copy.hpp"
 #include "engines/sqlite/import/foreign_database.hpp"
@@ -295,7 +296,7 @@ Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
   std::error_code absent;
   // An earlier restore of the same file got this far before the process ended.
   if (replica_ && std::filesystem::equivalent(source, file_->path, absent)) return {};
-  const std::filesystem::path adopted = with_suffix(file_->path, ".restore");
+  const std::filesystem::path adopted = with_suffix(link_target(file_->path), ".restore");
   Result<void> done = guarded([&] {
     const auto own = copy_ != nullptr ? meta_of(copy_->row()) : read_meta().value_or(std::nullopt);
     return check_snapshot_as(source, adopted, own);
@@ -315,13 +316,13 @@ Result<void> SqliteEngine::replace_file(const std::filesystem::path& adopted) {
   release();
   if (replica_) replica_->empty_log();
   close();
-  for (const char* suffix : {"-wal", "-shm"}) {
-    if (auto removed = system_disk().remove(with_suffix(file_->path, suffix)); !removed)
-      return removed;
+  const std::filesystem::path target = link_target(file_->path);
+  for (const char* suffix : {"-wal", "-shm", "-journal"}) {
+    if (auto removed = system_disk().remove(with_suffix(target, suffix)); !removed) return removed;
   }
-  if (auto synced = sync_directory(file_->path.parent_path()); !synced) return synced;
+  if (auto synced = sync_directory(target.parent_path()); !synced) return synced;
   keep_private(adopted);
-  Result<void> renamed = rename_durably(adopted, file_->path);
+  Result<void> renamed = rename_durably(adopted, target);
   ++file_->generation;
   open();
   if (format() == ContentFormat::rows) remove_database(state_file_of(file_->path));
@@ -371,7 +372,7 @@ void SqliteEngine::interrupt_readers() noexcept {
 Result<std::unique_ptr<ReplicatedEngine>> open_sqlite_engine(const EngineOptions& options) {
   return guarded([&]() -> Result<std::unique_ptr<ReplicatedEngine>> {
     for (const std::filesystem::path& file :
-         {std::filesystem::path(options.uri), state_file_of(options.uri)}) {
+         {link_target(options.uri), state_file_of(options.uri)}) {
       if (auto written = WriteAheadLog::rewrite_and_sync(file); !written) return fail(written);
     }
     return std::make_unique<SqliteEngine>(options.uri);

@@ -300,6 +300,8 @@ Result<RestoredNode> restore_in(const fs::path& folder, Restoring restoring,
 // The log comes first, because a directory does not replace that of another restore. The database
 // comes last, because it tells that the restore has succeeded.
 Result<void> move_files(const NodeConfig& from, const NodeConfig& to) {
+  // A restore takes long, and a program may have opened the path meanwhile.
+  if (auto vacant = check_vacant(to); !vacant) return vacant;
   std::error_code error;
   fs::rename(from.log, to.log, error);
   for (const char* suffix : std::views::reverse(kDatabaseSuffixes)) {
@@ -311,6 +313,20 @@ Result<void> move_files(const NodeConfig& from, const NodeConfig& to) {
 }
 
 }  // namespace
+
+Result<void> check_vacant(const NodeConfig& node) {
+  const std::string& database = node.database;
+  for (const std::string& file :
+       {database, database + "-wal", database + "-journal", database + "-state",
+        database + "-state-wal", database + "-state-journal", database + ".quarantined",
+        database + ".beginning", node.log, node.log + ".snapshot", node.log + ".recovered"}) {
+    if (std::error_code absent; fs::exists(fs::symlink_status(file, absent))) {
+      return fail(ErrorCode::precondition_failed,
+                  file + " exists. Give a path where there is nothing yet.");
+    }
+  }
+  return {};
+}
 
 Result<RestoredNode> restore_node(BackupStore& store, const BackupCatalog& catalog,
                                   const BackupMoment& moment, const NodeConfig& node,

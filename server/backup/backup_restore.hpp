@@ -32,6 +32,10 @@ struct RestoredNode {
 // Is told how many of how many files have been read.
 using OnRead = std::function<void(std::uint64_t done, std::uint64_t total)>;
 
+// Fails with precondition_failed if the node has a database, or a file that would be applied to a
+// new one, such as a journal.
+Result<void> check_vacant(const NodeConfig& node);
+
 // Creates the node's files, with exactly the content of that moment. They begin a new cluster of
 // one node. Errors: not_found (the backup does not cover the moment), io_error, disk_full, corrupt
 // (also if the content differs from what the cluster had).

@@ -122,11 +122,7 @@ int restore(const BackupFlags& flags) {
                         .database = flags.database,
                         .log = flags.database + "-log"};
   if (!fs::path(node.database).has_filename()) return fail_with("--db must name a file.");
-  for (const std::string& file : {node.database, node.database + "-wal", node.database + "-state",
-                                  node.database + "-state-wal", node.log}) {
-    if (fs::exists(fs::symlink_status(file)))
-      return fail_with(file + " exists. Give a path where there is nothing yet.");
-  }
+  if (auto vacant = check_vacant(node); !vacant) return fail_with(vacant.error().message);
   spdlog::set_level(spdlog::level::off);
   const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);

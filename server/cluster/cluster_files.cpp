@@ -44,7 +44,8 @@ std::string outside_of(const NodeConfig& node) {
   std::string text;
   for (const char* suffix : {"", "-wal", "-state", "-state-wal"}) {
     struct stat file{};
-    if (::stat((node.database + suffix).c_str(), &file) != 0 || file.st_size == 0) continue;
+    if (::stat(database_file(node.database, suffix).c_str(), &file) != 0 || file.st_size == 0)
+      continue;
     text += std::to_string(file.st_ino) + ' ' + std::to_string(file.st_size) + ' ' +
             std::to_string(file.st_ctim.tv_sec) + '.' + std::to_string(file.st_ctim.tv_nsec) + '\n';
   }
@@ -152,15 +153,18 @@ bool has_other_copies(const NodeConfig& node, const NodeFiles& files) {
 // Moves the database aside. A damaged database cannot tell which cluster it belongs to and may be
 // the last copy of something, so it is never deleted.
 Result<void> set_database_aside(const NodeConfig& node, const Error& damage) {
-  fs::path aside = node.database + ".damaged";
-  for (int i = 2; fs::exists(aside); ++i) aside = node.database + ".damaged-" + std::to_string(i);
+  std::string mark = ".damaged";
+  const std::string target = link_target(node.database);
+  for (int i = 2; fs::exists(target + mark); ++i) mark = ".damaged-" + std::to_string(i);
+  const fs::path aside = target + mark;
   spdlog::error("the database of node {} cannot be used, and is kept in {}: {}", node.id,
                 aside.string(), damage.message);
   // Move the database first: without it, SQLite ignores a leftover write-ahead log.
   for (const char* suffix : kDatabaseSuffixes) {
-    const fs::path file = node.database + suffix;
+    const std::string file = database_file(node.database, suffix);
     if (!fs::exists(file)) continue;
-    if (auto moved = system_disk().rename(file, with_suffix(aside, suffix)); !moved) return moved;
+    const std::string kept = std::string(file).insert(file.size() - std::strlen(suffix), mark);
+    if (auto moved = system_disk().rename(file, kept); !moved) return moved;
   }
   return sync_directory(directory_of(aside));
 }

@@ -2,6 +2,10 @@
 #pragma once
 
 #include <array>
+#include <string>
+#include <string_view>
+
+#include "core/storage/links.hpp"
 
 namespace quorate {
 
@@ -9,5 +13,11 @@ namespace quorate {
 // others be.
 inline constexpr std::array kDatabaseSuffixes{"",       "-wal",       "-shm",
                                               "-state", "-state-wal", "-state-shm"};
+
+// Returns the file with one of these suffixes, also if the database's path is a symbolic link.
+inline std::filesystem::path database_file(const std::string& database, std::string_view suffix) {
+  return (suffix.starts_with("-state") ? std::filesystem::path(database) : link_target(database)) +=
+         suffix;
+}
 
 }  // namespace quorate

@@ -56,7 +56,8 @@ Result<void> check_writable(const NodeConfig& node) {
   std::vector<fs::path> paths{node.log};
   if (!node.witness) {
     paths.push_back(directory_of(node.database));
-    for (const char* suffix : kDatabaseSuffixes) paths.emplace_back(node.database + suffix);
+    for (const char* suffix : kDatabaseSuffixes)
+      paths.push_back(database_file(node.database, suffix));
   }
   std::error_code absent;
   for (const fs::directory_entry& file : fs::directory_iterator(node.log, absent))

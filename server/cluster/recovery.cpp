@@ -89,7 +89,8 @@ std::vector<fs::path> files_of(const NodeConfig& node) {
   // The database comes after the log's files but before its own write-ahead log: it must never be
   // in place without it.
   for (const char* suffix : kLogFiles) files.emplace_back(node.log + suffix);
-  for (const char* suffix : kDatabaseSuffixes) files.emplace_back(node.database + suffix);
+  for (const char* suffix : kDatabaseSuffixes)
+    files.push_back(database_file(node.database, suffix));
   files.emplace_back(node.database + ".quarantined");
   return files;
 }
@@ -247,11 +248,22 @@ Result<Recovered> finish_recovery(const LocalCopy& kept, const std::vector<Local
   if (!stored) return fail(stored);
   const LogIdentity identity = (*log)->identity();
   Recovered recovered{.cluster_id = identity.cluster_id, .node = identity.node, .set_aside = {}};
-  const auto move_away = [&](const NodeConfig& node, const std::vector<fs::path>& files) {
-    const std::string directory = node.database + ".before-" + to_text(stored->instance);
+  const auto move_beside = [&](const std::string& database, const std::vector<fs::path>& files) {
+    const std::string directory = database + ".before-" + to_text(stored->instance);
     auto moved = set_aside(directory, files);
     if (moved && fs::exists(directory)) recovered.set_aside.push_back(directory);
     return moved;
+  };
+  // A link stays in place, and its target may be on another disk.
+  const auto move_away = [&](const NodeConfig& node, std::vector<fs::path> files) {
+    const std::string target = link_target(node.database);
+    if (target == node.database) return move_beside(target, files);
+    std::vector<fs::path> linked;
+    for (const char* suffix : {"", "-wal", "-shm"}) {
+      if (std::erase(files, fs::path(target + suffix)) != 0) linked.emplace_back(target + suffix);
+    }
+    const auto moved = move_beside(node.database, files);
+    return moved ? move_beside(target, linked) : moved;
   };
   for (const LocalCopy& copy : copies) {
     if (copy.node.database == kept.node.database) continue;

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "server/legacy/former_restore.hpp"
@@ -54,7 +55,7 @@ std::optional<bool> is_former(const fs::path& file, bool with_wal) {
 
 bool has_wal(const NodeConfig& node) {
   std::error_code absent;
-  return fs::file_size(node.database + "-wal", absent) > 0 && !absent;
+  return fs::file_size(link_target(node.database) += "-wal", absent) > 0 && !absent;
 }
 
 // Another version of SQLite may compute other keys for these indexes, and then cannot change or

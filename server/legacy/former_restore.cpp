@@ -6,6 +6,7 @@
 #include "core/cluster/membership.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
+#include "core/storage/links.hpp"
 #include "core/util/running_digest.hpp"
 #include "server/legacy/sql_runner.hpp"
 
@@ -122,7 +123,8 @@ Result<bool> apply_restore_step(const NodeConfig& node, const RestoreStep& step,
 }
 
 Result<void> install_snapshot(const NodeConfig& node) {
-  const fs::path next = node.database + ".restore";
+  const fs::path database = link_target(node.database);
+  const fs::path next = with_suffix(database, ".restore");
   copy_afresh(snapshot_of(node), next);
   {
     SqlRunner connection(next);
@@ -135,9 +137,9 @@ Result<void> install_snapshot(const NodeConfig& node) {
     connection.database().exec("PRAGMA wal_checkpoint(TRUNCATE)");
   }
   // SQLite would apply the former database's write-ahead log to the new one.
-  remove_companions(node.database);
-  if (auto synced = sync_directory(directory_of(node.database)); !synced) return synced;
-  if (auto moved = move_durably(next, node.database); !moved) return moved;
+  remove_companions(database);
+  if (auto synced = sync_directory(directory_of(database)); !synced) return synced;
+  if (auto moved = move_durably(next, database); !moved) return moved;
   fs::remove(replacement_of(node));
   fs::remove(snapshot_of(node));
   return sync_directory(directory_of(snapshot_of(node)));

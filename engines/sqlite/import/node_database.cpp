@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include "core/storage/file.hpp"
+#include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/legacy/row_copy.hpp"
@@ -69,11 +70,11 @@ bool is_blank_database(const fs::path& file) {
 Result<void> add_meta(const fs::path& file, const ClusterMeta& meta) {
   if (meta.applied.index == 0 && is_blank_database(file)) {
     for (const char* suffix : {"-wal", "-shm"})
-      throw_if_failed(system_disk().remove(with_suffix(file, suffix)));
+      throw_if_failed(system_disk().remove(with_suffix(link_target(file), suffix)));
     throw_if_failed(system_disk().open(file, Disk::Access::start_over));
   }
   // Others may have been able to read the file before it became the content of a cluster.
-  keep_private(file);
+  keep_private(link_target(file));
   SQLite::Database database = open_own_database(file, true);
   use_write_ahead_log(database);
   create_own_table(database);
