@@ -68,6 +68,7 @@ add_library(quorate_core STATIC
   node/kept_moments.cpp
   node/recent_outcomes.cpp
   node/removal_check.cpp
+  node/snapshot_streamer.cpp
   node/snapshot_transfer.cpp
   node/space_keeper.cpp
   node/stall_watch.cpp
@@ -92,6 +93,7 @@ add_library(quorate_core STATIC
   storage/paced_writeback.cpp
   storage/replicated_engine.cpp
   storage/snapshot_files.cpp
+  storage/snapshot_pipe.cpp
   storage/space_reserve.cpp
   storage/system_disk.cpp
   telemetry/repeated_events.cpp

@@ -175,6 +175,14 @@ void MultiDbCoordinator::backup(std::filesystem::path target, CopyKind kind,
               "No node of this process has a readable copy at the moment."));
 }
 
+void MultiDbCoordinator::stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields) {
+  const bool asked = impl_->with_own_node(
+      {}, [&](DbNode& node) { node.reads().snapshot_streamer().start(pipe, yields); });
+  if (!asked)
+    pipe->end(fail(ErrorCode::node_unavailable,
+                   "No node of this process has a readable copy at the moment."));
+}
+
 void MultiDbCoordinator::restore(RestoreRecord record, WriteOptions options,
                                  Callback<std::uint64_t> done) {
   impl_->ask({.body = RestoreCall{std::move(record)},

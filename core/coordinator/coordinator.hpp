@@ -15,6 +15,7 @@ namespace quorate {
 class DbNode;
 class Executor;
 struct ServedCall;
+class SnapshotPipe;
 class WitnessNode;
 
 class MultiDbCoordinator final : public Database {
@@ -46,6 +47,8 @@ class MultiDbCoordinator final : public Database {
   void open_stream(Query query, ReadOptions options,
                    Callback<std::unique_ptr<QueryStream>> done) override;
   void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) override;
+  // See SnapshotStreamer::start().
+  void stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields);
   void restore(RestoreRecord record, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_mode(ConsistencyMode mode, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_accounts(const Accounts& accounts, WriteOptions options,

@@ -1,6 +1,7 @@
 #include "core/node/checkpoints.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/storage/backed_up.hpp"
 
@@ -10,6 +11,8 @@ namespace {
 // On a full disk, the log is kept only for so long for a node that is away, hangs or is full
 // itself. It may take the room that the others need to go on.
 constexpr std::int64_t kStuckUs = 20'000'000;
+// The same for a backup, which is told to hurry.
+constexpr std::int64_t kBackupStuckUs = 5'000'000;
 
 }  // namespace
 
@@ -52,6 +55,16 @@ void Checkpoints::note_progress() {
   }
 }
 
+void Checkpoints::note_backup(Drops drops) {
+  const Index kept = backed_up_to();
+  const bool lacks = kept < node_.applied.index;
+  if (std::exchange(backed_up_, kept) != kept || !lacks) backup_awaited_us_.reset();
+  if (drops == Drops::durable || !lacks) return;
+  is_backup_awaited() = true;
+  if (backup_awaited_us_.value_or(-1) < node_.leadership_since_us)
+    backup_awaited_us_ = node_.now_us();
+}
+
 Index Checkpoints::first_needed(Drops drops) const {
   Index needed = node_.durable;
   for (const Member& member : node_.membership.members) {
@@ -63,7 +76,8 @@ Index Checkpoints::first_needed(Drops drops) const {
     const AppliedReport& report = found->second;
     needed = std::min(needed, drops == Drops::durable ? report.durable : report.applied.index);
   }
-  return drops == Drops::all_possible ? needed : std::min(needed, backed_up_to().load());
+  const bool is_stuck = backup_awaited_us_ && node_.now_us() - *backup_awaited_us_ > kBackupStuckUs;
+  return drops == Drops::all_possible && is_stuck ? needed : std::min(needed, backed_up_);
 }
 
 // The log is needed from the point where the least durable database ends. Data nodes keep only as
@@ -73,6 +87,7 @@ Index Checkpoints::first_needed(Drops drops) const {
 void Checkpoints::compact_if_due(Drops drops) {
   if (!node_.leads) return;
   note_progress();
+  note_backup(drops);
   const Index needed = first_needed(drops);
   const Index surplus = surplus_below(node_.driver->view(), node_.options.limits.log_retain_bytes);
   Index floor = std::max(needed, std::min(surplus, node_.durable));

@@ -22,7 +22,7 @@ class Checkpoints {
     durable,
     // Those that all nodes have applied. Each keeps its own until they are durable.
     applied,
-    // Also those that only a backup needs, or a node that has made no progress for a while.
+    // Also those that only a backup or a node needs that has made no progress for a while.
     all_possible,
   };
   // As leader: compacts the log on all nodes, if there is anything to compact.
@@ -34,6 +34,7 @@ class Checkpoints {
 
  private:
   void note_progress();
+  void note_backup(Drops drops);
   Index first_needed(Drops drops) const;
 
   NodeContext& node_;
@@ -49,6 +50,9 @@ class Checkpoints {
     std::int64_t at_us = 0;
   };
   std::map<NodeId, Progress> progress_;
+  // As leader: the last entry in the backup, and since when a low disk has waited for more.
+  Index backed_up_ = 0;
+  std::optional<std::int64_t> backup_awaited_us_;
 };
 
 }  // namespace quorate

@@ -202,6 +202,7 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
     if (is_disk_full) why += " Its disk is full. Free some disk space.";
     waiter.then(fail(ErrorCode::stale_read, std::move(why)));
   }
+  snapshot_streamer_.expire(now_us, is_disk_full);
   streams_.end_expired(now_us, is_disk_full);
   is_disk_full || node_.options.engine->is_held_up_by_readers() ? moments_.drop_all()
                                                                 : moments_.drop_idle(now_us);

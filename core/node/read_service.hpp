@@ -18,6 +18,7 @@
 #include "core/node/content_verifier.hpp"
 #include "core/node/kept_moments.hpp"
 #include "core/node/query_stream.hpp"
+#include "core/node/snapshot_streamer.hpp"
 #include "core/telemetry/query_times.hpp"
 
 namespace quorate {
@@ -41,6 +42,7 @@ class ReadService {
   // [any] Copies the content into a new file, see ReplicatedEngine::backup(). If the node goes
   // down, `done` may never be called.
   void backup(std::filesystem::path target, CopyKind kind, Done<Position> done);
+  SnapshotStreamer& snapshot_streamer() { return snapshot_streamer_; }
 
   // [any] Calls `then` once the index is applied here. Error: stale_read.
   void when_applied(Index index, std::int64_t deadline_us, Done<void> then);
@@ -52,6 +54,7 @@ class ReadService {
   void end_moment(std::uint64_t moment);
   // [any] Ends all streams and moments. No more can be opened.
   void end_streams(const Error& why) {
+    snapshot_streamer_.close(why);
     streams_.end_all(why);
     moments_.close();
   }
@@ -88,6 +91,7 @@ class ReadService {
 
   NodeContext& node_;
   ContentVerifier& verifier_;
+  SnapshotStreamer snapshot_streamer_{node_, verifier_};
   QueryStreams streams_;
   KeptMoments moments_;
   QueryTimes query_times_;

@@ -244,6 +244,18 @@ Result<Position> SqliteEngine::snapshot(const std::filesystem::path& target) {
   return guarded([&] { return copy_to(target, true); });
 }
 
+Result<void> SqliteEngine::stream_snapshot(SnapshotPipe& pipe) {
+  if (copy_ == nullptr) return fail(ErrorCode::not_supported, "The format `rows` needs a file.");
+  return guarded([&]() -> Result<void> {
+    PinnedCopy pinned(*copy_->committed());
+    file_->check_inode();
+    const Progress& progress = pinned.row().progress;
+    pipe.begin({.index = progress.applied.index, .digest = progress.digest});
+    pass_snapshot(pinned, [&pipe](std::string_view bytes) { throw_if_failed(pipe.write(bytes)); });
+    return {};
+  });
+}
+
 Result<Position> SqliteEngine::backup(const std::filesystem::path& target) {
   return guarded([&]() -> Result<Position> {
     auto position = copy_to(target, false);

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "core/storage/replicated_engine.hpp"
+#include "core/storage/snapshot_pipe.hpp"
 
 namespace quorate {
 
@@ -14,7 +15,7 @@ class PageCopy;
 class Replica;
 class Writer;
 
-class SqliteEngine : public ReplicatedEngine {
+class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
  public:
   // Opens the database, creating it if it does not exist. Throws SQLite::Exception and ThrownError.
   explicit SqliteEngine(const std::filesystem::path& path);
@@ -52,6 +53,7 @@ class SqliteEngine : public ReplicatedEngine {
   bool is_held_up_by_readers() const override;
 
   Result<Position> snapshot(const std::filesystem::path& target) override;
+  Result<void> stream_snapshot(SnapshotPipe& pipe) override;
   Result<Position> backup(const std::filesystem::path& target) override;
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,

@@ -39,16 +39,17 @@ class Output {
  public:
   Output(const fs::path& path, std::uint64_t at)
       : file_(open_file(path, at == 0 ? Disk::Access::start_over : Disk::Access::write)), at_(at) {}
+  explicit Output(SnapshotSink sink) : sink_(std::move(sink)), at_(0) {}
 
   void append(std::string_view bytes) {
     buffer_ += bytes;
     if (buffer_.size() >= kBufferBytes) flush();
   }
   void flush() {
-    throw_if_failed(file_->write(at_, buffer_));
+    sink_ ? sink_(buffer_) : throw_if_failed(file_->write(at_, buffer_));
     at_ += buffer_.size();
     buffer_.clear();
-    if (!writeback_.wrote(file_->descriptor(), at_))
+    if (file_ && !writeback_.wrote(file_->descriptor(), at_))
       throw SQLite::Exception("The disk does not take the copy", SQLITE_IOERR_WRITE);
   }
 
@@ -92,7 +93,9 @@ class Output {
     append(bytes);
   }
 
+  // It has one of these two.
   const std::unique_ptr<DiskFile> file_;
+  const SnapshotSink sink_;
   std::uint64_t at_;
   std::string buffer_;
   RunningDigest digest_;
@@ -202,6 +205,21 @@ void cut_off(const fs::path& file, std::uint64_t size) {
   if (error) throw SQLite::Exception(error.message(), SQLITE_IOERR_TRUNCATE);
 }
 
+void put_snapshot(PinnedCopy& copy, Output output) {
+  copy.for_each_page([&output](std::string_view page) { output.append(page); });
+  Head head{.meta = meta_of(copy.row()),
+            .own_page = copy.layout().own_page,
+            .pages_digest = copy.row().pages_digest,
+            .sqlite_version = copy.row().sqlite_version};
+  copy.state().load(head.meta);
+  output.append_state(
+      head,
+      [&](const OutcomeSink& take) { copy.state().for_each_outcome(head.meta.elapsed_us, take); },
+      [&](const HistorySink& take) {
+        HistoryStore(copy.state().database()).for_each_record(take);
+      });
+}
+
 }  // namespace
 
 bool has_state(const fs::path& file) {
@@ -219,21 +237,11 @@ void write_pages(PinnedCopy& copy, const fs::path& target) {
 }
 
 void write_snapshot(PinnedCopy& copy, const fs::path& target) {
-  write_pages(copy, target);
-  Head head{.meta = meta_of(copy.row()),
-            .own_page = copy.layout().own_page,
-            .pages_digest = copy.row().pages_digest,
-            .sqlite_version = copy.row().sqlite_version};
-  copy.state().load(head.meta);
-  Output(target, copy.layout().file_bytes())
-      .append_state(
-          head,
-          [&](const OutcomeSink& take) {
-            copy.state().for_each_outcome(head.meta.elapsed_us, take);
-          },
-          [&](const HistorySink& take) {
-            HistoryStore(copy.state().database()).for_each_record(take);
-          });
+  put_snapshot(copy, Output(target, 0));
+}
+
+void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take) {
+  put_snapshot(copy, Output(take));
 }
 
 void add_state_to_base(const fs::path& file, const ClusterMeta& meta,

@@ -23,6 +23,9 @@ bool has_state(const std::filesystem::path& file);
 // Write the copy to a new file, which is not durable yet.
 void write_pages(PinnedCopy& copy, const std::filesystem::path& target);
 void write_snapshot(PinnedCopy& copy, const std::filesystem::path& target);
+// Passes on the bytes that write_snapshot() would write.
+using SnapshotSink = std::function<void(std::string_view bytes)>;
+void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take);
 
 // Turns a base into a snapshot, which is not durable yet. Can be repeated. `outcomes` passes each
 // of them to its argument.
