@@ -111,9 +111,13 @@ add_library(quorate_server STATIC
   backup/content_chain.cpp
   backup/directory_store.cpp
   backup/log_cutter.cpp
+  backup/own_timeline.cpp
   backup/restore_check.cpp
   backup/restore_upload.cpp
   backup/s3_store.cpp
+  backup/snapshot_parts.cpp
+  backup/timeline_claim.cpp
+  backup/timeline_fit.cpp
   changes/change_hub.cpp
   changes/current_rows.cpp
   changes/decoded_block.cpp

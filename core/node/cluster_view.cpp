@@ -108,6 +108,8 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   const auto backup = is_viewer ? backup_report().load() : nullptr;
   if (backup && !backup->failure.empty())
     add_detail(node, "The backup is not up to date: " + backup->failure);
+  if (const auto notice = backup ? backup_notice().load() : nullptr; notice && !notice->empty())
+    add_detail(node, *notice);
   return node;
 }
 

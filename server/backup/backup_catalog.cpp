@@ -16,6 +16,7 @@ namespace {
 // Release 0.2 put a backlog of any size into one file.
 constexpr std::size_t kMostBytes = 5UL * 1024 * 1024 * 1024;
 constexpr std::string_view kOpenLog = "open";
+constexpr const char* kCopyMark = "-copy-";
 
 // With leading zeros, so that names are in the order of their numbers.
 std::string digits(std::uint64_t number) {
@@ -54,6 +55,13 @@ void add(BackupCatalog& catalog, const std::string& name) {
   if (words.size() == 4 && words[0] == "part")
     catalog.strays.push_back(
         {.name = name, .time_ms = static_cast<std::int64_t>(number_in(words[2]))});
+}
+
+bool is_time_after(std::string_view name, const std::string& start) {
+  // Fewer digits are somebody's own id, such as shop.2.
+  constexpr std::size_t kTimeDigits = 13;
+  return name.starts_with(start) && name.size() == start.size() + kTimeDigits &&
+         name.find_first_not_of("0123456789", start.size()) == std::string_view::npos;
 }
 
 std::string pack(std::string_view bytes) {
@@ -122,6 +130,32 @@ std::vector<std::pair<Index, Index>> BackupCatalog::gaps() const {
     end = std::max(end, log.last);
   }
   return gaps;
+}
+
+Index BackupCatalog::last_index() const {
+  Index last = snapshots.empty() ? 0 : snapshots.back().index;
+  for (const BackupLog& log : logs) last = std::max(last, log.last);
+  return last;
+}
+
+std::int64_t BackupCatalog::last_written_ms() const {
+  std::int64_t last = 0;
+  for (const BackupSnapshot& snapshot : snapshots) last = std::max(last, snapshot.time_ms);
+  for (const BackupLog& log : logs) last = std::max(last, log.time_ms);
+  return last;
+}
+
+std::string timeline_name(const std::string& cluster_id, bool is_copy, std::int64_t time_ms) {
+  return cluster_id + (is_copy ? kCopyMark : ".") + std::to_string(time_ms);
+}
+
+bool is_timeline_of(std::string_view name, const std::string& cluster_id) {
+  return name == cluster_id || is_time_after(name, cluster_id + ".") ||
+         is_timeline_of_copy(name, cluster_id);
+}
+
+bool is_timeline_of_copy(std::string_view name, const std::string& cluster_id) {
+  return is_time_after(name, cluster_id + kCopyMark);
 }
 
 Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store) {

@@ -6,10 +6,10 @@
 //   CLUSTER/log-FIRST-LAST-TIME-DIGEST        entries, and the digest of the content after the last
 //   CLUSTER/log-FIRST-LAST-TIME-open          entries that count only once such a file follows
 //   CLUSTER/check-INDEX-TIME                  a restore of this index has passed its check
+//   CLUSTER/keeper                            who may add files (server/backup/timeline_claim.hpp)
 //
-// TIME is in milliseconds since 1970. Nothing later is in the file. CLUSTER is the cluster's id. If
-// its history does not continue the one that is kept, because older files were put back or another
-// cluster has the same id, a dot and the time follow it.
+// TIME is in milliseconds since 1970. Nothing later is in the file. CLUSTER names a timeline, which
+// is one history of a cluster. The first has the cluster's id, and the others a timeline_name().
 #pragma once
 
 #include <cstdint>
@@ -79,7 +79,15 @@ struct BackupCatalog {
   std::optional<End> end() const;
   // The first and last index of each range after the first snapshot that the log skips.
   std::vector<std::pair<Index, Index>> gaps() const;
+  // The highest index and the latest time of any snapshot or log; 0 if there is none.
+  Index last_index() const;
+  std::int64_t last_written_ms() const;
 };
+
+// Returns ID-copy-TIME for a copy of a server's files, and else ID.TIME.
+std::string timeline_name(const std::string& cluster_id, bool is_copy, std::int64_t time_ms);
+bool is_timeline_of(std::string_view name, const std::string& cluster_id);
+bool is_timeline_of_copy(std::string_view name, const std::string& cluster_id);
 
 // Errors: those of BackupStore::list().
 Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store);

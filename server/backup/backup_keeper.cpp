@@ -3,19 +3,13 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
-#include <future>
 
 #include "core/storage/backed_up.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/util/unix_time.hpp"
-#include "engines/sqlite/import/snapshot_file.hpp"
 
 namespace quorate {
 namespace {
-
-namespace fs = std::filesystem;
 
 constexpr std::int64_t kPatienceMs = 10'000;
 // A snapshot that failed, perhaps for lack of space, is tried again after this time at the latest.
@@ -34,11 +28,12 @@ const NodeConfig* find_node(const ClusterConfig& config, const std::string& id) 
   return found == config.nodes.end() || found->witness ? nullptr : &*found;
 }
 
-Error vanished() {
-  return {.code = ErrorCode::io_error,
-          .message =
-              "Its files have vanished. If their disk is not mounted, mount it. To begin "
-              "anew, restart the server."};
+LogCutter::Target applied_by(const NodeConfig& node, const NodeStatus& status,
+                             std::int64_t now_ms) {
+  return {.log_directory = node.log,
+          .index = status.applied_index,
+          .digest = parse_digest(status.digest),
+          .now_ms = now_ms};
 }
 
 }  // namespace
@@ -48,9 +43,10 @@ BackupKeeper::BackupKeeper(RunningCluster& cluster, std::unique_ptr<BackupStore>
     : cluster_(cluster),
       store_(std::move(store)),
       options_(std::move(options)),
-      snapshot_file_(cluster.config().nodes.front().database + ".backup-snapshot"),
+      timeline_(*store_, cluster.config()),
       health_(options_.every),
       check_(options_, cluster.config().nodes.front().database),
+      watch_([this](const std::vector<BackupCatalog>& all) { timeline_.announce(all); }),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 BackupKeeper::~BackupKeeper() {
@@ -69,16 +65,10 @@ void BackupKeeper::finish() {
 void BackupKeeper::run(const std::stop_token& stop) {
   // Until it is known what the backup has.
   backed_up_to() = 0;
-  std::error_code ignored;
-  // The previous process may have ended while it copied.
-  for (const char* suffix : {"", ".partial"}) fs::remove(snapshot_file_ + suffix, ignored);
+  remove_snapshot_copy(cluster_.config());
   for (bool is_finishing = false; !is_finishing;) {
     attempt([&] { return keep_up(stop); });
-    const auto pause = catalog_ || BackupHealth::is_failing()
-                           ? options_.every
-                           : std::min(options_.every, kKeeperLookTime);
-    std::unique_lock lock(mutex_);
-    is_finishing = wake_.wait_for(lock, stop, pause, [this] { return is_finishing_; });
+    is_finishing = pause(stop);
     if (stop.stop_requested()) return;
   }
   check_.stop();
@@ -87,6 +77,19 @@ void BackupKeeper::run(const std::stop_token& stop) {
   const std::lock_guard lock(mutex_);
   has_finished_ = true;
   wake_.notify_all();
+}
+
+// Waits for the next round. Returns whether the server is stopping.
+bool BackupKeeper::pause(const std::stop_token& stop) {
+  const bool is_failing = BackupHealth::is_failing();
+  const auto until = std::chrono::steady_clock::now() + options_.every;
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    const auto look_at = std::min(until, std::chrono::steady_clock::now() + kKeeperLookTime);
+    if (wake_.wait_until(lock, stop, look_at, [this] { return is_finishing_; })) return true;
+    if (stop.stop_requested() || look_at == until) return false;
+    if (!is_failing && (!catalog_ || is_backup_awaited().exchange(false))) return false;
+  }
 }
 
 void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
@@ -98,7 +101,7 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
   }
   // What is there may have changed, or only part of it was written.
   if (!done) catalog_.reset();
-  if (!done && done.error().message == vanished().message) health_.note_complete(0);
+  if (timeline_.take_vanished()) health_.note_complete(0);
   if (!done)
     health_.note_failure(done.error());
   else if (failed_snapshot_)
@@ -128,9 +131,12 @@ void BackupKeeper::check_restore() {
 Result<void> BackupKeeper::keep_rest(const ClusterStatus& status) {
   const NodeConfig* const node = find_node(cluster_.config(), status.source);
   const auto own = std::ranges::find(status.nodes, status.source, &NodeStatus::id);
-  if (node == nullptr || own == status.nodes.end() || own->state != "running") return {};
+  if (node == nullptr || own == status.nodes.end()) return {};
+  // The log of a node that stops is as good as before.
+  if (own->state != "running" && own->state != "stopped") return {};
   if (!catalog_) {
-    if (auto opened = open_catalog(status.cluster_id); !opened) return opened;
+    auto opened = open_catalog({.status = status, .applied = applied_by(*node, *own, unix_ms())});
+    if (!opened || !catalog_) return opened;
   }
   if (catalog_->snapshots.empty()) return fail(ErrorCode::not_found, "It has no snapshot yet.");
   return keep_log(*node, *own, unix_ms());
@@ -143,8 +149,13 @@ Result<void> BackupKeeper::keep_last_writes() {
     if (is_others_turn || find_node(cluster_.config(), status.source) == nullptr) return {};
     if (round != 0 && log_.end() >= status.commit_index) return {};
     const Result<void> kept = keep_rest(status);
-    // The end of the log may just be being written.
-    if (!kept && kept.error().code != ErrorCode::node_unavailable) return kept;
+    // Other processes that are stopping may add the same, and the log's end may be being written.
+    if (!kept && kept.error().code == ErrorCode::leadership_lost)
+      catalog_.reset();
+    else if (!kept && kept.error().code != ErrorCode::node_unavailable)
+      return kept;
+    // The backup has more than this node.
+    if (kept && !catalog_ && round + 1 == kLastRounds) return {};
     std::this_thread::sleep_for(kQuietTime);
   }
   return fail(ErrorCode::shutting_down, "Clients are still writing through other nodes.");
@@ -156,6 +167,7 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   const NodeConfig* const node = find_node(cluster_.config(), status.leader);
   leads_ = node != nullptr && status.source == status.leader;
   if (!leads_) {
+    if (node == nullptr && !status.leader.empty()) timeline_.note_followed(status.term);
     check_.stop();
     failed_snapshot_.reset();
     // If the majority is lost, nobody else will add what this node has decided last.
@@ -166,10 +178,14 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   }
   health_.begin();
   // The first leader of a new cluster has nothing to copy yet.
-  if (std::ranges::find(status.nodes, status.leader, &NodeStatus::id)->applied_index == 0)
-    return {};
-  Result<void> kept = catalog_ ? Result<void>() : open_catalog(status.cluster_id);
-  if (kept) {
+  const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
+  if (leader.applied_index == 0) return {};
+  Result<void> kept = catalog_ ? timeline_.check_held() : Result<void>();
+  if (!catalog_ || (!kept && kept.error().code == ErrorCode::leadership_lost)) {
+    kept = open_catalog(
+        {.status = status, .applied = applied_by(*node, leader, now_ms), .may_begin = true});
+  }
+  if (kept && catalog_) {
     // First, because the disk may be full. A store that refuses it still gets the new files.
     const Result<void> removed = remove_old(now_ms);
     kept = keep_as_leader(status, *node, now_ms, stop);
@@ -186,16 +202,9 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
     if (auto taken = take_snapshot(stop); !taken) return taken;
     go_on_from_snapshot();
   }
-  // A new leader may need a moment to learn what is decided.
-  if (leader.applied_index >= log_.end())
-    behind_since_ms_ = 0;
-  else if (behind_since_ms_ == 0)
-    behind_since_ms_ = now_ms;
-  if (behind_since_ms_ != 0 && now_ms - behind_since_ms_ > kPatienceMs)
-    return begin_another(status.cluster_id, stop);
   Result<void> kept = keep_log(node, leader, now_ms);
   if (!kept && kept.error().code == ErrorCode::identity_mismatch)
-    return begin_another(status.cluster_id, stop);
+    return begin_another(status, stop);
   const bool is_unfinished = !kept && kept.error().code == ErrorCode::node_unavailable;
   if (!is_unfinished) unfinished_since_ms_ = 0;
   if (is_unfinished && unfinished_since_ms_ == 0) unfinished_since_ms_ = now_ms;
@@ -244,37 +253,24 @@ Result<void> BackupKeeper::look_for_damage() {
 }
 
 // Error: io_error, if the latest files are not there any more.
-Result<void> BackupKeeper::check_files() const {
+Result<void> BackupKeeper::check_files() {
   const std::string& latest =
       catalog_->logs.empty() ? name_of(catalog_->snapshots.back()) : name_of(catalog_->logs.back());
   const auto there = store_->get(path_of(latest));
-  return there || there.error().code != ErrorCode::not_found ? Result<void>() : fail(vanished());
+  return there || there.error().code != ErrorCode::not_found ? Result<void>()
+                                                             : fail(timeline_.vanished());
 }
 
-// Goes on with the latest one of this cluster.
-Result<void> BackupKeeper::open_catalog(const std::string& cluster_id) {
-  Result<std::vector<BackupCatalog>> all = read_catalogs(*store_);
-  if (!all) return fail(all);
-  catalog_ = BackupCatalog{.cluster_id = cluster_id};
-  for (const BackupCatalog& each : *all) {
-    if (each.cluster_id == cluster_id || each.cluster_id.starts_with(cluster_id + "."))
-      catalog_ = each;
-  }
-  const auto end = catalog_->end();
-  if (!end && has_begun_) {
-    return fail(vanished());
-  }
-  // Before anything is added or removed.
-  if (auto fits = check_key(*store_, *catalog_); !fits) {
-    catalog_.reset();
-    return fits;
-  }
-  // A restored cluster has a new id, and would put the same data there unencrypted.
-  for (const BackupCatalog& other : *all) {
-    if (end || store_->key) break;
-    if (auto fits = check_key(*store_, other); !fits) return fits;
-  }
-  if (end) go_on_from(end->index, end->digest);
+// Leaves no catalog if it is too early to tell which timeline is this cluster's.
+Result<void> BackupKeeper::open_catalog(const OwnTimeline::Node& node) {
+  catalog_.reset();
+  const std::string former = timeline_.name();
+  Result<std::optional<BackupCatalog>> opened = timeline_.open(node);
+  if (!former.empty() && former != timeline_.name()) forget_timeline();
+  if (!opened) return fail(opened);
+  catalog_ = std::move(*opened);
+  if (!catalog_) return {};
+  if (const auto end = catalog_->end()) go_on_from(end->index, end->digest);
   if (!catalog_->checks.empty() && catalog_->checks.back().time_ms > health_.checked_ms())
     health_.note_check(catalog_->checks.back());
   return {};
@@ -285,21 +281,23 @@ void BackupKeeper::go_on_from_snapshot() {
 }
 
 void BackupKeeper::go_on_from(Index end, const Digest& digest) {
-  has_begun_ = true;
+  timeline_.note_begun();
   log_.begin_at(end, digest);
 }
 
-Result<void> BackupKeeper::begin_another(const std::string& cluster_id,
-                                         const std::stop_token& stop) {
-  if (failed_snapshot_ && unix_ms() < failed_snapshot_->next_ms)
-    return fail(failed_snapshot_->error);
+// What was restorable is in another timeline.
+void BackupKeeper::forget_timeline() {
   check_.stop();
   health_.note_check({});
-  spdlog::warn(
-      "backup: the cluster's history does not continue the one that is kept, so another backup "
-      "begins beside it");
-  catalog_ = BackupCatalog{.cluster_id = cluster_id + "." + std::to_string(unix_ms())};
-  behind_since_ms_ = 0;
+  health_.note_index(0);
+  health_.note_complete(0);
+}
+
+Result<void> BackupKeeper::begin_another(const ClusterStatus& status, const std::stop_token& stop) {
+  Result<BackupCatalog> begun = timeline_.begin_another(status);
+  if (!begun) return fail(begun);
+  forget_timeline();
+  catalog_ = std::move(*begun);
   const Result<void> taken = take_snapshot(stop);
   if (taken) go_on_from_snapshot();
   return taken;
@@ -308,7 +306,11 @@ Result<void> BackupKeeper::begin_another(const std::string& cluster_id,
 Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile) {
   if (failed_snapshot_ && unix_ms() < failed_snapshot_->next_ms)
     return fail(failed_snapshot_->error);
-  Result<void> taken = copy_snapshot(stop, meanwhile);
+  Result<void> taken = add_snapshot(*stream_snapshot_parts(cluster_), stop, meanwhile);
+  if (!taken && needs_copy(taken.error())) {
+    spdlog::info("backup: the snapshot is copied first. {}", taken.error().message);
+    taken = add_snapshot(*copy_snapshot_parts(cluster_), stop, meanwhile);
+  }
   if (taken) {
     failed_snapshot_.reset();
     return {};
@@ -320,20 +322,32 @@ Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop, const Mean
   return taken;
 }
 
-Result<void> BackupKeeper::copy_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile) {
-  std::error_code ignored;
-  fs::remove(snapshot_file_, ignored);
-  std::promise<Result<Position>> promise;
-  std::future<Result<Position>> copied = promise.get_future();
-  cluster_.database().backup(
-      snapshot_file_, CopyKind::snapshot,
-      [&promise](Result<Position> position) { promise.set_value(std::move(position)); });
-  if (const Result<Position> position = copied.get(); !position) return fail(position);
-  BackupSnapshot snapshot{.time_ms = unix_ms()};
-  Result<void> taken = put_snapshot(snapshot, stop, meanwhile);
-  fs::remove(snapshot_file_, ignored);
-  if (taken)
-    taken = store_->put(path_of(name_of(snapshot)), store_->key ? store_->key->fingerprint() : "");
+// Adds a file that restores rely on, if the timeline is still this process's.
+Result<void> BackupKeeper::add_file(const std::string& name,
+                                    const std::function<Result<void>()>& put) {
+  if (auto held = timeline_.check_held(); !held) return held;
+  if (auto written = put(); !written) return written;
+  const Result<void> held = timeline_.check_held();
+  if (held || held.error().code != ErrorCode::leadership_lost) return held;
+  // The other process may have missed the file. Unless it is this node's successor, it may go on
+  // with another history.
+  const ClusterStatus status = cluster_.database().known_status();
+  if (status.leader != status.source) return held;
+  const Result<void> removed = store_->remove(path_of(name));
+  return removed ? held : removed;
+}
+
+Result<void> BackupKeeper::add_snapshot(SnapshotParts& parts, const std::stop_token& stop,
+                                        const Meanwhile& meanwhile) {
+  const Result<SnapshotPipe::Head> head = parts.head();
+  if (!head) return fail(head);
+  BackupSnapshot snapshot{.index = head->index, .time_ms = unix_ms(), .digest = head->digest};
+  Result<void> taken = put_parts(parts, snapshot, stop, meanwhile);
+  if (taken) {
+    taken = add_file(name_of(snapshot), [&] {
+      return store_->put(path_of(name_of(snapshot)), store_->key ? store_->key->fingerprint() : "");
+    });
+  }
   if (!taken) {
     // What stays is removed later, as strays.
     [[maybe_unused]] const auto removed = remove_snapshot(snapshot);
@@ -345,27 +359,21 @@ Result<void> BackupKeeper::copy_snapshot(const std::stop_token& stop, const Mean
   return {};
 }
 
-Result<void> BackupKeeper::put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop,
-                                        const Meanwhile& meanwhile) {
-  const Result<ClusterMeta> meta = read_snapshot_meta(snapshot_file_);
-  if (!meta) return fail(meta);
-  snapshot.index = meta->applied.index;
-  snapshot.digest = meta->digest;
-  std::ifstream input(snapshot_file_, std::ios::binary);
-  std::string part(kBackupFileBytes, '\0');
+Result<void> BackupKeeper::put_parts(SnapshotParts& parts, BackupSnapshot& snapshot,
+                                     const std::stop_token& stop, const Meanwhile& meanwhile) {
   auto turn_at = std::chrono::steady_clock::now() + options_.every;
-  while (input.read(part.data(), static_cast<std::streamsize>(part.size())), input.gcount() != 0) {
-    if (stop.stop_requested())
-      return fail(ErrorCode::shutting_down, "The server stops during a snapshot.");
-    const std::string_view bytes(part.data(), static_cast<std::size_t>(input.gcount()));
+  while (!stop.stop_requested()) {
+    const Result<std::string> bytes = parts.next();
+    if (!bytes) return fail(bytes);
+    if (bytes->empty()) return {};
     const std::string name = name_of_part(snapshot, ++snapshot.parts);
-    if (auto written = write_file(*store_, *catalog_, name, bytes); !written) return written;
-    if (!meanwhile || std::chrono::steady_clock::now() < turn_at) continue;
+    if (auto written = write_file(*store_, *catalog_, name, *bytes); !written) return written;
+    const bool is_due = std::chrono::steady_clock::now() >= turn_at || is_backup_awaited();
+    if (!meanwhile || !is_due) continue;
     if (auto done = meanwhile(); !done) return done;
     turn_at = std::chrono::steady_clock::now() + options_.every;
   }
-  if (!input.eof()) return fail(ErrorCode::io_error, "The snapshot that was made cannot be read.");
-  return {};
+  return fail(ErrorCode::shutting_down, "The server stops during a snapshot.");
 }
 
 Result<void> BackupKeeper::remove_snapshot(const BackupSnapshot& snapshot) {
@@ -384,16 +392,13 @@ Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& st
   if (auto there = check_files(); !there) return there;
   const auto write = [this](const BackupLog& log, std::vector<Entry> entries) -> Result<void> {
     const std::string bytes = encode(LogFrame{.entries = std::move(entries)});
-    if (auto written = write_file(*store_, *catalog_, name_of(log), bytes); !written)
-      return written;
+    const auto put = [&] { return write_file(*store_, *catalog_, name_of(log), bytes); };
+    if (auto added = add_file(name_of(log), put); !added) return added;
     catalog_->logs.push_back(log);
+    if (log.digest) backed_up_to() = log.last;
     return {};
   };
-  const Result<void> cut = log_.cut({.log_directory = node.log,
-                                     .index = status.applied_index,
-                                     .digest = parse_digest(status.digest),
-                                     .now_ms = now_ms},
-                                    write);
+  const Result<void> cut = log_.cut(applied_by(node, status, now_ms), write);
   needs_snapshot_ |= log_.take_replacement();
   return cut;
 }

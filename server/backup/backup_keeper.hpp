@@ -16,7 +16,9 @@
 #include "server/backup/backup_health.hpp"
 #include "server/backup/backup_watch.hpp"
 #include "server/backup/log_cutter.hpp"
+#include "server/backup/own_timeline.hpp"
 #include "server/backup/restore_check.hpp"
+#include "server/backup/snapshot_parts.hpp"
 #include "server/cluster/running_cluster.hpp"
 
 namespace quorate {
@@ -36,6 +38,7 @@ class BackupKeeper {
 
  private:
   void run(const std::stop_token& stop);
+  bool pause(const std::stop_token& stop);
   Result<void> keep_up(const std::stop_token& stop);
   Result<void> keep_as_leader(const ClusterStatus& status, const NodeConfig& node,
                               std::int64_t now_ms, const std::stop_token& stop);
@@ -43,18 +46,21 @@ class BackupKeeper {
   void attempt(const std::function<Result<void>()>& work);
   Result<void> keep_rest(const ClusterStatus& status);
   Result<void> keep_last_writes();
-  Result<void> open_catalog(const std::string& cluster_id);
-  Result<void> begin_another(const std::string& cluster_id, const std::stop_token& stop);
+  Result<void> open_catalog(const OwnTimeline::Node& node);
+  Result<void> begin_another(const ClusterStatus& status, const std::stop_token& stop);
+  void forget_timeline();
+  Result<void> add_file(const std::string& name, const std::function<Result<void>()>& put);
   void go_on_from_snapshot();
   void go_on_from(Index end, const Digest& digest);
-  Result<void> check_files() const;
+  Result<void> check_files();
   Result<void> look_for_damage();
   // Called between the parts of a snapshot.
   using Meanwhile = std::function<Result<void>()>;
   Result<void> take_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile = {});
-  Result<void> copy_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile);
-  Result<void> put_snapshot(BackupSnapshot& snapshot, const std::stop_token& stop,
+  Result<void> add_snapshot(SnapshotParts& parts, const std::stop_token& stop,
                             const Meanwhile& meanwhile);
+  Result<void> put_parts(SnapshotParts& parts, BackupSnapshot& snapshot,
+                         const std::stop_token& stop, const Meanwhile& meanwhile);
   Result<void> remove_snapshot(const BackupSnapshot& snapshot);
   Result<void> keep_log(const NodeConfig& node, const NodeStatus& status, std::int64_t now_ms);
   Result<void> keep_log_meanwhile(const NodeConfig& node);
@@ -64,7 +70,7 @@ class BackupKeeper {
   RunningCluster& cluster_;
   const std::unique_ptr<BackupStore> store_;
   const BackupOptions options_;
-  const std::string snapshot_file_;
+  OwnTimeline timeline_;
   // nullopt while another process keeps the backups.
   std::optional<BackupCatalog> catalog_;
   bool leads_ = false;
@@ -81,12 +87,8 @@ class BackupKeeper {
     std::int64_t next_ms = 0;
   };
   std::optional<FailedSnapshot> failed_snapshot_;
-  // Since when the cluster has had less than the backup. 0: it has not.
-  std::int64_t behind_since_ms_ = 0;
   // Since when the log's end could not be read. 0: it can.
   std::int64_t unfinished_since_ms_ = 0;
-  // This process has seen files of the backup.
-  bool has_begun_ = false;
   // Guards the two flags below.
   std::mutex mutex_;
   std::condition_variable_any wake_;

@@ -30,6 +30,7 @@ Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, I
   if (++looks_ % kLooksPerListing != 0) return {};
   const auto listed = read_catalogs(store);
   if (!listed) return fail(listed);
+  on_listed_(*listed);
   const auto found = std::ranges::find(*listed, known.cluster_id, &BackupCatalog::cluster_id);
   const auto reaches_end = [&](const BackupSnapshot& snapshot) {
     const std::vector<BackupLog> logs = found->logs_after(snapshot);

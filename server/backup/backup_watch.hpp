@@ -3,12 +3,19 @@
 // once, and otherwise goes by the names of the files. Blocks.
 #pragma once
 
+#include <functional>
+#include <utility>
+
 #include "server/backup/backup_catalog.hpp"
 
 namespace quorate {
 
 class BackupWatch {
  public:
+  // `on_listed` is told what the place holds, each time that is listed.
+  using OnListed = std::function<void(const std::vector<BackupCatalog>&)>;
+  explicit BackupWatch(OnListed on_listed) : on_listed_(std::move(on_listed)) {}
+
   // Does a small part of the work. `known` has a snapshot, and reaches up to `end`. Errors: corrupt
   // and not_found, if a new snapshot is needed; io_error.
   Result<void> look(BackupStore& store, const BackupCatalog& known, Index end);
@@ -17,6 +24,7 @@ class BackupWatch {
   void distrust() { snapshot_.clear(); }
 
  private:
+  const OnListed on_listed_;
   std::string snapshot_;
   // Of that snapshot and the log after it.
   std::vector<std::string> unread_;

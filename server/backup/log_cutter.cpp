@@ -43,7 +43,7 @@ Result<void> LogCutter::cut(const Target& target, const Write& write) {
   if (!confirmed_) {
     LogCutter rehearsal;
     rehearsal.begin_at(end_, content_.digest().value_or(Digest()));
-    if (auto read = rehearsal.read(target, {}); !read) return read;
+    if (auto read = rehearsal.rehearse(target); !read) return read;
     if (rehearsal.closed_end_ == closed_end_) return {};
     confirmed_ = content_.digest();
   }

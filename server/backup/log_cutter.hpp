@@ -35,6 +35,8 @@ class LogCutter {
   // history. Errors: identity_mismatch (it does not), and those of read_decided() and `write`.
   // After node_unavailable it can be called again; other errors need begin_at().
   Result<void> cut(const Target& target, const Write& write);
+  // The same without files, to see whether the log continues the history.
+  Result<void> rehearse(const Target& target) { return read(target, {}); }
 
   // The last entry that was written, and the last one that can be restored.
   Index end() const { return end_; }

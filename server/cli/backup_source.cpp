@@ -12,6 +12,25 @@
 #include "server/shell/progress.hpp"
 
 namespace quorate {
+namespace {
+
+// Keeps only the original, if all others are of copies of its files and it has outlasted them.
+// Otherwise, a copy may have taken its place.
+void pass_over_copies(std::vector<BackupCatalog>& catalogs) {
+  const BackupCatalog& latest =
+      *std::ranges::max_element(catalogs, {}, &BackupCatalog::last_written_ms);
+  const auto is_copy = [id = latest.cluster_id](const BackupCatalog& each) {
+    return is_timeline_of_copy(each.cluster_id, id);
+  };
+  if (std::ranges::count_if(catalogs, is_copy) + 1 != std::ssize(catalogs)) return;
+  for (const BackupCatalog& each : catalogs) {
+    if (is_copy(each))
+      std::cerr << "quorate: Ignoring " << each.cluster_id << ", the backup of a copy.\n";
+  }
+  std::erase_if(catalogs, is_copy);
+}
+
+}  // namespace
 
 std::string temporary_directory() {
   for (const char* const variable : {"TMPDIR", "TMP", "TEMP", "TEMPDIR"}) {
@@ -73,11 +92,13 @@ Result<OpenBackup> open_backup(const BackupPlace& place) {
   if (!place.cluster_id.empty())
     std::erase_if(*catalogs, [&](const auto& each) { return each.cluster_id != place.cluster_id; });
   if (catalogs->empty()) return fail(ErrorCode::not_found, no_backup(place));
+  pass_over_copies(*catalogs);
   if (catalogs->size() > 1) {
     std::string ids;
     for (const BackupCatalog& each : *catalogs) ids += " " + each.cluster_id;
     return fail(ErrorCode::malformed_request,
-                "There are backups of several clusters. Choose one with --cluster-id:" + ids);
+                "There are backups of several clusters. Choose one with --cluster-id:" + ids +
+                    "\n`quorate backup list` shows when each ends.");
   }
   if (auto fits = check_key(**store, catalogs->front()); !fits) return fail(fits);
   return OpenBackup{

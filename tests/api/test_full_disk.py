@@ -210,10 +210,9 @@ def test_a_node_that_cannot_begin_to_lead_blames_its_disk(small_disk, tmp_path):
         server.kill()
 
 
-def test_a_backup_that_has_no_room_says_how_much_it_needs(small_disk, make_server, tmp_path):
+def test_a_backup_that_has_no_room_says_how_much_it_needs(small_disk, make_server):
     (small_disk / "filler").write_bytes(bytes(4 * 1024 * 1024))
-    server = make_server("--backup-to", tmp_path / "backups", "--backup-every-ms", "200")
-    wait_for(lambda: "must leave 32 MiB for the node" in server.log(), server)
+    assert "must leave 32 MiB for the node" in assert_problem(make_server().get("/v1/backup"), 507, "disk_full")["detail"]
 
 
 def test_a_restore_that_has_no_room_leaves_nothing(small_disk, make_server, tmp_path):
