@@ -56,6 +56,7 @@ add_library(quorate_core STATIC
   node/log_applier.cpp
   node/log_replay.cpp
   node/log_room.cpp
+  node/log_scrubber.cpp
   node/membership_manager.cpp
   node/node.cpp
   node/node_context.cpp

@@ -46,6 +46,14 @@ struct LogWrite {
   bool empty() const { return !hard_state && !truncate_from && append.empty(); }
 };
 
+// What LogStore::check() has found.
+struct LogCheck {
+  // Where to continue; nullopt at the end of the log.
+  std::optional<std::uint64_t> next;
+  // Compacting up to this entry removes the damage. 0: there is none, or it is removed already.
+  Index damaged_through = 0;
+};
+
 class LogStore {
  public:
   virtual ~LogStore() = default;
@@ -71,6 +79,10 @@ class LogStore {
   // membership as of that entry. Need not be durable and must be fast: later writes may remove the
   // entries step by step.
   virtual Result<void> compact(Position base, const Membership& membership) = 0;
+
+  // Reads a small part of the log back from the disk. `from` is 0 or LogCheck::next. Errors: those
+  // of write().
+  virtual Result<LogCheck> check(std::uint64_t /*from*/) { return LogCheck{}; }
 
   // Checks that this process may speak for the participant that owns the log. Called after each
   // write, and before anything that depends on it is sent. An error stops the participant in this

@@ -163,7 +163,7 @@ class NodeContext {
 
   // What operators should know about this node, by what it is about. An empty text withdraws the
   // previous one. While the node is not up, only the text about its state is shown.
-  enum class Topic : std::uint8_t { state, copies, indexes, snapshot, space, upgrade };
+  enum class Topic : std::uint8_t { state, copies, indexes, log, snapshot, space, upgrade };
   void explain(Topic topic, std::string text);
 
   // Shows the current state to other threads. Must come before any response to a client, whose next

@@ -121,6 +121,21 @@ Result<void> FileLogStore::compact(Position base, const Membership& membership) 
   return done;
 }
 
+Result<LogCheck> FileLogStore::check(std::uint64_t from) {
+  const auto part = segments_->check(from);
+  if (!part) return because("the log cannot be read", part.error());
+  LogCheck found;
+  if (part->next < segments_->end()) found.next = part->next;
+  if (!part->is_damaged) return found;
+  // Begins the next segment, which repeats the owner and the vote.
+  Result<void> done = put_down({});
+  while (done && segments_->is_removal_urgent(first_needed())) done = put_down({});
+  if (!done) return fail(done);
+  const auto entries = std::ranges::lower_bound(frames_, part->next) - frames_.begin();
+  if (entries != 0) found.damaged_through = begin_ + static_cast<Index>(entries);
+  return found;
+}
+
 Result<void> FileLogStore::install(Position base, const Membership& membership) {
   if (base.index < base_.position.index) {
     return fail(ErrorCode::corrupt,

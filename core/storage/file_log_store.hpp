@@ -60,6 +60,7 @@ class FileLogStore final : public LogStore {
   Result<std::vector<Entry>> read(Index first, Index last, std::size_t max_bytes) override;
   Result<void> compact(Position base, const Membership& membership) override;
   Result<void> install(Position base, const Membership& membership) override;
+  Result<LogCheck> check(std::uint64_t from) override;
   std::uint64_t bytes() override;
 
   const LogIdentity& identity() const { return owner_.identity; }

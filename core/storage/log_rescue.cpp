@@ -154,13 +154,20 @@ Result<RescuedLog> rescue_log(const fs::path& directory, Index applied) {
 Result<void> read_decided(const fs::path& directory, Index after, Index last, LogOffset& from,
                           const std::function<Result<void>(Entry)>& take) {
   LogSurvey survey{.after = after, .reach = after};
-  const auto damage = inspect_frames(directory, from, [&](LogOffset place, const LogFrame& frame) {
+  const auto look = [&](LogOffset place, const LogFrame& frame) {
     survey.add(place, frame);
     return Result<void>();
-  });
+  };
+  auto damage = inspect_frames(directory, from, look);
+  // A file may be read while the node writes to it. A gap before a frame that was seen earlier is
+  // real, and waiting would not close it.
+  if (damage && !damage->empty() && survey.reach < last && survey.last >= last) {
+    survey = {.after = after, .reach = after};
+    damage = inspect_frames(directory, from, look);
+  }
   if (!damage) return fail(damage);
-  // A file may be read while the node writes to it, and others may have an entry on disk before.
-  if (survey.last < last || (!damage->empty() && survey.reach < last))
+  // Others may have an entry on disk before this node.
+  if (survey.last < last)
     return fail(ErrorCode::node_unavailable, "The end of the log is still being written.");
   Index next = after + 1;
   LogOffset latest = from;

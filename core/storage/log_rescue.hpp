@@ -34,8 +34,8 @@ Result<RescuedLog> rescue_log(const std::filesystem::path& directory, Index appl
 
 // Passes the entries after `after` up to `last`, which must be decided, to `take`, from the log of
 // a node that may be running. Holds one segment in memory at a time. `from` is 0 at first, and then
-// tells the next call where to begin. Errors: io_error, not_found (some are no longer there),
-// node_unavailable (some are not there yet), and those of `take`.
+// tells the next call where to begin. Errors: io_error, not_found (some are damaged or no longer
+// there), node_unavailable (some are not there yet), and those of `take`.
 Result<void> read_decided(const std::filesystem::path& directory, Index after, Index last,
                           LogOffset& from, const std::function<Result<void>(Entry)>& take);
 

@@ -157,7 +157,7 @@ std::optional<LogSegments::Found> LogSegments::frame_at(std::string_view segment
 
 bool LogSegments::next_begins_segment() const {
   const LogOffset used = end_ - starts_.back();
-  return used == 0 || used >= options_.segment_bytes || leaves_;
+  return used == 0 || used >= options_.segment_bytes || leaves_ || starts_.back() < damaged_end_;
 }
 
 bool LogSegments::leave_if_needless(LogOffset frame) {
@@ -284,6 +284,29 @@ Result<std::string> LogSegments::read(LogOffset frame) const {
   return bytes;
 }
 
+Result<LogSegments::Checked> LogSegments::check(LogOffset from) {
+  constexpr std::size_t kCheckedBytes = 1024UL * 1024;
+  from = std::max(from, starts_.front());
+  if (from >= end_) return Checked{.next = end_};
+  const auto following = std::ranges::upper_bound(starts_, from);
+  const LogOffset start = *std::prev(following);
+  const LogOffset end = following == starts_.end() ? end_ : *following;
+  const auto file = disk().open(path_of(start), Disk::Access::read);
+  if (!file) return fail(file);
+  std::string bytes;
+  if (auto done = (*file)->read(from - start, std::min(kCheckedBytes, end - from), bytes); !done)
+    return fail(done);
+  std::size_t used = 0;
+  while (const auto frame = frame_at(bytes, used, from + used)) used = frame->end;
+  if (used != 0) return Checked{.next = from + used};
+  // The frame is damaged, or larger.
+  const Result<std::string> content = read(from);
+  if (content) return Checked{.next = from + sizeof(Head) + content->size()};
+  if (content.error().code != ErrorCode::corrupt) return fail(content);
+  damaged_end_ = std::max(damaged_end_, end);
+  return Checked{.next = end, .is_damaged = true};
+}
+
 Result<void> LogSegments::remove_before(LogOffset frame) {
   if (starts_.size() < 2 || starts_[1] > frame) return {};
   if (auto removed = disk().remove(path_of(starts_.front())); !removed) return removed;
@@ -293,8 +316,8 @@ Result<void> LogSegments::remove_before(LogOffset frame) {
 }
 
 bool LogSegments::is_removal_urgent(LogOffset frame) const {
-  return starts_.size() >= 2 && starts_[1] <= frame && options_.space != nullptr &&
-         options_.space->is_low();
+  if (starts_.size() < 2 || starts_[1] > frame) return false;
+  return starts_.front() < damaged_end_ || (options_.space != nullptr && options_.space->is_low());
 }
 
 fs::path LogSegments::path_of(LogOffset start) const {

@@ -95,10 +95,19 @@ class LogSegments {
   // io_error, corrupt.
   Result<std::string> read(LogOffset frame) const;
 
+  // Reads about 1 MiB of frames back, from this one on or else from the first. Returns where the
+  // next call begins: after damage, that is the next segment, and no more frames are added to this
+  // one. Errors: io_error.
+  struct Checked {
+    LogOffset next = 0;
+    bool is_damaged = false;
+  };
+  Result<Checked> check(LogOffset from);
+
   // Frames before `frame` are no longer needed. Removes at most one segment, so that the call is
   // short. Errors: io_error.
   Result<void> remove_before(LogOffset frame);
-  // Whether that would remove a segment from a disk that is low on space.
+  // Whether that would remove a segment from a disk that is low on space, or get rid of damage.
   bool is_removal_urgent(LogOffset frame) const;
 
   LogOffset end() const { return end_; }
@@ -164,6 +173,8 @@ class LogSegments {
   // How far its disk space is known to be taken.
   std::size_t allocated_bytes_ = 0;
   LogOffset end_ = 0;
+  // The end of the last segment that check() has found damaged.
+  LogOffset damaged_end_ = 0;
   bool failed_ = false;
   bool has_lost_end_ = false;
 };

@@ -86,6 +86,10 @@ std::string role_of(const NodeConfig& node) {
   return node.preferred_leader ? "master" : "backup";
 }
 
+std::string damaged_log_of(const NodeConfig& node) {
+  return node.log + ".damaged";
+}
+
 std::string new_cluster_id() {
   return to_string(Digest{random_number(), random_number()});
 }
@@ -115,7 +119,7 @@ bool has_lost_something(const NodeFiles& files) {
 // rejoins as a new instance and votes once it has caught up. What is left of the log is kept next
 // to it.
 Result<void> set_log_aside(const NodeConfig& node, NodeFiles& files) {
-  const fs::path aside = node.log + ".damaged";
+  const fs::path aside = damaged_log_of(node);
   spdlog::error(
       "the log of node {} has lost entries that were durable; what is left of it is kept in {}",
       node.id, aside.string());
@@ -143,11 +147,27 @@ Result<void> read_database(const std::string& engine_name, const NodeConfig& nod
   return write_quarantine_marker(node, health.error().message);
 }
 
-// Returns whether the log knows of another node that has a copy of the content.
-bool has_other_copies(const NodeConfig& node, const NodeFiles& files) {
-  return std::ranges::any_of(files.latest_membership().members, [&](const Member& member) {
+// Returns whether another member has a copy of the content.
+bool has_other_copies(const NodeConfig& node, const Membership& membership) {
+  return std::ranges::any_of(membership.members, [&](const Member& member) {
     return member.id != node.id && !member.witness;
   });
+}
+
+// Returns whether a log that does not open is damaged, rather than of another release, and whether
+// other nodes can replace it. Only the database can still tell who they are.
+bool can_replace_log(const std::string& engine_name, const NodeConfig& node) {
+  const auto lock = system_disk().lock_directory(node.log);
+  if (!lock) return false;
+  const auto damage = LogSegments::inspect(
+      node.log, [](LogOffset, bool, std::string_view) { return Result<void>(); });
+  if (!damage || damage->empty()) return false;
+  NodeFiles files;
+  const bool has_peers =
+      node.witness || (fs::exists(node.database) && read_database(engine_name, node, files) &&
+                       files.meta && has_other_copies(node, files.meta->membership));
+  if (has_peers) spdlog::warn("node {}: {}", node.id, *damage);
+  return has_peers;
 }
 
 // Moves the database aside. A damaged database cannot tell which cluster it belongs to and may be
@@ -174,7 +194,8 @@ Result<void> set_database_aside(const NodeConfig& node, const Error& damage) {
 Result<void> open_database(const std::string& engine_name, const NodeConfig& node, NodeFiles& files,
                            bool is_checked) {
   Result<void> opened = read_database(engine_name, node, files);
-  if (!opened && opened.error().code == ErrorCode::corrupt && has_other_copies(node, files)) {
+  if (!opened && opened.error().code == ErrorCode::corrupt &&
+      has_other_copies(node, files.latest_membership())) {
     if (auto done = set_database_aside(node, opened.error()); !done) return done;
     opened = read_database(engine_name, node, files);
   }
@@ -200,7 +221,10 @@ Result<NodeFiles> open_node_files(const std::string& engine_name, const NodeConf
   if (auto created = create_parent(node.log); !created) return fail(created);
   files.space = std::make_shared<SpaceReserve>(node.log + ".reserve");
   // Open the log first: its lock also keeps other processes away from the database.
-  if (auto opened = open_log(node, files); !opened) return fail(opened);
+  Result<void> has_log = open_log(node, files);
+  if (!has_log && has_log.error().code == ErrorCode::corrupt && can_replace_log(engine_name, node))
+    has_log = set_log_aside(node, files);
+  if (!has_log) return fail(has_log);
   if (node.witness) {
     const Result<void> settled =
         has_lost_something(files) ? set_log_aside(node, files) : Result<void>{};

@@ -72,6 +72,9 @@ Result<void> initialize_node_files(const NodeConfig& node, NodeFiles& files,
 // another database in its place.
 Result<void> replace_lost_database(const NodeConfig& node, NodeFiles& files, ConsistencyMode mode);
 
+// Where a log that has lost durable entries is moved to.
+std::string damaged_log_of(const NodeConfig& node);
+
 std::string new_cluster_id();
 std::string role_of(const NodeConfig& node);
 

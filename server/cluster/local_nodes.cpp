@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <thread>
 
 #include "server/cluster/local_nodes_impl.hpp"
@@ -126,6 +127,20 @@ Result<Runtime> LocalNodes::Impl::open_witness(const NodeConfig& node, NodeFiles
   return runtime;
 }
 
+// Gives a node whose damaged log was moved aside a new one, without ending its process. That is a
+// new instance, which the leader readmits as a learner when it hears from it.
+Result<void> LocalNodes::Impl::replace_damaged_log(const NodeConfig& node, NodeFiles& files) {
+  const ClusterAssignment cluster{
+      .cluster_id = config.cluster_id, .mode = config.mode, .membership = last_members.at(node.id)};
+  if (auto done = initialize_node_files(node, files, cluster, {}); !done) return done;
+  // Closes the files.
+  files = {};
+  auto reopened = open_node_files(config.engine, node);
+  if (!reopened) return fail(reopened);
+  files = std::move(*reopened);
+  return {};
+}
+
 // Opens a node without starting it.
 Result<void> LocalNodes::Impl::open_node(const std::string& id) {
   if (stopped) return fail(ErrorCode::shutting_down, "The server is stopping.");
@@ -134,6 +149,10 @@ Result<void> LocalNodes::Impl::open_node(const std::string& id) {
   auto files = open_node_files(config.engine, node);
   if (!files) return fail(files);
   if (auto checked = check_identity(node, *files, config.cluster_id); !checked) return checked;
+  if (!files->belongs_to_cluster() && !has_whole_cluster() && last_members.contains(id) &&
+      std::filesystem::exists(damaged_log_of(node))) {
+    if (auto replaced = replace_damaged_log(node, *files); !replaced) return replaced;
+  }
   if (!files->belongs_to_cluster())
     return fail(ErrorCode::not_found, "The files of node " + id +
                                           " are gone, or were never a member's. It joins the "
@@ -156,6 +175,10 @@ void LocalNodes::Impl::stop_node(const std::string& id, const std::string& state
   coordinator->detach(id, state, detail);
   runtime.stop_threads();
   const bool has_database = runtime.node != nullptr;
+  const auto view =
+      has_database ? runtime.node->consensus_view() : runtime.witness->consensus_view();
+  if (view.membership != nullptr && view.membership->members.size() > 1)
+    last_members[id] = *view.membership;
   runtimes.erase(found);
   if (has_database) note_closed(node_config(id));
 }

@@ -64,6 +64,7 @@ struct LocalNodes::Impl {
   bool has_whole_cluster() const { return config.member.id.empty(); }
 
   Result<void> open_node(const std::string& id);
+  Result<void> replace_damaged_log(const NodeConfig& node, NodeFiles& files);
   Result<Runtime> open_data_node(const NodeConfig& node, NodeFiles files);
   Result<Runtime> open_witness(const NodeConfig& node, NodeFiles files);
   void stop_node(const std::string& id, const std::string& state, const std::string& detail);
@@ -109,6 +110,8 @@ struct LocalNodes::Impl {
   // Nodes to be opened with NodeOptions::trusts_content.
   std::set<std::string> trusting;
   std::map<std::string, Failure> last_quarantine;
+  // The members that each node knew when it was stopped.
+  std::map<std::string, Membership> last_members;
   bool stopped = false;
 };
 

@@ -191,9 +191,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "a node whose log is damaged stays down, says what to do, and is rebuilt once its files are "
-    "moved away") {
+TEST_CASE("a node whose log is damaged keeps it aside, and is rebuilt from the others") {
   const TemporaryDirectory directory;
   const ClusterConfig config = config_in(directory);
   auto cluster = open_cluster(config);
@@ -204,11 +202,7 @@ TEST_CASE(
   damage_log(config.nodes[1]);
   cluster = open_cluster(config);
   REQUIRE(write(*cluster, {"INSERT INTO t VALUES (5)"}));
-  const NodeStatus down = cluster->coordinator().known_status().nodes.at(1);
-  CHECK(down.state == "failed");
-  CHECK(down.detail.find("is damaged at byte") != std::string::npos);
-  CHECK(down.detail.find("move this node's database and log away") != std::string::npos);
-  remove_node_files(config.nodes[1]);
+  CHECK(fs::exists(config.nodes[1].log + ".damaged"));
   wait_until_caught_up(*cluster);
   CHECK(*read_integer(*cluster, "SELECT count(*) FROM t", ReadConsistency::local, "n2") == 5);
   require_equal(*cluster);

@@ -1,0 +1,32 @@
+// Reads the node's log back, and removes a part that is damaged. The database then has what those
+// entries did, and a node that lacks them gets a snapshot. The log keeps its instance and its
+// votes, which it could not if the damage were first found at the next start.
+//
+// Threads: the writer thread. The log is read on the consensus executor, a little at a time.
+#pragma once
+
+#include "core/node/node_context.hpp"
+
+namespace quorate {
+
+class LogScrubber {
+ public:
+  explicit LogScrubber(NodeContext& node) : node_(node) {}
+
+  // Begins to read the log, unless that is under way.
+  void start();
+  // Compacts the log beyond the damage, once that is possible.
+  void maintain(std::int64_t now_us);
+
+ private:
+  void check_from(std::uint64_t place, Index damaged_through);
+  bool is_needed_by_others() const;
+
+  NodeContext& node_;
+  bool is_checking_ = false;
+  // The last entry that has to go; 0 if there is none.
+  Index damaged_through_ = 0;
+  std::int64_t found_us_ = 0;
+};
+
+}  // namespace quorate
