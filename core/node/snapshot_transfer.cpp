@@ -280,6 +280,11 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
                                    std::to_string(request.at_least) + " or later.",
                         .node = node_.id()});
   }
+  // A node that starts over after the last chunk may have found the file damaged.
+  if (lent_ && request.name.empty()) {
+    const auto sent = lent_->sent_to.find(from);
+    if (sent != lent_->sent_to.end() && sent->second != request.token) lent_.reset();
+  }
   if (!lent_ || lent_->info.position.index < request.at_least) {
     if (not_made_) return answer(std::exchange(not_made_, std::nullopt));
     make_snapshot();
@@ -294,6 +299,7 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
                       .digest = info.digest,
                       .offset = request.name == info.name ? request.offset : 0};
   const std::size_t max_bytes = std::min<std::uint64_t>(request.max_bytes, kMaxChunkBytes);
+  if (chunk.offset + max_bytes >= info.total_bytes) lent_->sent_to[from] = request.token;
   if (chunk.offset != request.offset) request.checksums.clear();
   node_.options.readers.post(
       [this, from, max_bytes, request = std::move(request), chunk = std::move(chunk)]() mutable {

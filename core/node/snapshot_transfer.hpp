@@ -64,6 +64,8 @@ class SnapshotTransfer {
   struct Lent {
     SnapshotInfo info;
     std::int64_t used_us = 0;
+    // The nodes that were sent its last chunk, with the token of that fetch.
+    std::map<NodeId, std::uint64_t> sent_to = {};
   };
 
   void request_chunks();
