@@ -317,7 +317,10 @@ void MultiDbCoordinator::attach(WitnessNode& node) {
 void MultiDbCoordinator::detach(const std::string& id, std::string state, std::string detail) {
   {
     const std::unique_lock lock(impl_->slots_mutex);
-    if (const DbNode* data = impl_->slots[id].data; data != nullptr)
+    // A node whose state is being repaired knows no users, which must not open the doors.
+    const std::uint64_t known = impl_->former_accounts ? impl_->former_accounts->version() : 0;
+    if (const DbNode* data = impl_->slots[id].data;
+        data != nullptr && data->accounts_version() >= known)
       impl_->former_accounts = data->accounts();
     impl_->slots[id] = {
         .node = nullptr, .data = nullptr, .state = std::move(state), .detail = std::move(detail)};
