@@ -74,6 +74,7 @@ add_library(quorate_engines STATIC
   sqlite/legacy/row_copy.cpp
   sqlite/legacy/row_hash.cpp
   sqlite/legacy/table_shape.cpp
+  sqlite/pages/checked_vfs.cpp
   sqlite/pages/copy_state.cpp
   sqlite/pages/draft.cpp
   sqlite/pages/draft_vfs.cpp
@@ -83,12 +84,16 @@ add_library(quorate_engines STATIC
   sqlite/pages/history_store.cpp
   sqlite/pages/own_row.cpp
   sqlite/pages/page_changes.cpp
+  sqlite/pages/page_checker.cpp
   sqlite/pages/page_copy.cpp
   sqlite/pages/page_file.cpp
   sqlite/pages/page_layout.cpp
+  sqlite/pages/page_ledger.cpp
+  sqlite/pages/page_stamp.cpp
   sqlite/pages/pinned_copy.cpp
   sqlite/pages/spill_file.cpp
   sqlite/pages/state_database.cpp
+  sqlite/pages/state_stamps.cpp
   sqlite/pages/write_ahead_log.cpp
   sqlite/read/checked_reader.cpp
   sqlite/read/database_inspection.cpp

@@ -17,11 +17,21 @@ Error nothing_to_read(const NodeId& node) {
 
 }  // namespace
 
-void MultiDbCoordinator::Routing::PendingQuery::run_on(DbNode& on) {
-  if (is_stream())
-    return on.reads().open_stream(std::move(query), min_index, deadline_us,
-                                  std::get<1>(std::move(done)));
-  on.reads().query(std::move(query), min_index, deadline_us, std::get<0>(std::move(done)));
+// A node that meets a wrong page goes down to be repaired, and the query starts over.
+void MultiDbCoordinator::Routing::run_on(DbNode& node, PendingQuery pending) {
+  Query query = pending.query;
+  const Index min_index = pending.min_index;
+  const std::int64_t deadline_us = pending.deadline_us;
+  const bool is_stream = pending.is_stream();
+  auto done = [self = shared_from_this(),
+               kept = std::move(pending)]<typename T>(Result<T> answer) mutable {
+    if (answer || answer.error().code != ErrorCode::quarantined)
+      return std::get<GuaranteedCallback<T>>(kept.done)(std::move(answer));
+    self->later(
+        [self, again = std::move(kept)]() mutable { self->read_unless_late(std::move(again)); });
+  };
+  is_stream ? node.reads().open_stream(std::move(query), min_index, deadline_us, std::move(done))
+            : node.reads().query(std::move(query), min_index, deadline_us, std::move(done));
 }
 
 void MultiDbCoordinator::Routing::PendingQuery::read_early(DbNode& leader) {
@@ -77,7 +87,8 @@ void MultiDbCoordinator::Routing::read_unless_late(PendingQuery pending) {
 }
 
 void MultiDbCoordinator::Routing::read_on_node(PendingQuery pending) {
-  if (with_own_node(pending.node, [&](DbNode& node) { pending.run_on(node); })) return;
+  const NodeId wanted = pending.node;
+  if (with_own_node(wanted, [&](DbNode& node) { run_on(node, std::move(pending)); })) return;
   if (pending.is_stream()) return pending.refuse(nothing_to_read(pending.node));
   // The leader has confirmed the index, so it can run the query too.
   if (pending.consistency == ReadConsistency::linearizable)
@@ -97,7 +108,7 @@ void MultiDbCoordinator::Routing::read_on_leader(PendingQuery pending) {
     leased = leader.leased_index();
     if (!leased) return;
     pending.min_index = std::max(pending.min_index, *leased);
-    pending.run_on(leader);
+    run_on(leader, std::move(pending));
   });
   if (leased) return;
   if (leads_here) {

@@ -279,7 +279,11 @@ void MultiDbCoordinator::Routing::on_answer(Request request, Result<CallResponse
     if (!time_left) return request.done(fail(unanswered()));
     answer.error().outcome = Outcome::unknown;
   }
-  if (answer || !is_no_leader(answer.error()) || !time_left) return request.done(std::move(answer));
+  // A leader that has met a wrong page makes way for another.
+  const bool needs_other_leader =
+      !answer && (is_no_leader(answer.error()) ||
+                  (answer.error().code == ErrorCode::quarantined && !may_change(request.body)));
+  if (!needs_other_leader || !time_left) return request.done(std::move(answer));
   later([self = shared_from_this(), request = std::move(request)]() mutable {
     self->route(std::move(request));
   });

@@ -44,7 +44,6 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
 
   struct PendingQuery {
     bool is_stream() const { return done.index() == 1; }
-    void run_on(DbNode& node);
     void read_early(DbNode& leader);
     void refuse(Error error);
 
@@ -96,6 +95,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   void read_confirmed(PendingQuery&& pending, Index index);
   void read_unless_late(PendingQuery pending);
   void read_on_node(PendingQuery pending);
+  void run_on(DbNode& node, PendingQuery pending);
   void read_on_leader(PendingQuery pending);
 
   // --- NodeObserver ---

@@ -21,6 +21,10 @@ bool is_same_content(const VerifyReport::Node& one, const VerifyReport::Node& ot
   return !one.error && !other.error && one.content == other.content;
 }
 
+bool is_damage(const Error& failure) {
+  return failure.code == ErrorCode::corrupt || failure.code == ErrorCode::quarantined;
+}
+
 // Describes how the copies that could be read differ; empty if they do not.
 std::string disagreement_in(const VerifyReport& report) {
   const auto first =
@@ -87,6 +91,7 @@ void ContentVerifier::report_content(const BarrierRecord& barrier, Index index) 
                        .content = fail(ErrorCode::node_unavailable,
                                        "Node " + node_.id() + " was catching up. Retry shortly.")};
   if (!is_awaited(barrier, index)) return node_.send(barrier.requester, std::move(report));
+  log_.start();
   auto reader = node_.options.engine->open_content_reader();
   auto pinned = reader ? (*reader)->pin() : Result<Position>(fail(reader));
   if (!pinned) {
@@ -173,6 +178,7 @@ void ContentVerifier::doubt_copies() {
 }
 
 void ContentVerifier::suspect_copy(const Error& failure) {
+  if (failure.code == ErrorCode::quarantined) return note_failed_check(failure);
   if (failure.code != ErrorCode::corrupt) return;
   const std::int64_t now = node_.now_us();
   std::int64_t from = suspects_from_us_;
@@ -181,9 +187,10 @@ void ContentVerifier::suspect_copy(const Error& failure) {
 }
 
 void ContentVerifier::note_failed_check(const Error& failure) {
-  if (failure.code != ErrorCode::corrupt) return;
-  node_.post([this, failure] {
-    if (!node_.is_running() || !has_checksums() || !beyond_repair_.empty()) return;
+  if (!is_damage(failure)) return;
+  node_.post([this, failure, was_trusted = is_trusted_anew_.load()] {
+    if (!node_.is_running() || !has_checksums() || is_beyond_repair_) return;
+    if (node_.options.trusts_content || was_trusted != is_trusted_anew_) return;
     // Clients that wait for a comparison get what is known so far.
     for (auto& [token, verification] : verifications_) {
       verification.deadline_us = 0;
@@ -199,11 +206,12 @@ void ContentVerifier::trust_copy() {
   if (!node_.leads || node_.applied.index < node_.leadership.term_start) return;
   node_.options.trusts_content = false;
   const Result<void> trusted = node_.options.engine->trust_content();
+  is_trusted_anew_ = true;
   if (trusted) return node_.publish();
   if (trusted.error().code != ErrorCode::corrupt) return node_.go_down(trusted.error());
-  beyond_repair_ = trusted.error().message;
+  is_beyond_repair_ = true;
   node_.explain(NodeContext::Topic::state,
-                "The only copy is damaged. Restore a backup. " + beyond_repair_);
+                "The only copy is damaged. Restore a backup. " + trusted.error().message);
 }
 
 void ContentVerifier::on_leadership_change() {
@@ -216,6 +224,7 @@ void ContentVerifier::on_leadership_change() {
 }
 
 void ContentVerifier::maintain(std::int64_t now_us) {
+  log_.maintain(now_us);
   // The next leader checks for itself.
   if (!node_.leads) node_.explain(NodeContext::Topic::copies, "");
   if (!node_.leads) node_.explain(NodeContext::Topic::indexes, "");
@@ -224,7 +233,7 @@ void ContentVerifier::maintain(std::int64_t now_us) {
   std::map<NodeId, std::uint64_t> doubts = this->doubts();
   const bool is_due = now_us - compared_us_ >= to_us(node_.options.timing.compare_every);
   const bool may_help = !lacked_copies_ || reaches_all_copies() || has_unchecked(doubts);
-  const bool is_settled = std::ranges::includes(settled_, doubts) || !beyond_repair_.empty();
+  const bool is_settled = std::ranges::includes(settled_, doubts) || is_beyond_repair_;
   if (!is_due && (is_settled || !may_help)) return;
   is_comparing_ = true;
   compared_us_ = now_us;
@@ -282,7 +291,7 @@ void ContentVerifier::judge(VerifyReport report) {
   std::set<NodeId> damaged;
   std::size_t readable = 0;
   for (VerifyReport::Node& node : nodes) {
-    const bool is_readable = !node.error || node.error->code != ErrorCode::corrupt;
+    const bool is_readable = !node.error || !is_damage(*node.error);
     if (is_readable) ++readable;
     if (report.equal) trusted_copies_[node.id] = node.copied_at;
     const auto faults = node.content.tables.extract(std::string(kFaults));

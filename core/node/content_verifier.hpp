@@ -1,8 +1,8 @@
 // Finds wrong copies and has them replaced from a snapshot. At each comparison, every node checks
-// its pages against their checksums, and quarantines itself if they do not match. For what has no
-// checksums, the state and content in the format `rows`, the majority wins, even over the leader.
-// If no majority agrees, every node keeps its copy and the difference is reported. The leader
-// starts a comparison periodically, and soon after a node has doubts.
+// its pages and its log against their checksums, and quarantines itself if pages do not match.
+// Where copies differ all the same, as those of earlier releases can, the majority wins over the
+// leader. If no majority agrees, every node keeps its copy and the difference is reported. The
+// leader starts a comparison periodically, and soon after a node has doubts.
 //
 // Threads: members marked [any] may be called from any thread and return immediately, the others
 // only on the writer thread.
@@ -13,6 +13,7 @@
 #include <map>
 
 #include "core/node/index_repair.hpp"
+#include "core/node/log_scrubber.hpp"
 #include "core/node/node_context.hpp"
 
 namespace quorate {
@@ -22,7 +23,7 @@ class ContentVerifier {
   using Done = std::move_only_function<void(Result<VerifyReport>)>;
 
   explicit ContentVerifier(NodeContext& node)
-      : node_(node), indexes_(node, [this] { doubt_copies(); }) {}
+      : node_(node), indexes_(node, [this] { doubt_copies(); }), log_(node) {}
 
   // [any] Compares all copies at one index, and has wrong ones replaced.
   void verify(std::int64_t deadline_us, Done done);
@@ -36,10 +37,13 @@ class ContentVerifier {
 
   // Records that copies may differ for a new reason, so that all are compared.
   void doubt_copies();
-  // [any] The same, if this failure of a read suggests that the copy is damaged.
+  // [any] The same, if this failure of a read suggests that the copy is damaged. If it proves that,
+  // as `quarantined` does, this node is quarantined.
   void suspect_copy(const Error& failure);
   // [any] Quarantines this node, if content_digest() or snapshot() has failed because of damage.
   void note_failed_check(const Error& failure);
+  // [any] Whether this is the only copy, and stays in use although it is damaged.
+  bool is_beyond_repair() const { return is_beyond_repair_; }
   // Carries out NodeOptions::trusts_content, once the log has no entries left for the copy as it
   // was.
   void trust_copy();
@@ -51,7 +55,7 @@ class ContentVerifier {
   // Records the commit index of the current leader.
   void hear_leader(Index commit) { heard_leader_at_ = commit; }
 
-  // As leader: compares the copies when that is due.
+  // Removes damage from the log and, as leader, compares the copies when that is due.
   void maintain(std::int64_t now_us);
   // Finishes comparisons that have nothing more to wait for.
   void expire(std::int64_t now_us);
@@ -77,13 +81,16 @@ class ContentVerifier {
 
   NodeContext& node_;
   IndexRepair indexes_;
+  LogScrubber log_;
   std::map<std::uint64_t, Verification> verifications_;
   Index heard_leader_at_ = 0;
   std::uint64_t doubt_ = 0;
   // Failed reads start no comparison before this time.
   std::atomic<std::int64_t> suspects_from_us_ = 0;
-  // Why the only copy could not be taken for right. It is then used as far as it can be read.
-  std::string beyond_repair_;
+  // The only copy could not be taken for right. It is then used as far as it can be read.
+  std::atomic<bool> is_beyond_repair_ = false;
+  // The copy has been taken for right, which settles the failures before that.
+  std::atomic<bool> is_trusted_anew_ = false;
   // Everything below is used only by the leader.
   // ContentReport::copied_at of each node when all copies were last equal.
   std::map<NodeId, Index> trusted_copies_;

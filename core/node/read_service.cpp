@@ -64,6 +64,11 @@ Error interrupted() {
           .message = "The node stopped before the query was done. Retry shortly."};
 }
 
+template <typename T>
+bool met_wrong_page(const Result<T>& answer) {
+  return !answer && answer.error().code == ErrorCode::quarantined;
+}
+
 constexpr std::int64_t kResponsiveUs = 300'000;
 constexpr std::int64_t kCopyPatienceUs = 1'000'000;
 // Limited because each one has its own page cache.
@@ -104,6 +109,9 @@ void ReadService::read_when_applied(Index min_index, std::int64_t deadline_us,
                        if (!may) return done(fail(may));
                        Result<T> answer = (this->*read)(query);
                        if (!answer) verifier_.suspect_copy(answer.error());
+                       // No other node has the page either, so a retry would not help.
+                       if (met_wrong_page(answer) && verifier_.is_beyond_repair())
+                         answer.error().code = ErrorCode::corrupt;
                        done(std::move(answer));
                      });
                });
@@ -129,7 +137,7 @@ std::optional<Result<QueryResponse>> ReadService::try_fast_query(const Query& qu
   std::optional<Result<QueryResult>> result = read_at_once_with(*reader, query);
   if (result) query_times_.record(query.sql, node_.options.readers.now_us() - begin);
   give_back_reader(std::move(reader));
-  if (!result) return std::nullopt;
+  if (!result || met_wrong_page(*result)) return std::nullopt;
   if (!*result) verifier_.suspect_copy(result->error());
   if (!*result) return std::unexpected(std::move(result->error()));
   return QueryResponse{.result = std::move(**result), .node = node_.id()};

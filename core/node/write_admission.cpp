@@ -50,7 +50,12 @@ std::vector<Submission> WriteAdmission::admit(std::vector<Submission> submission
   for (Submission& submission : submissions) {
     const Transaction& transaction = submission.transaction;
     const bool is_next = order.admit(submission.place);
-    if (auto outcome = outcomes_.outcome_of(submission)) {
+    auto outcome = outcomes_.outcome_of(submission);
+    if (outcome && !*outcome && outcome->error().code == ErrorCode::quarantined) {
+      // The next leader can look the key up. This node goes down at its next check of the engine.
+      order.postpone(submission.place);
+      return_to_sender(node_, std::move(submission));
+    } else if (outcome) {
       // A key may be free again by now, so this answer must be confirmed. Any other known outcome
       // is final.
       const bool may_change =

@@ -24,6 +24,7 @@ namespace quorate {
 SqliteEngine::SqliteEngine(const std::filesystem::path& path)
     : file_(std::make_shared<DatabaseFile>()) {
   file_->path = std::filesystem::absolute(path);
+  file_->vfs = CheckedVfs::of(file_->path, CheckedVfs::Check::ledger);
   if (!std::filesystem::exists(file_->path)) create_database(file_->path);
   open();
 }
@@ -117,6 +118,7 @@ Result<void> SqliteEngine::trust_content() {
     if (auto sound = check_for_damage(reading.database()); !sound) return sound;
     // Another program may have changed anything, also while the database was open.
     close();
+    StateDatabase::mend(state_file_of(file_->path));
     open();
     if (copy_ == nullptr) return fail(ErrorCode::corrupt, "The database has lost _cluster_meta.");
     Result<void> trusted = change_copy([this] { return copy_->trust_content(); });

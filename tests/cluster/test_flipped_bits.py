@@ -211,7 +211,6 @@ def test_a_bad_state_file_is_replaced(make_cluster, tmp_path, role):
     assert cluster.leader().request("POST", "/v1/tokens", {"user": "ada", "note": "mine"}).status_code == 201
     tokens = cluster.leader().request("GET", "/v1/tokens").json()
     spoilers = {
-        # First, because it takes a majority, and a copy that was just fetched has no vote.
         "wrong": lambda _, state: flip_in_file(state, state.read_bytes().index(b"mine")),
         "lost": lambda _, state: state.unlink(),
         "unreadable": lambda _, state: flip_in_file(state, 0),

@@ -22,6 +22,7 @@ add_executable(contract_tests
   postgres/text_test.cpp
   sqlite/authorizer_test.cpp
   sqlite/bounded_functions_test.cpp
+  sqlite/checked_pages_test.cpp
   sqlite/checkpoint_test.cpp
   sqlite/gathered_frames_test.cpp
   sqlite/constraint_test.cpp

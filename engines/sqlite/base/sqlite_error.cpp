@@ -16,6 +16,8 @@ std::string describe(ErrorCode code, const std::string& message) {
     case ErrorCode::io_error: return "The database cannot be read or written: " + message + ".";
     case ErrorCode::corrupt:
       return "The database file is damaged or is no database: " + message + ".";
+    case ErrorCode::quarantined:
+      return "A page of this node's database or state does not match its checksum.";
     case ErrorCode::statement_timeout: return "The statement ran longer than its time limit.";
     default: return message;
   }
@@ -74,6 +76,8 @@ Error make_error(int sqlite_code, const std::string& message) {
 ErrorCode error_code_of(int sqlite_code) {
   if (sqlite_code == SQLITE_CORRUPT_VTAB || sqlite_code == SQLITE_CORRUPT_SEQUENCE)
     return ErrorCode::sql_error;
+  // See CheckedVfs.
+  if (sqlite_code == SQLITE_IOERR_DATA) return ErrorCode::quarantined;
   switch (sqlite_code & kPrimaryCodeMask) {
     case SQLITE_CONSTRAINT: return ErrorCode::constraint_failed;
     case SQLITE_INTERRUPT: return ErrorCode::statement_timeout;

@@ -65,10 +65,11 @@ void keep_private(const std::filesystem::path& file) {
   }
 }
 
-SQLite::Database open_own_database(const std::filesystem::path& file, bool may_write) {
+SQLite::Database open_own_database(const std::filesystem::path& file, bool may_write,
+                                   const std::string& vfs) {
   SQLite::Database database(
       path_of(file), flags_of(may_write ? Connection::Access::write : Connection::Access::read),
-      kBusyTimeoutMs);
+      kBusyTimeoutMs, vfs);
   sqlite3_extended_result_codes(database.getHandle(), 1);
   sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
   return database;

@@ -76,7 +76,8 @@ void keep_private(const std::filesystem::path& file);
 // Opens an existing file for Quorate's own SQL alone, without changing it. Closing it leaves the
 // write-ahead log as it is, until use_write_ahead_log(). Throws SQLite::Exception, as do the next
 // two.
-SQLite::Database open_own_database(const std::filesystem::path& file, bool may_write);
+SQLite::Database open_own_database(const std::filesystem::path& file, bool may_write,
+                                   const std::string& vfs = {});
 
 // Opens a database that nothing writes to, and ignores its write-ahead log.
 SQLite::Database open_without_log(const std::filesystem::path& file);

@@ -1,10 +1,24 @@
 #include "engines/sqlite/pages/copy_state.hpp"
 
+#include <SQLiteCpp/Column.h>
+
+#include "engines/sqlite/connection/connection.hpp"
+
 namespace quorate {
 namespace {
 
 // The file is small, unless clients send many keys.
 constexpr int kGrowthBytes = 32 * 1024;
+
+// Returns 0 if the file cannot tell by itself, as after an interrupted checkpoint.
+std::uint64_t index_without_log(const std::filesystem::path& file) {
+  try {
+    SQLite::Database alone = open_without_log(file);
+    return alone.execAndGet("SELECT applied_index FROM state").getInt64();
+  } catch (const SQLite::Exception&) {
+    return 0;
+  }
+}
 
 }  // namespace
 
@@ -12,7 +26,12 @@ CopyState::CopyState(const std::filesystem::path& file)
     : database_(file, StateDatabase::Access::write),
       log_(database_.database(), kGrowthBytes),
       watch_(database_.database(), log_),
-      applied_index_(database_.applied_index()) {}
+      applied_index_(database_.applied_index()) {
+  // SQLite ends the log at a damaged frame. If later ones were copied into the file already, pages
+  // of different commits are mixed, each with a right stamp.
+  if (index_without_log(file) > applied_index_)
+    throw_damage("its write-ahead log has lost commits");
+}
 
 HistoryKeeper& CopyState::history() {
   return history_ ? *history_ : history_.emplace(database_.database());
@@ -58,13 +77,20 @@ Result<void> CopyState::reset(const Checkpoint& checkpoint, Checksums& checksums
     database_.store(progress.applied.index, progress.elapsed_us, change);
     database_.store(checkpoint, checksums);
   });
+  const bool goes_back = progress.applied.index < applied_index_;
   applied_index_ = progress.applied.index;
   checksums.note_stored();
+  // The file alone must never seem to be ahead of its log.
+  if (auto copied = goes_back ? log_.checkpoint() : Result<void>(); !copied) return copied;
   return log_.sync();
 }
 
 Result<void> CopyState::check_health() {
   if (auto in_place = watch_.check_in_place(); !in_place) return in_place;
+  if (database_.has_met_damage()) {
+    return fail(ErrorCode::quarantined, "A page of " + database_.database().getFilename() +
+                                            " does not match its checksum.");
+  }
   return watch_.check_unchanged();
 }
 

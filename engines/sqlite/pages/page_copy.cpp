@@ -35,6 +35,7 @@ Progress progress_after(const Progress& before, Position position, const MetaCha
 
 PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own_page)
     : committed_(std::make_shared<CommittedCopy>(file)),
+      readers_(CheckedVfs::of(file, CheckedVfs::Check::ledger)),
       file_(file, PageFile::Access::write),
       log_(file_.database()),
       watch_(file_.database(), log_),
@@ -49,10 +50,13 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
   } catch (const SQLite::Exception& failure) {
     if (is_disk_failure(failure.getErrorCode())) throw;
     state_.reset();
-    distrust_ = std::string("is damaged: ") + failure.what();
+    distrust_ = failure.getErrorCode() == SQLITE_IOERR_DATA
+                    ? "has a page that does not match its checksum"
+                    : std::string("is damaged: ") + failure.what();
   }
   if (!distrust_.empty()) progress_ = this->row().progress;
   committed_->is_level = distrust_.empty() && missing_entries().empty();
+  if (distrust_.empty() && has_checksums_of_file()) fill_ledger();
 }
 
 void PageCopy::open_state() {
@@ -63,8 +67,10 @@ void PageCopy::open_state() {
     return state_.reset();
   }
   const Checkpoint checkpoint = state_->database().checkpoint();
+  // Read in any case, so that damage in the members or users is found here.
+  const bool lacks_accounts = read_meta().accounts.empty();
   if (row().has_accounts && state_->applied_index() >= row().progress.applied.index &&
-      read_meta().accounts.empty())
+      lacks_accounts)
     throw_damage("it has lost the users");
   std::optional<Checksums> stored = state_->database().checksums();
   committed_->checksums = stored ? std::move(*stored) : file_.compute_checksums(layout());
@@ -85,6 +91,7 @@ Result<void> PageCopy::create(const std::filesystem::path& file, PageNumber own_
 
 PageCopy::~PageCopy() {
   release();
+  readers_->ledger().reset({});
   if (!committed_->is_level) return;
   // Without it, the log is replayed.
   [[maybe_unused]] const auto flushed = guarded([this]() -> Result<std::uint64_t> {
@@ -111,6 +118,16 @@ Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
 }
 
 Result<void> PageCopy::trust_content() {
+  const Result<void> checked = guarded([this]() -> Result<void> {
+    if (state_) state_->database().check_pages();
+    return {};
+  });
+  if (!checked && checked.error().code != ErrorCode::quarantined) return checked;
+  if (!checked) {
+    return fail(ErrorCode::corrupt, "The file " + state_file_of(committed_->file).string() +
+                                        " is damaged beyond repair. Start a new cluster, and "
+                                        "restore the database file into it.");
+  }
   Checksums found = file_.compute_checksums(layout());
   file_.commit();
   const bool is_same = found.digest() == row().pages_digest;
@@ -162,6 +179,7 @@ Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
   checkpoint_index_ = progress_.applied.index;
   distrust_ = has_checksums_of_file() ? "" : "does not fit the database";
   committed_->is_level = distrust_.empty();
+  fill_ledger();
   return log_.sync();
 }
 
@@ -274,6 +292,7 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
     const bool is_at_file = position.index >= row().progress.applied.index;
     if (is_at_file && (next != row().progress || !has_checksums_of_file()))
       throw_damage("the log does not lead to its content");
+    if (was_ahead && is_at_file) fill_ledger();
     if (auto stored = state_->apply(next, change, history.get()); !stored) return stored;
     progress_ = next;
     committed_->is_level = missing_entries().empty();
@@ -312,7 +331,8 @@ Result<void> PageCopy::commit_file(const Progress& next, bool adds_accounts) {
   const PageNumber former = layout().own_page;
   if (former != after.own_page && former <= after.pages && !held_->has_former_own_page)
     file_.write(former, empty_leaf(after));
-  file_.write(after.own_page, own_page_with(row, after));
+  const std::string own_page = own_page_with(row, after);
+  file_.write(after.own_page, own_page);
   bool has_new_schema = false;
   if (held_ && !held_->first_page.empty()) {
     file_.read(1, page_);
@@ -329,7 +349,7 @@ Result<void> PageCopy::commit_file(const Progress& next, bool adds_accounts) {
     return fail(ErrorCode::disk_full, "The database has no room to grow.");
   }
   end_reading();
-  file_.commit();
+  commit_checked(after, own_page);
   if (log_.take_restart()) log_base_ = progress_.applied.index;
   committed_->row = std::move(row);
   committed_->layout = after;
@@ -338,6 +358,34 @@ Result<void> PageCopy::commit_file(const Progress& next, bool adds_accounts) {
     file_.skip_new_schema();
   }
   return {};
+}
+
+// Readers may see the commit before it returns, so they must know its pages by then.
+void PageCopy::commit_checked(const PageLayout& after, std::string_view own_page) {
+  PageLedger& ledger = readers_->ledger();
+  try {
+    const PageNumber former = layout().own_page;
+    if (former != after.own_page) ledger.expect(former, checksums().of(former));
+    if (held_) {
+      for (const auto& [page, checksum] : held_->checksums) ledger.expect(page, checksum);
+    }
+    ledger.expect(after.own_page, checksum_of(after.own_page, own_page));
+    file_.commit();
+  } catch (...) {
+    ledger.undo();
+    throw;
+  }
+  ledger.settle();
+}
+
+// Readers see the page of _cluster_meta with its row.
+void PageCopy::fill_ledger() {
+  PageLedger& ledger = readers_->ledger();
+  const PageNumber own = layout().own_page;
+  const std::uint64_t checksum = checksum_of(own, own_page_with(row(), layout()));
+  ledger.reset(checksums());
+  ledger.expect(own, checksum);
+  ledger.settle();
 }
 
 void PageCopy::commit_checksums() {

@@ -88,12 +88,16 @@ class PageCopy final : public Replica {
   void write_page(const PageChangesReader& change);
   void check_whole(const Held& held) const;
   Result<void> commit_file(const Progress& next, bool adds_accounts);
+  void commit_checked(const PageLayout& after, std::string_view own_page);
   void commit_checksums();
+  void fill_ledger();
   void tell_of_restore(const Progress& last);
   Result<void> level(OwnRow row, const MetaChange& change);
   Checkpoint checkpoint_at(const Progress& progress) const;
 
   const std::shared_ptr<CommittedCopy> committed_;
+  // Its ledger is what readers check pages against. Empty while the checksums are not the file's.
+  const std::shared_ptr<CheckedVfs> readers_;
   PageFile file_;
   WriteAheadLog log_;
   FileWatch watch_;

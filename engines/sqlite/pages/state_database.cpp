@@ -7,9 +7,11 @@
 #include "core/cluster/accounts.hpp"
 #include "core/storage/file.hpp"
 #include "engines/common/value_digest.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/gathered_frames.hpp"
 #include "engines/sqlite/pages/history_store.hpp"
+#include "engines/sqlite/pages/state_stamps.hpp"
 
 namespace quorate {
 namespace {
@@ -53,6 +55,41 @@ std::uint64_t checked_id(SQLite::Database& database) {
   if (format > kFileFormat && is_confirmed) throw_later_format(database, as_signed(format));
   if (format != kFileFormat || !is_confirmed) throw_damage("it is not a state database");
   return number_in(database, "SELECT id FROM state");
+}
+
+// A file that cannot tell counts as stamped, so that its damage is found.
+bool is_stamped(const std::filesystem::path& file) {
+  try {
+    SQLite::Database unchecked = open_own_database(file, false);
+    checked_id(unchecked);
+    return has_stamps(unchecked);
+  } catch (const SQLite::Exception& failure) {
+    if (is_disk_failure(failure.getErrorCode())) throw;
+    return true;
+  }
+}
+
+std::shared_ptr<CheckedVfs> vfs_for(const std::filesystem::path& file, bool may_write) {
+  if (!is_stamped(file)) {
+    if (!may_write) return nullptr;
+    try {
+      add_stamps(file);
+    } catch (const SQLite::Exception& failure) {
+      if (error_code_of(failure.getErrorCode()) == ErrorCode::io_error) throw;
+      return nullptr;
+    }
+  }
+  std::shared_ptr<CheckedVfs> vfs = CheckedVfs::of(file, CheckedVfs::Check::stamps);
+  // It may be another file than the last writer's.
+  if (may_write) vfs->ledger().reset({});
+  return vfs;
+}
+
+SQLite::Database open_state_file(const std::filesystem::path& file, bool may_write,
+                                 const CheckedVfs* vfs) {
+  SQLite::Database database = open_own_database(file, may_write, vfs != nullptr ? vfs->name() : "");
+  if (vfs != nullptr) write_as_stamping(database);
+  return database;
 }
 
 std::string encode(const Checkpoint& checkpoint) {
@@ -117,8 +154,21 @@ Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint6
   return sync_directory(directory_of(file));
 }
 
+void StateDatabase::mend(const std::filesystem::path& file) {
+  const Result<void> checked = guarded([&]() -> Result<void> {
+    StateDatabase(file, Access::read).check_pages();
+    return {};
+  });
+  if (checked) return;
+  [[maybe_unused]] const Result<void> mended = guarded([&]() -> Result<void> {
+    if (is_stamped(file)) mend_stamped_file(file);
+    return {};
+  });
+}
+
 StateDatabase::StateDatabase(const std::filesystem::path& file, Access access)
-    : database_(open_own_database(file, access == Access::write)),
+    : vfs_(vfs_for(file, access == Access::write)),
+      database_(open_state_file(file, access == Access::write, vfs_.get())),
       id_(checked_id(database_)),
       begin_(database_.getHandle(), "BEGIN IMMEDIATE"),
       commit_(database_.getHandle(), "COMMIT"),
@@ -132,6 +182,10 @@ StateDatabase::StateDatabase(const std::filesystem::path& file, Access access)
   if (access == Access::read) return;
   use_write_ahead_log(database_);
   database_.exec("PRAGMA cache_size = -16384");
+}
+
+void StateDatabase::check_pages() {
+  if (vfs_) database_.exec("SELECT count(data) FROM sqlite_dbpage");
 }
 
 std::uint64_t StateDatabase::applied_index() {

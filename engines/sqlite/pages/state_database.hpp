@@ -1,6 +1,6 @@
 // The SQLite file beside a node's database with what is not in its pages: the members, users and
 // tokens, the outcomes of keys, the history of rows, and the checksums of the pages. Each node
-// updates it from the same log entries.
+// updates it from the same log entries. Each of its pages is checked when it is read.
 //
 // Threads: one at a time. Everything here throws SQLite::Exception.
 #pragma once
@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/pages/checked_vfs.hpp"
 #include "engines/sqlite/pages/checksums.hpp"
 #include "engines/sqlite/pages/own_row.hpp"
 
@@ -43,12 +44,21 @@ class StateDatabase {
 
   // Replaces the file with an empty state, durably. Errors: io_error, disk_full.
   static Result<void> create(const std::filesystem::path& file, std::uint64_t id);
-  // See throw_later_format().
+  // Undoes flipped bits, where a page has only one. Otherwise leaves the file as it is, and does
+  // not fail. No connection may be writing.
+  static void mend(const std::filesystem::path& file);
+  // To write, a file without stamps gets them first. If it has no room for that, or is damaged, it
+  // is used unchecked. See also throw_later_format().
   StateDatabase(const std::filesystem::path& file, Access access);
 
   SQLite::Database& database() { return database_; }
   // See OwnRow::state_id.
   std::uint64_t id() const { return id_; }
+
+  // Reads all pages, and fails with SQLITE_IOERR_DATA at one that is wrong.
+  void check_pages();
+  // Whether any connection has read a wrong page since the writer opened the file.
+  bool has_met_damage() const { return vfs_ && vfs_->ledger().has_damage(); }
 
   // The last entry that has changed the state, or a later one.
   std::uint64_t applied_index();
@@ -72,6 +82,8 @@ class StateDatabase {
   void store(const Checkpoint& checkpoint, const Checksums& checksums);
 
  private:
+  // Null if the file has no stamps.
+  const std::shared_ptr<CheckedVfs> vfs_;
   SQLite::Database database_;
   const std::uint64_t id_;
   RawStatement begin_;

@@ -22,6 +22,7 @@ Result<ContentDigest> CheckedReader::content_digest() {
     std::optional<PinnedCopy> briefly;
     PinnedCopy& copy = pinned_ ? *pinned_ : briefly.emplace(*copy_);
     copy.for_each_page([](std::string_view) {});
+    copy.state().check_pages();
     Result<ContentDigest> content = SqliteReader::content_digest();
     // Sound pages are the same on every node, so no other copy is better.
     if (!content && content.error().code == ErrorCode::corrupt)

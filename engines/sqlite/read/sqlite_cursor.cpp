@@ -4,6 +4,7 @@
 
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/pages/checked_vfs.hpp"
 #include "engines/sqlite/pages/own_row.hpp"
 
 namespace quorate {
@@ -17,7 +18,7 @@ constexpr const char* kSmallCache = "PRAGMA cache_size = -1024";
 SqliteCursor::SqliteCursor(std::shared_ptr<const DatabaseFile> file, Query query)
     : file_(std::move(file)),
       query_(std::move(query)),
-      connection_(file_->path, Connection::Access::read) {
+      connection_(file_->path, Connection::Access::read, file_->vfs->name()) {
   file_->check_inode();
   connection_.database().exec(kSmallCache);
   connection_.guard().begin(file_->limits_of(query_));

@@ -15,6 +15,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
+#include "engines/sqlite/pages/checked_vfs.hpp"
 #include "engines/sqlite/read/history_reader.hpp"
 #include "engines/sqlite/read/past_reader.hpp"
 #include "engines/sqlite/schema/schema.hpp"
@@ -69,7 +70,8 @@ struct SqliteReader::Session {
   };
 
   Session(const DatabaseFile& file, Connection::Access access)
-      : connection(file.path, access), version(connection.handle(), "PRAGMA schema_version") {
+      : connection(file.path, access, file.vfs->name()),
+        version(connection.handle(), "PRAGMA schema_version") {
     file.check_inode();
     install_repeatable_functions(connection.handle());
   }

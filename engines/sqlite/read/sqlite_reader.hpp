@@ -15,9 +15,13 @@
 
 namespace quorate {
 
+class CheckedVfs;
+
 // The database file, as shared by the engine and its readers.
 struct DatabaseFile {
   std::filesystem::path path;
+  // Readers open the file through this.
+  std::shared_ptr<CheckedVfs> vfs;
   // Counts restores. After each one, `path` refers to another file.
   std::atomic<std::uint64_t> generation{0};
   // Identifies the file that the writer has open.

@@ -180,8 +180,8 @@ TEST_CASE("sqlite: history that the disk has changed is neither read nor passed 
   SQLite::Database(engine.file().string() + "-state", SQLite::OPEN_READWRITE)
       .exec("UPDATE history SET block = block || x'43' WHERE length(block) > 0");
   const auto reader = expect_value(engine->open_reader());
-  CHECK(reader->read_history({.max_bytes = kAllHistory}).error().code == ErrorCode::corrupt);
-  CHECK(engine->snapshot(engine.directory() / "snapshot").error().code == ErrorCode::corrupt);
+  CHECK(reader->read_history({.max_bytes = kAllHistory}).error().code == ErrorCode::quarantined);
+  CHECK(engine->snapshot(engine.directory() / "snapshot").error().code == ErrorCode::quarantined);
 }
 
 TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore") {

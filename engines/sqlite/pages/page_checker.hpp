@@ -1,0 +1,57 @@
+// Checks and stamps the pages of one connection of a CheckedVfs. It follows the connection's locks
+// and its view of the WAL index (https://sqlite.org/walformat.html), which tell when a transaction
+// begins and ends, and which page a frame of the write-ahead log is taken for.
+//
+// Threads: the connection's.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "engines/sqlite/pages/checked_vfs.hpp"
+
+namespace quorate {
+
+class PageChecker {
+ public:
+  PageChecker(CheckedVfs::Check check, PageLedger& ledger)
+      : check_(check), ledger_(ledger), reader_(ledger) {}
+
+  // Take the arguments of xShmMap and xShmLock, once these have succeeded.
+  void note_mapping(int region, const volatile void* address);
+  void note_unmapped() { regions_.clear(); }
+  void note_lock(int lock, int flags);
+  // Must be called before the write lock is released.
+  void end_writing();
+
+  // Take bytes that have just been read. Return false if they are a page, and wrong.
+  bool check_in_database(std::span<char> bytes, std::uint64_t at);
+  bool check_in_log(std::span<char> bytes, std::uint64_t at);
+  // Stamps the pages among bytes that are about to be written to the write-ahead log. Returns false
+  // if they have no room for stamps.
+  bool stamp_frames(std::span<char> bytes, std::uint64_t at);
+
+ private:
+  std::uint32_t index_word(std::uint64_t position) const;
+  PageNumber page_of_frame(std::uint64_t at) const;
+  bool is_right(PageNumber page, std::span<char> bytes);
+  bool check(PageNumber page, std::span<char> bytes);
+
+  const CheckedVfs::Check check_;
+  PageLedger& ledger_;
+  PageLedger::Reader reader_;
+  std::vector<const volatile std::uint32_t*> regions_;
+  // Known once a page has been read.
+  std::size_t page_bytes_ = 0;
+  // The frame whose header was written last, and its page.
+  std::uint64_t head_at_ = 0;
+  PageNumber head_page_ = 0;
+  // While a transaction has written pages: the number of commits before it.
+  std::optional<std::uint32_t> commits_before_;
+  std::string first_page_;
+};
+
+}  // namespace quorate
