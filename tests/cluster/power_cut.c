@@ -6,7 +6,7 @@
 // POWER_DURABLE_DIR  gets a file for each inode, named after its number
 // POWER_CUT_AT       the process is killed just before the flush with this number; 0: never
 // POWER_FORGETS      flushes of files whose names end like this are not recorded; may be empty
-#define _GNU_SOURCE
+#define _GNU_SOURCE  // NOLINT(bugprone-reserved-identifier)
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -48,10 +48,11 @@ static ino_t hold(int directory, const char* name, struct stat* status) {
 
 static void copy_names(const char* link, FILE* out) {
   DIR* directory = opendir(link);
-  if (directory == NULL) abort();
+  const int descriptor = directory == NULL ? -1 : dirfd(directory);
+  if (descriptor < 0) abort();
   for (struct dirent* entry = readdir(directory); entry != NULL; entry = readdir(directory)) {
     struct stat status;
-    if (entry->d_name[0] == '.' || hold(dirfd(directory), entry->d_name, &status) == 0) continue;
+    if (entry->d_name[0] == '.' || hold(descriptor, entry->d_name, &status) == 0) continue;
     fprintf(out, "%c %lu %s\n", S_ISDIR(status.st_mode) ? 'd' : 'f', (unsigned long)status.st_ino,
             entry->d_name);
   }
