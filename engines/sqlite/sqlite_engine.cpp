@@ -251,7 +251,7 @@ Result<void> SqliteEngine::stream_snapshot(SnapshotPipe& pipe) {
   return guarded([&]() -> Result<void> {
     PinnedCopy pinned(*copy_->committed());
     file_->check_inode();
-    const Progress& progress = pinned.row().progress;
+    const CopyProgress& progress = pinned.row().progress;
     pipe.begin({.index = progress.applied.index, .digest = progress.digest});
     pass_snapshot(pinned, [&pipe](std::string_view bytes) { throw_if_failed(pipe.write(bytes)); });
     return {};

@@ -25,7 +25,7 @@ class RowCopy final : public Replica {
 
   ClusterMeta read_meta() override { return meta_; }
   Result<void> write_meta(const ClusterMeta& meta) override;
-  Progress progress() const override { return progress_of(meta_); }
+  CopyProgress progress() const override { return progress_of(meta_); }
   Result<void> apply(std::string_view changes) override;
   Result<void> commit_at(Position position, const MetaChange& change) override;
   void release() noexcept override;

@@ -46,7 +46,8 @@ void CopyState::write_history(const std::function<void(HistoryKeeper&)>& writes)
   }
 }
 
-Result<void> CopyState::apply(const Progress& after, const MetaChange& change, HeldHistory* added) {
+Result<void> CopyState::apply(const CopyProgress& after, const MetaChange& change,
+                              HeldHistory* added) {
   if (after.applied.index <= applied_index_) return {};
   const bool is_affected = change.membership || change.accounts || !change.outcomes.empty() ||
                            added != nullptr || history().has_expired(after.clock_us);
@@ -72,7 +73,7 @@ Result<void> CopyState::save(const Checkpoint& checkpoint, Checksums& checksums)
 
 Result<void> CopyState::reset(const Checkpoint& checkpoint, Checksums& checksums,
                               const MetaChange& change) {
-  const Progress& progress = checkpoint.progress;
+  const CopyProgress& progress = checkpoint.progress;
   database_.write([&] {
     database_.store(progress.applied.index, progress.elapsed_us, change);
     database_.store(checkpoint, checksums);

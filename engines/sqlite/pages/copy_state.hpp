@@ -25,7 +25,7 @@ class CopyState {
 
   // Stores what an entry changes, unless the state has it already. Not durable. `added` may be
   // null.
-  Result<void> apply(const Progress& after, const MetaChange& change, HeldHistory* added);
+  Result<void> apply(const CopyProgress& after, const MetaChange& change, HeldHistory* added);
   // Runs writes to the history in one transaction.
   void write_history(const std::function<void(HistoryKeeper&)>& writes);
   // Stores the checkpoint, and makes everything durable.

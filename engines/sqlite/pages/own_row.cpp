@@ -86,7 +86,7 @@ Record record_of(const OwnRow& row) {
 
 }  // namespace
 
-void put(Encoder& out, const Progress& progress) {
+void put(Encoder& out, const CopyProgress& progress) {
   out.put(progress.applied.index);
   out.put(progress.applied.term);
   out.put(progress.digest.high);
@@ -96,7 +96,7 @@ void put(Encoder& out, const Progress& progress) {
   out.put(progress.elapsed_us);
 }
 
-Progress get_progress(Decoder& in) {
+CopyProgress get_progress(Decoder& in) {
   return {.applied = {.index = in.get<std::uint64_t>(), .term = in.get<std::uint64_t>()},
           .digest = {.high = in.get<std::uint64_t>(), .low = in.get<std::uint64_t>()},
           .mode = in.get_bool() ? ConsistencyMode::dual_write : ConsistencyMode::quorum,
@@ -104,7 +104,7 @@ Progress get_progress(Decoder& in) {
           .elapsed_us = in.get<std::int64_t>()};
 }
 
-Progress progress_of(const ClusterMeta& meta) {
+CopyProgress progress_of(const ClusterMeta& meta) {
   return {.applied = meta.applied,
           .digest = meta.digest,
           .mode = meta.mode,
@@ -112,7 +112,7 @@ Progress progress_of(const ClusterMeta& meta) {
           .elapsed_us = meta.elapsed_us};
 }
 
-ClusterMeta meta_of(const Progress& progress) {
+ClusterMeta meta_of(const CopyProgress& progress) {
   return {.mode = progress.mode,
           .applied = progress.applied,
           .digest = progress.digest,

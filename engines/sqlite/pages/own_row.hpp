@@ -20,28 +20,28 @@ namespace quorate {
 inline constexpr int kFileFormat = 3;
 
 // What every entry may change.
-struct Progress {
+struct CopyProgress {
   // As in ClusterMeta.
   Position applied;
   Digest digest;
   ConsistencyMode mode = ConsistencyMode::quorum;
   std::int64_t clock_us = 0;
   std::int64_t elapsed_us = 0;
-  bool operator==(const Progress&) const = default;
+  bool operator==(const CopyProgress&) const = default;
 };
 
-void put(Encoder& out, const Progress& progress);
-Progress get_progress(Decoder& in);
+void put(Encoder& out, const CopyProgress& progress);
+CopyProgress get_progress(Decoder& in);
 
-Progress progress_of(const ClusterMeta& meta);
+CopyProgress progress_of(const ClusterMeta& meta);
 // Returns a meta that has nothing else.
-ClusterMeta meta_of(const Progress& progress);
+ClusterMeta meta_of(const CopyProgress& progress);
 
 struct OwnRow {
   std::string cluster_id;
   std::string node_id;
   std::string role;
-  Progress progress;
+  CopyProgress progress;
   // The last entry that is in the file without its write-ahead log; 0 if unknown.
   std::uint64_t log_base = 0;
   // The cluster has had users, so that a lost state must not be replaced with an empty one.

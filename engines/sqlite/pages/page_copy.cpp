@@ -23,7 +23,8 @@ PageLayout read_layout(PageFile& file, PageNumber own_page) {
   return layout;
 }
 
-Progress progress_after(const Progress& before, Position position, const MetaChange& change) {
+CopyProgress progress_after(const CopyProgress& before, Position position,
+                            const MetaChange& change) {
   ClusterMeta next = meta_of(before);
   next.applied = position;
   if (change.clock_us != 0) pass_time(next, change.clock_us);
@@ -147,7 +148,7 @@ Result<void> PageCopy::trust_content() {
 }
 
 // Subscribers may be at the last entry already, so they are told with the next one.
-void PageCopy::tell_of_restore(const Progress& last) {
+void PageCopy::tell_of_restore(const CopyProgress& last) {
   if (!state_ || !state_->history().settings().is_on()) return;
   state_->write_history([&last](HistoryKeeper& history) {
     history.add_restore(last.applied.index + 1, last.clock_us);
@@ -276,7 +277,7 @@ void PageCopy::check_whole(const Held& held) const {
 Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   if (held_ && !held_->head.is_last) throw_damage("a batch lacks its last part");
   if (auto begun = begin_writing(); !begun) return begun;
-  Progress next = progress_after(progress_, position, change);
+  CopyProgress next = progress_after(progress_, position, change);
   if (held_) next.digest = chain(next.digest, held_digest_.finish());
   const bool was_ahead = file_is_ahead();
   const std::uint64_t bytes_before = layout().file_bytes();
@@ -316,7 +317,7 @@ Result<void> PageCopy::commit_in_place() {
 }
 
 // Commits the held pages, with a row that says so.
-Result<void> PageCopy::commit_file(const Progress& next, bool adds_accounts) {
+Result<void> PageCopy::commit_file(const CopyProgress& next, bool adds_accounts) {
   OwnRow row = this->row();
   PageLayout after = layout();
   row.progress = next;
@@ -405,7 +406,7 @@ std::optional<std::string> PageCopy::find_outcome(const std::string& key) {
   return state_->database().find_outcome(key, progress_.elapsed_us);
 }
 
-Checkpoint PageCopy::checkpoint_at(const Progress& progress) const {
+Checkpoint PageCopy::checkpoint_at(const CopyProgress& progress) const {
   return {.progress = progress,
           .pages = checksums().pages(),
           .own_page = layout().own_page,

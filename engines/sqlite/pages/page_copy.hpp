@@ -36,7 +36,7 @@ class PageCopy final : public Replica {
 
   ClusterMeta read_meta() override;
   Result<void> write_meta(const ClusterMeta& meta) override;
-  Progress progress() const override { return progress_; }
+  CopyProgress progress() const override { return progress_; }
   Result<void> apply(std::string_view changes) override;
   Result<void> commit_at(Position position, const MetaChange& change) override;
   void release() noexcept override;
@@ -87,13 +87,13 @@ class PageCopy final : public Replica {
   Result<void> begin_writing();
   void write_page(const PageChangesReader& change);
   void check_whole(const Held& held) const;
-  Result<void> commit_file(const Progress& next, bool adds_accounts);
+  Result<void> commit_file(const CopyProgress& next, bool adds_accounts);
   void commit_checked(const PageLayout& after, std::string_view own_page);
   void commit_checksums();
   void fill_ledger();
-  void tell_of_restore(const Progress& last);
+  void tell_of_restore(const CopyProgress& last);
   Result<void> level(OwnRow row, const MetaChange& change);
-  Checkpoint checkpoint_at(const Progress& progress) const;
+  Checkpoint checkpoint_at(const CopyProgress& progress) const;
 
   const std::shared_ptr<CommittedCopy> committed_;
   // Its ledger is what readers check pages against. Empty while the checksums are not the file's.
@@ -108,7 +108,7 @@ class PageCopy final : public Replica {
   // Why the copy cannot be used; empty if it can.
   std::string distrust_;
   // As of the last entry that the file, the state and the checksums all have.
-  Progress progress_;
+  CopyProgress progress_;
   std::uint64_t checkpoint_index_ = 0;
   // See OwnRow::log_base.
   std::uint64_t log_base_;

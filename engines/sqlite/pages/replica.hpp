@@ -19,7 +19,7 @@ class Replica {
   virtual ClusterMeta read_meta() = 0;
   virtual Result<void> write_meta(const ClusterMeta& meta) = 0;
   // As of the last commit.
-  virtual Progress progress() const = 0;
+  virtual CopyProgress progress() const = 0;
 
   virtual Result<void> apply(std::string_view changes) = 0;
   virtual Result<void> commit_at(Position position, const MetaChange& change) = 0;

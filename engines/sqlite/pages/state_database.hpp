@@ -24,7 +24,7 @@ std::filesystem::path state_file_of(const std::filesystem::path& database);
 
 struct StoredOutcome {
   std::string_view key;
-  // By Progress::elapsed_us.
+  // By CopyProgress::elapsed_us.
   std::int64_t expires_us = 0;
   std::string_view bytes;
 };
@@ -32,7 +32,7 @@ using OutcomeSink = std::function<void(const StoredOutcome&)>;
 
 // The entry as of which the checksums are stored. The database is durable up to there.
 struct Checkpoint {
-  Progress progress;
+  CopyProgress progress;
   PageNumber pages = 0;
   PageNumber own_page = 0;
   std::uint64_t pages_digest = 0;
@@ -67,7 +67,7 @@ class StateDatabase {
   Checkpoint checkpoint();
   // Returns nullopt if they are not those of the checkpoint.
   std::optional<Checksums> checksums();
-  // `now_us` is Progress::elapsed_us. Outcomes that have expired are left out.
+  // `now_us` is CopyProgress::elapsed_us. Outcomes that have expired are left out.
   std::optional<std::string> find_outcome(const std::string& key, std::int64_t now_us);
   void for_each_outcome(std::int64_t now_us, const OutcomeSink& take);
   // Adds "_cluster_keys", "_cluster_accounts" and "_cluster_history" to the tables, unless they
