@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import os
+import re
 import sqlite3
 import subprocess
 import time
@@ -188,7 +189,8 @@ def test_a_server_that_starts_while_somebody_else_keeps_its_disk_full_says_so(ow
         fill_up(filler)
         own.stop()
         fill_up(filler)
-        own.start()
+        own.start(wait_ready=False)
+        wait_for(lambda: re.search("is full|has no room", own.get("/readyz").text) or own.get("/readyz").ok, own)
         assert_problem(own.write("DELETE FROM t"), 507, "disk_full", outcome="not_applied")
     (small_disk / "filler").unlink()
     write_soon(own, "DELETE FROM t")
