@@ -175,6 +175,7 @@ class Raft {
   TimeUs next_deadline() const;
 
   struct PeerView {
+    // Its log is durable and equal to the leader's up to here. Goes back if its files do.
     Index match = 0;
     TimeUs last_contact = 0;
     // The entries it needs next have been compacted.
@@ -190,6 +191,10 @@ class Raft {
   // known to agree, and then pipelines.
   struct Progress {
     std::uint64_t match = 0;
+    // The leader's round when `match` last grew. A request of a later round left after that.
+    std::uint64_t matched_in_round = 0;
+    // Replies to earlier rounds may come from before the follower lost entries.
+    std::uint64_t trusted_from_round = 0;
     Index next = 1;
     bool probing = true;
     bool probe_sent = false;
@@ -258,6 +263,7 @@ class Raft {
   void handle(const NodeId& from, const VoteRequest& request);
   void handle(const NodeId& from, const VoteReply& vote);
   bool hears_from_leader() const;
+  bool lacks_committed(const Position& last) const;
   void reset_campaign_timer();
 
   // raft_membership.cpp
@@ -280,6 +286,7 @@ class Raft {
   void handle(const NodeId& from, const AppendReply& answer);
   void handle(const NodeId& from, const SnapshotOffer& offer);
   bool hears_leader(const NodeId& from, Term term);
+  bool has_forgotten(const Progress& peer, const AppendReply& answer) const;
   void on_rejection(Progress& peer, const AppendReply& answer);
   void send_appends();
   bool can_wait(const Progress& peer) const;

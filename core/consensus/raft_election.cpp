@@ -26,6 +26,12 @@ bool Raft::hears_from_leader() const {
   return !leader_.empty() && now_ - last_leader_contact_ < config_.election_timeout_us;
 }
 
+// A log that ends before a committed index cannot win, unless a voter has forgotten entries. This
+// node may be that voter, so it does not judge by its own log alone.
+bool Raft::lacks_committed(const Position& last) const {
+  return last.index < leader_commit_ && enforces(Rule::vote_for_what_is_committed);
+}
+
 void Raft::start_pre_vote() {
   if (!may_campaign()) return reset_election_timer();
   if (is_fit_to_lead()) {
@@ -69,6 +75,7 @@ void Raft::start_election(bool transfer) {
 }
 
 void Raft::count_votes() {
+  if (lacks_committed(log_.last())) return;
   if (!has_majority([this](const NodeId& id) { return votes_.contains(id); })) return;
   if (role_ == Role::pre_candidate) return start_election(false);
   if (role_ == Role::candidate) become_leader();
@@ -116,10 +123,11 @@ void Raft::handle(const NodeId& from, const VoteRequest& request) {
   if (!enforces(Rule::vote_without_own_view) && !membership().has_voter(from)) return answer(false);
 
   const Position last = log_.last();
-  const bool up_to_date =
+  const bool has_own_log =
       request.last_log.term > last.term ||
-      (request.last_log.term == last.term && request.last_log.index >= last.index) ||
-      !enforces(Rule::vote_for_up_to_date_log);
+      (request.last_log.term == last.term && request.last_log.index >= last.index);
+  const bool up_to_date = (has_own_log && !lacks_committed(request.last_log)) ||
+                          !enforces(Rule::vote_for_up_to_date_log);
   if (request.pre) return answer(request.term > hard_.term && up_to_date);
 
   if (request.term > hard_.term) become_follower(request.term, {});

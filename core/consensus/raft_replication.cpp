@@ -97,6 +97,7 @@ void Raft::handle(const NodeId& from, const AppendReply& answer) {
     peer.round = answer.round;
     count_rounds();
   }
+  if (answer.round < peer.trusted_from_round) return;
   if (!answer.success) return on_rejection(peer, answer);
 
   const Index match = std::min(answer.match, log_.last_index());
@@ -109,15 +110,28 @@ void Raft::handle(const NodeId& from, const AppendReply& answer) {
   if (match > peer.match) {
     peer.is_spare = reached_by_majority(log_.last_index(), &Progress::match) >= match;
     peer.match = match;
+    peer.matched_in_round = round_;
     peer.next = std::max(peer.next, match + 1);
     commit_by_counting();
   }
 }
 
+// Returns whether the follower rejects what it had acknowledged before the request was sent. Its
+// files have then gone back in time. The reply to a SnapshotOffer rejects no index.
+bool Raft::has_forgotten(const Progress& peer, const AppendReply& answer) const {
+  return answer.rejected != 0 && answer.rejected <= peer.match &&
+         answer.round > peer.matched_in_round && enforces(Rule::notice_forgotten_entries);
+}
+
 void Raft::on_rejection(Progress& peer, const AppendReply& answer) {
-  // An old reply: the logs are known to agree at this index.
-  if (answer.rejected <= peer.match) return;
-  if (peer.probing && answer.rejected != peer.next - 1) return;
+  if (has_forgotten(peer, answer)) {
+    open_round();
+    peer.trusted_from_round = round_;
+    peer.match = 0;
+  } else if (answer.rejected <= peer.match || (peer.probing && answer.rejected != peer.next - 1)) {
+    // An old reply: the logs are known to agree at this index, or another probe is under way.
+    return;
+  }
   peer.probing = true;
   peer.probe_sent = false;
   peer.in_flight.clear();

@@ -146,6 +146,10 @@ enum class Rule {
   notice_lost_end,
   // A follower takes the disk space for entries before it accepts them.
   allocate_before_accepting,
+  // A leader starts over with a follower that no longer has what it has acknowledged.
+  notice_forgotten_entries,
+  // No node helps to elect a log that ends before an index which it knows to be committed.
+  vote_for_what_is_committed,
 };
 
 inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>({
@@ -219,6 +223,8 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::rewrite_last_frame, "rewrite_last_frame"},
     {Rule::notice_lost_end, "notice_lost_end"},
     {Rule::allocate_before_accepting, "allocate_before_accepting"},
+    {Rule::notice_forgotten_entries, "notice_forgotten_entries"},
+    {Rule::vote_for_what_is_committed, "vote_for_what_is_committed"},
 });
 
 }  // namespace quorate

@@ -346,8 +346,10 @@ void DbNode::take_report(const NodeId& from, AppliedReport& report) {
   AppliedReport& known = found->second;
   // Messages that reached its process while the node was being opened are lost.
   const bool has_come_up = gone_.erase(from) != 0 || is_first || report.state != known.state;
-  const bool is_news = report.applied >= known.applied || report.state != known.state ||
-                       report.version != known.version;
+  // A lower position is an old report, unless the node has restarted or its files have gone back.
+  const bool is_news = has_come_up || report.applied >= known.applied ||
+                       report.version != known.version ||
+                       node_.driver->view().peers[from].match < known.applied.index;
   if (is_news) known = report;
   node_.publish_reports();
   if (has_come_up) writes_.decider().on_report(from);
