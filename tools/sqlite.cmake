@@ -20,7 +20,9 @@ set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
 set(CMAKE_C_FLAGS_RELEASE "")
 set(CMAKE_C_FLAGS_DEBUG "")
 
-add_library(sqlite_objects OBJECT ${SQLITE_DIRECTORY}/sqlite3.c)
+include(${PROJECT_SOURCE_DIR}/engines/sqlite/functions/interruptible.cmake)
+make_interruptible(${SQLITE_DIRECTORY}/sqlite3.c ${SQLITE_DIRECTORY}/sqlite3_interruptible.c)
+add_library(sqlite_objects OBJECT ${SQLITE_DIRECTORY}/sqlite3_interruptible.c)
 target_compile_options(sqlite_objects PRIVATE -O2 -g1 -fPIC -fno-semantic-interposition -fno-strict-aliasing)
 target_compile_definitions(sqlite_objects PRIVATE
   # What SQL can notice of Debian's build.
