@@ -92,6 +92,7 @@ void ContentVerifier::report_content(const BarrierRecord& barrier, Index index) 
                                        "Node " + node_.id() + " was catching up. Retry shortly.")};
   if (!is_awaited(barrier, index)) return node_.send(barrier.requester, std::move(report));
   log_.start();
+  schedule_.note_comparison();
   auto reader = node_.options.engine->open_content_reader();
   auto pinned = reader ? (*reader)->pin() : Result<Position>(fail(reader));
   if (!pinned) {
@@ -231,7 +232,7 @@ void ContentVerifier::maintain(std::int64_t now_us) {
   if (!node_.leads || is_comparing_ || node_.applied.index < node_.leadership.term_start) return;
   if (now_us - compared_us_ < kCompareAgainUs) return;
   std::map<NodeId, std::uint64_t> doubts = this->doubts();
-  const bool is_due = now_us - compared_us_ >= to_us(node_.options.timing.compare_every);
+  const bool is_due = schedule_.is_due();
   const bool may_help = !lacked_copies_ || reaches_all_copies() || has_unchecked(doubts);
   const bool is_settled = std::ranges::includes(settled_, doubts) || is_beyond_repair_;
   if (!is_due && (is_settled || !may_help)) return;

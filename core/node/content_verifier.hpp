@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 
+#include "core/node/comparison_schedule.hpp"
 #include "core/node/index_repair.hpp"
 #include "core/node/log_scrubber.hpp"
 #include "core/node/node_context.hpp"
@@ -82,6 +83,8 @@ class ContentVerifier {
   NodeContext& node_;
   IndexRepair indexes_;
   LogScrubber log_;
+  ComparisonSchedule schedule_{node_.options.writer, node_.cluster_id,
+                               to_us(node_.options.timing.compare_every)};
   std::map<std::uint64_t, Verification> verifications_;
   Index heard_leader_at_ = 0;
   std::uint64_t doubt_ = 0;
