@@ -94,7 +94,7 @@ info:
     | rows of a page (`limit`; fixed) | 1,000 | 400 `malformed_request` |
     | result bytes | 64 MiB | 413 `result_too_large` |
     | run time of the statements of a transaction together, or of a query | 10 s | 422 `statement_timeout` |
-    | the same of a transaction while others wait to write | 1 s, less after some have used it up | 422 `statement_timeout` |
+    | the same of a transaction while others wait to write; neither limits a schema change | 1 s, less after some have used it up | 422 `statement_timeout` |
     | memory that one query, one transaction needs to run | 256 MiB, 512 MiB | 413 `limit_exceeded` |
     | the same with results and responses not taken yet, of all together | 1 GiB | 429 `overloaded` |
     | memory for the definitions of all tables, views and triggers, on each connection | 16 MiB | 413 `limit_exceeded` |

@@ -45,6 +45,7 @@ add_library(quorate_core STATIC
   node/consensus_driver_reads.cpp
   node/content_restore.cpp
   node/content_verifier.cpp
+  node/culprit_watch.cpp
   node/db_node.cpp
   node/db_node_opening.cpp
   node/follower_progress.cpp
@@ -81,6 +82,7 @@ add_library(quorate_core STATIC
   node/write_pipeline.cpp
   node/write_responder.cpp
   runtime/growing_pool.cpp
+  runtime/last_words.cpp
   runtime/thread_executor.cpp
   runtime/usable_cores.cpp
   sql/sql_lexer.cpp

@@ -150,6 +150,10 @@ enum class Rule {
   notice_forgotten_entries,
   // No node helps to elect a log that ends before an index which it knows to be committed.
   vote_for_what_is_committed,
+  // A transaction that stalls or crashes its leader is refused, so that no other leader runs it.
+  refuse_culprits,
+  // A request is not sent to a third leader after two were lost without answering it.
+  give_up_after_two_leaders,
 };
 
 inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>({
@@ -225,6 +229,8 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::allocate_before_accepting, "allocate_before_accepting"},
     {Rule::notice_forgotten_entries, "notice_forgotten_entries"},
     {Rule::vote_for_what_is_committed, "vote_for_what_is_committed"},
+    {Rule::refuse_culprits, "refuse_culprits"},
+    {Rule::give_up_after_two_leaders, "give_up_after_two_leaders"},
 });
 
 }  // namespace quorate

@@ -11,12 +11,23 @@ namespace {
 constexpr std::int64_t kSweepUs = 10'000;
 // How long after its deadline an answer from another process may still arrive.
 constexpr std::int64_t kTravelUs = 50'000;
+// A leader that is replaced after it has not answered for so long has probably hung.
+constexpr std::int64_t kHungLeaderUs = 4'000'000;
+
+Error two_leaders_lost(Outcome outcome) {
+  return {.code = ErrorCode::leadership_lost,
+          .message =
+              "Two leaders in a row failed while they had this request. It may be the cause, so "
+              "it was not sent to a third.",
+          .outcome = outcome};
+}
 
 }  // namespace
 
 // Records a request that is being sent. From now on, sweep_sent() looks after it.
 std::uint64_t MultiDbCoordinator::Routing::remember(Sent sent) {
   const std::uint64_t id = options.executor.random();
+  sent.sent_us = options.executor.now_us();
   const std::lock_guard lock(sent_mutex);
   sent_calls.emplace(id, std::move(sent));
   if (!std::exchange(sweeping, true)) {
@@ -65,10 +76,11 @@ void MultiDbCoordinator::Routing::on_reply(CallReply reply) {
 }
 
 void MultiDbCoordinator::Routing::on_unreachable(const NodeId& node) {
-  try_again_if([&node](const Sent& sent) { return sent.to == node; });
+  try_again_if([&node](const Sent& sent) { return sent.to == node; }, true);
 }
 
-void MultiDbCoordinator::Routing::try_again_if(const std::function<bool(const Sent&)>& is_lost) {
+void MultiDbCoordinator::Routing::try_again_if(const std::function<bool(const Sent&)>& is_lost,
+                                               bool is_leader_lost) {
   std::vector<Sent> lost;
   {
     const std::lock_guard lock(sent_mutex);
@@ -78,15 +90,26 @@ void MultiDbCoordinator::Routing::try_again_if(const std::function<bool(const Se
       sent = is_it ? sent_calls.erase(sent) : std::next(sent);
     }
   }
-  for (Sent& sent : lost) try_again(std::move(sent));
+  for (Sent& sent : lost) try_again(std::move(sent), is_leader_lost);
 }
 
-void MultiDbCoordinator::Routing::try_again(Sent sent) {
+// A leader usually refuses a request that brings it down (core/node/culprit_watch.hpp). One that is
+// killed for lack of memory cannot, and looks like any other that is killed.
+void MultiDbCoordinator::Routing::try_again(Sent sent, bool is_leader_lost) {
+  const auto is_second_loss = [&](Term& lost_in_term) {
+    if (!is_leader_lost || options.broken == Rule::give_up_after_two_leaders) return false;
+    const Term earlier = std::exchange(lost_in_term, sent.term);
+    return earlier != 0 && earlier != sent.term;
+  };
   if (auto* submission = std::get_if<Submission>(&sent.what)) {
+    if (is_second_loss(submission->lost_in_term))
+      return submission->done(fail(two_leaders_lost(Outcome::unknown)));
     doubt(*submission);
     return retry(std::move(*submission));
   }
   Request& request = std::get<Request>(sent.what);
+  if (std::holds_alternative<QueryCall>(request.body) && is_second_loss(request.lost_in_term))
+    return request.done(fail(two_leaders_lost(Outcome::not_applied)));
   request.in_doubt = may_change(request.body);
   later([self = shared_from_this(), request = std::move(request)]() mutable {
     self->route(std::move(request));
@@ -127,7 +150,10 @@ void MultiDbCoordinator::Routing::sweep_sent() {
     if (sweeping)
       options.executor.post_at(now + kSweepUs, [self = shared_from_this()] { self->sweep_sent(); });
   }
-  for (Sent& sent : stale) try_again(std::move(sent));
+  for (Sent& sent : stale) {
+    const bool has_hung = now - sent.sent_us >= kHungLeaderUs;
+    try_again(std::move(sent), has_hung);
+  }
   for (Sent& sent : late) {
     if (auto* submission = std::get_if<Submission>(&sent.what)) {
       submission->done(fail(unanswered()));

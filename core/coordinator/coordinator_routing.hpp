@@ -40,6 +40,8 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
     bool in_doubt = false;
     DbNode::Answer done;
     RequestContext context = {};
+    // See Submission::lost_in_term.
+    Term lost_in_term = 0;
   };
 
   struct PendingQuery {
@@ -72,6 +74,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
     Term term = 0;
     // The node of this process that it was sent through, and that receives the reply.
     NodeId via = {};
+    std::int64_t sent_us = 0;
   };
 
   // --- writes ---
@@ -141,9 +144,10 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   std::uint64_t remember(Sent sent);
   void send(Sent sent, CallBody body, std::int64_t deadline_us);
   void sweep_sent();
-  void try_again(Sent sent);
+  // `is_leader_lost`: its leader has died or hung, rather than given way.
+  void try_again(Sent sent, bool is_leader_lost);
   // Retries all requests for which `is_lost` returns true, because their answers may never arrive.
-  void try_again_if(const std::function<bool(const Sent&)>& is_lost);
+  void try_again_if(const std::function<bool(const Sent&)>& is_lost, bool is_leader_lost = false);
   void finish_one(std::size_t bytes);
 
   Options options;

@@ -1,5 +1,6 @@
 #include "core/data/maintenance.hpp"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -20,7 +21,22 @@ std::string beginning_of(std::string_view sql) {
   return text;
 }
 
+bool is_schema_change(const Statement& statement) {
+  SqlLexer lexer(statement.sql);
+  SqlToken verb = lexer.next();
+  while (verb.is(";")) verb = lexer.next();
+  if (!verb.is("CREATE"))
+    return verb.is("ALTER") || verb.is("DROP") || verb.is("REINDEX") || verb.is("ANALYZE");
+  const SqlToken kind = lexer.next();
+  return !kind.is("TEMP") && !kind.is("TEMPORARY");
+}
+
 }  // namespace
+
+bool changes_schema(const Transaction& transaction) {
+  return !transaction.is_command && std::ranges::any_of(transaction.statements, is_schema_change) &&
+         (!transaction.rights || transaction.rights->everywhere(Access::write));
+}
 
 bool is_maintenance(const Transaction& transaction) {
   const std::vector<Statement>& statements = transaction.statements;

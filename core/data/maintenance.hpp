@@ -1,5 +1,5 @@
-// VACUUM and REINDEX of the whole database, and an undo. They cannot be split, so only their
-// deadline limits them, and other writes wait.
+// VACUUM and REINDEX of the whole database, an undo, and schema changes. They cannot be split, so
+// only their deadline limits them, and other writes wait.
 #pragma once
 
 #include <atomic>
@@ -16,6 +16,10 @@ inline constexpr std::string_view kUndoCommand = "undo";
 // Whether it is VACUUM or REINDEX alone, or VACUUM after PRAGMA auto_vacuum, or an undo by a client
 // that has the right to those.
 bool is_maintenance(const Transaction& transaction);
+
+// Whether one of its statements is CREATE, ALTER, DROP, REINDEX or ANALYZE, and its client has the
+// right to those. Creating something temporary does not count.
+bool changes_schema(const Transaction& transaction);
 
 // How far the latest VACUUM in this process has come. It reads, writes and sends each page, and
 // each of these is a step.

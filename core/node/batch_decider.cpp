@@ -4,8 +4,6 @@
 #include <cassert>
 #include <utility>
 
-#include "core/data/maintenance.hpp"
-#include "core/data/turn_step.hpp"
 #include "core/node/log_replay.hpp"
 #include "core/node/write_limits.hpp"
 #include "core/wire/result_codec.hpp"
@@ -63,8 +61,7 @@ void BatchDecider::send_part() {
   const std::int64_t took_us = node_.now_us() - batch.begun_us;
   if (batch.parts != 0 && took_us > to_us(node_.options.limits.busy_write_time) &&
       batch.transactions.size() == 1 && !batch.transactions.front().statements.empty() &&
-      !pending_.queue.empty() && !is_maintenance(batch.transactions.front()) &&
-      !holds_writer(batch.transactions.front()))
+      !pending_.queue.empty() && !batch.submissions.front().is_patient)
     return abandon(too_long(took_us));
   const std::size_t part_bytes = node_.options.part_bytes;
   const auto changes = batch.is_sealed ? ChangesPart{.bytes = {}, .is_last = true}

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/node/write_admission.hpp"
+#include "core/runtime/last_words.hpp"
 
 namespace quorate {
 namespace {
@@ -35,6 +36,7 @@ ConsistencyMode mode_of(const Submission& submission, ConsistencyMode cluster_mo
 
 void BatchRunner::run(std::vector<Submission> submissions) {
   if (submissions.empty()) return;
+  const LastWords words([this] { culprits_.on_crash(); });
   Submission& first = submissions.front();
   // Who may write nowhere gets no turn.
   if (first.reads_only && !gives_up_turn(first.transaction)) first.transaction.turn = 0;
@@ -47,6 +49,7 @@ void BatchRunner::extend(std::vector<Submission> submissions) {
   Batch batch = take_transactions(submissions);
   auto extended =
       node_.options.engine->extend(batch, limits_.of(submissions, batch, pending_.open->mode));
+  if (drop_culprit(submissions, batch)) return;
   if (extended && *extended)
     return add_results(std::move(submissions), std::move(batch), **extended, now);
   return_transactions(std::move(batch), submissions);
@@ -62,7 +65,24 @@ void BatchRunner::begin(std::vector<Submission> submissions) {
   const ConsistencyMode mode = mode_of(submissions.front(), node_.mode);
   Batch batch = take_transactions(submissions);
   auto outcome = node_.options.engine->prepare(batch, limits_.of(submissions, batch, mode));
+  if (drop_culprit(submissions, batch)) return;
   open_batch(std::move(submissions), std::move(batch), std::move(outcome), now);
+}
+
+// Must follow each run of the engine. If a transaction was refused meanwhile, undoes the open
+// batch, queues the others again and returns true.
+bool BatchRunner::drop_culprit(std::vector<Submission>& submissions, Batch& batch) {
+  std::optional<CulpritWatch::Verdict> verdict = culprits_.leave();
+  if (!verdict) return false;
+  node_.options.engine->discard_batch();
+  pending_.turns.end();
+  return_transactions(std::move(batch), submissions);
+  // Copies that arrive later get the same response.
+  responder_.refuse(*verdict->culprit, std::move(verdict->error));
+  submissions.erase(submissions.begin() + (verdict->culprit - submissions.data()));
+  pending_.requeue(pending_.open ? take_open_before(std::move(submissions))
+                                 : std::move(submissions));
+  return true;
 }
 
 void BatchRunner::open_batch(std::vector<Submission> submissions, Batch batch,
@@ -87,7 +107,9 @@ void BatchRunner::run_step(std::vector<Submission> submissions) {
   Batch batch = take_transactions(submissions);
   const Transaction& step = batch.front();
   auto outcome = node_.options.engine->prepare_step(step, limits_.of(submissions, batch, mode));
-  outcome ? pending_.turns.note(step, outcome->transactions.front(), node_.now_us())
+  if (drop_culprit(submissions, batch)) return;
+  outcome ? pending_.turns.note(step, outcome->transactions.front(), node_.now_us(),
+                                submissions.front().via)
           : pending_.turns.end();
   if (!outcome || !is_only_tried(step))
     return open_batch(std::move(submissions), std::move(batch), std::move(outcome), since_us);

@@ -21,7 +21,8 @@ class BatchRunner {
         space_(space),
         pending_(pending),
         responder_(responder),
-        limits_(node, space, pending) {}
+        culprits_(node),
+        limits_(node, space, pending, culprits_) {}
 
   // Runs admitted transactions in the open batch, or in a new one if none is open. Those that get
   // no turn go back to the queue. May take the node down.
@@ -35,8 +36,11 @@ class BatchRunner {
   std::int64_t next_run_limit_us(const Submission& submission, std::int64_t now_us) const {
     return slow_.next_run_limit_us(submission.transaction, submission.bytes, now_us);
   }
+  // [any]
+  CulpritWatch& culprits() { return culprits_; }
 
  private:
+  bool drop_culprit(std::vector<Submission>& submissions, Batch& batch);
   void extend(std::vector<Submission> submissions);
   void begin(std::vector<Submission> submissions);
   void open_batch(std::vector<Submission> submissions, Batch batch, Result<BatchOutcome> outcome,
@@ -54,6 +58,7 @@ class BatchRunner {
   SpaceKeeper& space_;
   PendingWrites& pending_;
   WriteResponder& responder_;
+  CulpritWatch culprits_;
   WriteLimits limits_;
   // [any]
   SlowTransactions slow_;

@@ -87,6 +87,9 @@ void CallHandler::handle(const NodeId& from, Call& call) {
           *write, call.term, writes_.is_in_flight(write->transaction.id)));
     return reply(fail(not_leader(node_.id())));
   }
+  if (auto* write = std::get_if<WriteCall>(&call.body))
+    return serve_write(from, std::move(*write), std::move(call.context), deadline_us,
+                       std::move(reply));
   serve_if_permitted(std::move(call.body), std::move(call.context), deadline_us, std::move(reply));
 }
 
@@ -115,7 +118,7 @@ void CallHandler::serve_if_permitted(CallBody call, RequestContext context,
 void CallHandler::serve_as_leader(CallBody call, RequestContext context, std::int64_t deadline_us,
                                   Answer done) {
   if (auto* write = std::get_if<WriteCall>(&call)) {
-    serve_write(std::move(*write), std::move(context), deadline_us, std::move(done));
+    serve_write({}, std::move(*write), std::move(context), deadline_us, std::move(done));
   } else if (std::holds_alternative<ReadIndexCall>(call)) {
     serve_read_index(std::move(done));
   } else if (auto* read = std::get_if<QueryCall>(&call)) {
@@ -153,8 +156,8 @@ void CallHandler::serve_as_leader(CallBody call, RequestContext context, std::in
   }
 }
 
-void CallHandler::serve_write(WriteCall call, RequestContext context, std::int64_t deadline_us,
-                              Answer done) {
+void CallHandler::serve_write(NodeId from, WriteCall call, RequestContext context,
+                              std::int64_t deadline_us, Answer done) {
   call.transaction.forwarded = true;
   const std::size_t bytes = size_of(call.transaction);
   node_.submit({.kind = EntryKind::batch,
@@ -163,6 +166,8 @@ void CallHandler::serve_write(WriteCall call, RequestContext context, std::int64
                 .sent_after_us = call.sent_after_us,
                 .place = call.place,
                 .is_forwarded = true,
+                .via = std::move(from),
+                .is_of_client = true,
                 .bytes = bytes,
                 .deadline_us = deadline_us,
                 .done = answer_with<WriteReceipt>(std::move(done)),

@@ -36,7 +36,8 @@ class CallHandler {
                           Answer done);
   void serve_as_leader(CallBody call, RequestContext context, std::int64_t deadline_us,
                        Answer done);
-  void serve_write(WriteCall call, RequestContext context, std::int64_t deadline_us, Answer done);
+  void serve_write(NodeId from, WriteCall call, RequestContext context, std::int64_t deadline_us,
+                   Answer done);
   void serve_read_index(Answer done);
   void serve_query(QueryCall call, std::int64_t deadline_us, Answer done);
   void transfer(const NodeId& to, std::int64_t deadline_us, Answer done);

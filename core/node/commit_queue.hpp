@@ -36,6 +36,12 @@ struct Submission {
   SequencePlace place = {};
   // Forwarded by another process, which retries it if necessary.
   bool is_forwarded = false;
+  // The node that has forwarded it.
+  NodeId via = {};
+  // Not submitted by the node itself. `done` may then be called on any thread.
+  bool is_of_client = false;
+  // The term of a leader that died or hung while it had this submission; 0 if there was none.
+  Term lost_in_term = 0;
   // Was sent to a leader that has not answered, so it may have been applied.
   bool in_doubt = false;
   // Counted against CoreLimits::queue_bytes.
@@ -52,6 +58,8 @@ struct Submission {
   bool is_put_back = false;
   // It was in a batch that failed as a whole, and gets one of its own.
   bool runs_alone = false;
+  // It cannot be split, so only its deadline limits it, and others wait. Set when it runs.
+  bool is_patient = false;
   // Called exactly once.
   std::move_only_function<void(Result<WriteReceipt>)> done = {};
   // Passed along when the submission is forwarded.

@@ -160,7 +160,8 @@ void DbNode::on_log_conflict() {
 
 bool DbNode::check_stalled() {
   const bool is_stalled = node_.stall_watch.check(node_.options.consensus.now_us());
-  return is_stalled && node_.keeps(Rule::stalled_leader_hands_over);
+  const bool is_refusing = writes_.culprits().check(is_stalled);
+  return is_stalled && !is_refusing && node_.keeps(Rule::stalled_leader_hands_over);
 }
 
 bool DbNode::is_stalled() const {
@@ -364,6 +365,7 @@ void DbNode::on_unreachable(const NodeId& node) {
   node_.post([this, node] {
     if (!node_.is_up()) return;
     gone_.insert(node);
+    writes_.on_unreachable(node);
     writes_.decider().check_prepares();
     turn();
   });

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -65,6 +66,8 @@ struct NodeOptions {
   std::size_t part_bytes = 4UL * 1024 * 1024;
   // Tests only.
   std::optional<Rule> broken = {};
+  // Tests only. Stands for the CPU time of the writer thread.
+  std::function<std::int64_t()> writer_cpu_us = {};
 };
 
 // The node's state as other threads see it.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/node/culprit_watch.hpp"
+#include "core/runtime/last_words.hpp"
 #include "core/util/quoting.hpp"
 
 namespace quorate {
@@ -107,7 +109,10 @@ void ReadService::read_when_applied(Index min_index, std::int64_t deadline_us,
                      [this, read, query = std::move(query), done = std::move(done)]() mutable {
                        const auto may = node_.decide(query.rights, query.login);
                        if (!may) return done(fail(may));
-                       Result<T> answer = (this->*read)(query);
+                       Result<T> answer = [&] {
+                         const LastWords words([&] { done(fail(crashed(node_.id()))); });
+                         return (this->*read)(query);
+                       }();
                        if (!answer) verifier_.suspect_copy(answer.error());
                        // No other node has the page either, so a retry would not help.
                        if (met_wrong_page(answer) && verifier_.is_beyond_repair())

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/data/maintenance.hpp"
+
 namespace quorate {
 namespace {
 
@@ -42,7 +44,7 @@ bool Turns::may_continue(const Transaction& step) const {
 }
 
 void Turns::note(const Transaction& step, const Result<TransactionResult>& result,
-                 std::int64_t now_us) {
+                 std::int64_t now_us, const NodeId& via) {
   const bool fails_replay =
       !result && !is_continuation(step) && result.error().statement.value_or(0) < first_new(step);
   if (!is_only_tried(step) || fails_replay) {
@@ -54,6 +56,8 @@ void Turns::note(const Transaction& step, const Result<TransactionResult>& resul
   if (!holder_) holder_ = {.turn = step.turn, .user = user_of_step(step), .since_us = now_us};
   if (step.key) holder_->key = step.key->key;
   holder_->last_step_us = now_us;
+  holder_->via = via;
+  holder_->has_changed_schema |= result && changes_schema(step);
   holder_->holds_writer = holds_writer(step);
   if (holder_->holds_writer) holder_->since_us = now_us;
   holder_->progress = progress_before(step);
@@ -68,11 +72,13 @@ std::int64_t Turns::held_until_us() const {
   if (!holder_) return 0;
   if (holder_->holds_writer) return holder_->since_us + std::max(silence_us_, time_us_);
   const int halvings = silent_user_ == holder_->user ? halvings_ : 0;
-  return std::min(holder_->last_step_us + (silence_us_ >> halvings), holder_->since_us + time_us_);
+  const std::int64_t silent_us = holder_->last_step_us + (silence_us_ >> halvings);
+  return has_changed_schema() ? silent_us : std::min(silent_us, holder_->since_us + time_us_);
 }
 
 bool Turns::is_overdue(std::int64_t now_us) const {
-  return holder_ && !holder_->holds_writer && now_us >= holder_->since_us + time_us_;
+  return holder_ && !holder_->holds_writer && !has_changed_schema() &&
+         now_us >= holder_->since_us + time_us_;
 }
 
 bool Turns::is_expired(std::int64_t now_us) const {

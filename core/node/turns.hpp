@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/cluster/cluster_config.hpp"
+#include "core/cluster/membership.hpp"
 #include "core/data/turn_step.hpp"
 
 namespace quorate {
@@ -23,9 +24,12 @@ class Turns {
   bool has_key(const std::string& key) const { return holder_ && holder_->key == key; }
   // Whether this continuation follows the holder's last step.
   bool may_continue(const Transaction& step) const;
+  // Whether the holder has changed the schema. It then keeps its turn until it falls silent.
+  bool has_changed_schema() const { return holder_ && holder_->has_changed_schema; }
 
-  // Call this with each opening and continuation that has run.
-  void note(const Transaction& step, const Result<TransactionResult>& result, std::int64_t now_us);
+  // Call this with each opening and continuation that has run. `via` has forwarded it.
+  void note(const Transaction& step, const Result<TransactionResult>& result, std::int64_t now_us,
+            const NodeId& via = {});
   void end() { holder_.reset(); }
 
   // --- while the turn is held ---
@@ -35,6 +39,9 @@ class Turns {
   bool is_overdue(std::int64_t now_us) const;
   // Whether its sender no longer accepts its state.
   bool is_expired(std::int64_t now_us) const;
+  // The node that has forwarded the holder's last step, and when that step ended.
+  const NodeId& via() const { return holder_->via; }
+  std::int64_t last_step_us() const { return holder_->last_step_us; }
   // Ends the turn for those who wait. Returns whether the holder was silent.
   bool set_aside(std::int64_t now_us);
 
@@ -52,6 +59,8 @@ class Turns {
     std::int64_t since_us = 0;
     std::int64_t last_step_us = 0;
     bool holds_writer = false;
+    bool has_changed_schema = false;
+    NodeId via = {};
   };
 
   const std::int64_t silence_us_;

@@ -30,16 +30,18 @@ Error too_long(std::int64_t took_us) {
 
 PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch& batch,
                               ConsistencyMode mode) {
-  const bool is_patient =
-      batch.size() == 1 && (is_maintenance(batch.front()) || holds_writer(batch.front()));
-  const bool is_step = batch.size() == 1 && batch.front().turn != 0;
-  const auto stop = [this, &submissions, is_patient, is_step](std::size_t place,
-                                                              std::chrono::microseconds ran) {
+  const bool is_patient = batch.size() == 1 && may_keep_others_waiting(batch.front());
+  for (Submission& submission : submissions) submission.is_patient = is_patient;
+  const auto stop = [this, &submissions, &batch](std::size_t place, std::chrono::microseconds ran) {
     node_.stall_watch.beat();
+    Submission& submission = submissions[place];
+    if (auto refusal = culprits_.enter(submission)) return refusal;
+    // Another transaction in its batch could make it run again.
+    submission.runs_alone |= submission.is_patient && to_us(ran) > WriteAllowance::kFullUs;
     const bool others_wait = submissions.size() > 1 || pending_.open ||
                              !pending_.in_flight.empty() || !pending_.queue.empty() ||
                              node_.has_arrivals();
-    return reason_to_stop(submissions[place], others_wait && !is_patient, is_step, ran);
+    return reason_to_stop(submission, batch[place], others_wait && !submission.is_patient, ran);
   };
   const SpaceKeeper::Room room = space_.room_for_batch(mode);
   return {.statement_time = is_patient
@@ -54,6 +56,14 @@ PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch&
           // Only one transaction runs at a time.
           .memory_bytes = result_memory().limit() / 2,
           .stop = stop};
+}
+
+// Most schema changes are quick, and share a batch. One that is not goes back to the queue like any
+// slow transaction, and then runs alone, so that it delays no response that is due.
+bool WriteLimits::may_keep_others_waiting(const Transaction& transaction) const {
+  if (is_maintenance(transaction) || holds_writer(transaction)) return true;
+  return !pending_.open && pending_.in_flight.empty() &&
+         (pending_.turns.has_changed_schema() || changes_schema(transaction));
 }
 
 // Returns why the schema must not be changed now, if there is a reason: a node with another version
@@ -78,8 +88,9 @@ std::optional<Error> WriteLimits::why_not_define() const {
 // A transaction that runs for long while others wait is rolled back and moved behind them. It gets
 // more time with each turn, and those that have used the least go first. So transactions that never
 // end delay neither short ones nor those that take a little longer.
-std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool others_wait,
-                                                 bool is_step, std::chrono::microseconds ran) {
+std::optional<Error> WriteLimits::reason_to_stop(Submission& submission,
+                                                 const Transaction& transaction, bool others_wait,
+                                                 std::chrono::microseconds ran) {
   const std::int64_t now = node_.now_us();
   if (node_.stopped)
     return Error{.code = ErrorCode::shutting_down,
@@ -89,7 +100,9 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool ot
   if (submission.deadline_us <= now && is_slow) {
     return Error{.code = ErrorCode::statement_timeout,
                  .message = "The transaction ran for " + std::to_string(ran.count() / 1'000) +
-                            " ms and did not finish. Split it into smaller ones."};
+                            " ms and did not finish. " +
+                            (submission.is_patient ? "Raise timeout_ms, or --default-timeout-ms."
+                                                   : "Split it into smaller ones.")};
   }
   if (submission.deadline_us <= now) {
     return Error{.code = ErrorCode::deadline_exceeded,
@@ -103,7 +116,7 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool ot
                      "The transaction kept others from writing for too long. Send queries "
                      "to POST /v1/query, where they do not delay writes."};
   }
-  if (is_step) {
+  if (transaction.turn != 0) {
     // Putting it back would undo all steps before it.
     const CoreLimits& limits = node_.options.limits;
     if (!others_wait || ran <= limits.busy_write_time + limits.turn_time) return std::nullopt;
@@ -115,7 +128,7 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission, bool ot
                                   ? submission.next_run_limit_us
                                   : std::min(most, allowance_.at(now));
     if (!others_wait || to_us(ran) <= turn) return std::nullopt;
-    if (turn == most) return too_long(to_us(ran));
+    if (turn == most && !changes_schema(transaction)) return too_long(to_us(ran));
     if (submission.next_run_limit_us == 0) allowance_.cut(now);
     submission.next_run_limit_us = std::min(most, kLongerTurn * to_us(ran));
     submission.is_put_back = true;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/node/culprit_watch.hpp"
 #include "core/node/pending_writes.hpp"
 #include "core/node/space_keeper.hpp"
 #include "core/node/write_allowance.hpp"
@@ -14,21 +15,24 @@ namespace quorate {
 
 class WriteLimits {
  public:
-  WriteLimits(NodeContext& node, const SpaceKeeper& space, PendingWrites& pending)
-      : node_(node), space_(space), pending_(pending) {}
+  WriteLimits(NodeContext& node, const SpaceKeeper& space, PendingWrites& pending,
+              CulpritWatch& culprits)
+      : node_(node), space_(space), pending_(pending), culprits_(culprits) {}
 
-  // Returns the limits for running the batch of these submissions, which must stay in place
+  // Returns the limits for running the batch of these submissions. Both must stay in place
   // meanwhile.
   PrepareLimits of(std::vector<Submission>& submissions, const Batch& batch, ConsistencyMode mode);
 
  private:
-  std::optional<Error> reason_to_stop(Submission& submission, bool others_wait, bool is_step,
-                                      std::chrono::microseconds ran);
+  bool may_keep_others_waiting(const Transaction& transaction) const;
+  std::optional<Error> reason_to_stop(Submission& submission, const Transaction& transaction,
+                                      bool others_wait, std::chrono::microseconds ran);
   std::optional<Error> why_not_define() const;
 
   NodeContext& node_;
   const SpaceKeeper& space_;
   PendingWrites& pending_;
+  CulpritWatch& culprits_;
   WriteAllowance allowance_;
 };
 

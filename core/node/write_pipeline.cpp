@@ -153,7 +153,12 @@ bool WritePipeline::run_next(std::int64_t now_us) {
     if (open) open->is_full = true;
     return false;
   }
-  if (submissions.front().kind == EntryKind::batch) {
+  const Submission& first = submissions.front();
+  const bool opens_turn = first.transaction.turn != 0 && is_only_tried(first.transaction);
+  if (opens_turn && forwarders_.is_gone(first.via, first.arrived_us)) {
+    // Everybody would wait for a next step that never comes. A sender that is alive retries.
+    node_.options.observer.on_returned(std::move(submissions));
+  } else if (first.kind == EntryKind::batch) {
     runner_.run(admission_.admit(std::move(submissions)));
   } else {
     propose_other(std::move(submissions.front()));
@@ -185,7 +190,10 @@ bool WritePipeline::serve_turn(std::int64_t now_us) {
     return false;
   }
   node_.options.engine->discard_batch();
-  if (turns.set_aside(now_us)) {
+  // The silence of a node is not held against its clients' user, whom healthy clients may share.
+  if (forwarders_.is_gone(turns.via(), turns.last_step_us())) {
+    turns.end();
+  } else if (turns.set_aside(now_us)) {
     queue.move_back(
         [&](const Submission& each) { return turns.is_of_silent_user(each.transaction); });
   }

@@ -16,6 +16,7 @@
 #include "core/node/batch_runner.hpp"
 #include "core/node/content_restore.hpp"
 #include "core/node/former_holder.hpp"
+#include "core/node/forwarders.hpp"
 #include "core/node/membership_manager.hpp"
 #include "core/node/write_admission.hpp"
 
@@ -33,6 +34,7 @@ class WritePipeline {
         space_(space),
         pending_(node.options.limits),
         former_holder_(node.options.limits),
+        forwarders_(node),
         responder_(node, outcomes, pending_),
         admission_(node, outcomes, pending_, responder_),
         runner_(node, outcomes, space, pending_, responder_),
@@ -53,6 +55,9 @@ class WritePipeline {
   std::optional<std::int64_t> busy_until_us() const;
 
   BatchDecider& decider() { return decider_; }
+  // [any]
+  CulpritWatch& culprits() { return runner_.culprits(); }
+  void on_unreachable(const NodeId& node) { forwarders_.on_unreachable(node); }
   // Sends the answer, which depends only on committed data, once leadership is confirmed.
   void confirm(Submission submission, Result<WriteReceipt> answer) {
     responder_.confirm(std::move(submission), std::move(answer));
@@ -90,6 +95,7 @@ class WritePipeline {
   SpaceKeeper& space_;
   PendingWrites pending_;
   FormerHolder former_holder_;
+  Forwarders forwarders_;
   WriteResponder responder_;
   WriteAdmission admission_;
   BatchRunner runner_;
