@@ -5,8 +5,10 @@ add_executable(quorate-sim
   checks.cpp
   clients.cpp
   controls.cpp
+  deadly_requests.cpp
   main.cpp
   network.cpp
+  old_copies.cpp
   refusals.cpp
   restores.cpp
   saboteur.cpp

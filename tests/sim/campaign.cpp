@@ -78,6 +78,8 @@ class Campaign {
     total_.changes += one.changes;
     total_.wipes += one.wipes;
     total_.restores += one.restores;
+    total_.put_back += one.put_back;
+    total_.victims += one.victims;
   }
 
   void report_progress(const std::stop_token& stop) {
@@ -106,6 +108,8 @@ class Campaign {
                 number(total_.drafts.dropped), number(total_.restores), number(total_.replays));
     std::printf("  nodes:    %llu leaders, %llu crashes, %llu quarantines\n",
                 number(total_.leaders), number(total_.crashes), number(total_.quarantines));
+    std::printf("  faults:   %llu disks put back, %llu leaders stalled or killed in a request\n",
+                number(total_.put_back), number(total_.victims));
     std::printf(
         "  members:  %llu snapshots installed, %llu transfers and removals, %llu nodes wiped\n",
         number(total_.snapshots), number(total_.changes), number(total_.wipes));

@@ -32,6 +32,8 @@ void World::check_view(Host& host) {
   }
   if (view.commit < host.checked_commit)
     throw Violation(host.config.id + " moved its commit index back");
+  if (view.last_index < view.commit)
+    throw Violation(host.config.id + " dropped a committed entry" + at(view.commit));
   host.checked_commit = view.commit;
 }
 

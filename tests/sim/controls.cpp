@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "tests/sim/campaign.hpp"
+#include "tests/sim/control_seeds.hpp"
 
 namespace quorate::sim {
 namespace {
@@ -68,16 +69,34 @@ std::optional<Noticed> notice(Rule rule, std::uint64_t limit) {
   return first;
 }
 
+std::optional<Noticed> notice_with_stored_seed(Rule rule) {
+  for (const auto& [stored, seed] : kControlSeeds) {
+    if (stored != rule) continue;
+    Summary summary;
+    if (auto violation = violation_of(seed, rule, summary))
+      return Noticed{.seed = seed, .violation = std::move(*violation)};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 int run_controls(std::uint64_t limit, const std::string& only) {
   int missed = 0;
+  std::string to_store;
   std::printf("%-32s %6s  %s\n", "broken rule", "seed", "notices");
   for (const auto& [rule, name] : kRules) {
     const bool by_hand = std::ranges::find(kControlledByHand, rule) != kControlledByHand.end();
     if (only.empty() ? by_hand : only != name) continue;
     std::printf("%-32.*s ", static_cast<int>(name.size()), name.data());
-    if (const std::optional<Noticed> noticed = notice(rule, limit)) {
+    std::optional<Noticed> noticed = notice_with_stored_seed(rule);
+    if (!noticed) {
+      noticed = notice(rule, limit);
+      if (noticed)
+        to_store +=
+            "    {Rule::" + std::string(name) + ", " + std::to_string(noticed->seed) + "},\n";
+    }
+    if (noticed) {
       const std::string& what = noticed->violation;
       std::printf("%6llu  %s\n", static_cast<unsigned long long>(noticed->seed),
                   what.substr(0, what.find('\n')).c_str());
@@ -87,6 +106,9 @@ int run_controls(std::uint64_t limit, const std::string& only) {
     }
     std::fflush(stdout);
   }
+  if (!to_store.empty())
+    std::printf("\nThese took a search. Store them in tests/sim/control_seeds.hpp:\n%s",
+                to_store.c_str());
   return missed;
 }
 

@@ -20,7 +20,8 @@ void World::choose_faults() {
       {&World::crash_some, 2},      {&World::cut_power, 2},          {&World::partition, 2},
       {&World::disturb_network, 1}, {&World::break_log_write, 1},    {&World::delay_answers, 1},
       {&World::jump_clock, 1},      {&World::pause_one, 1},          {&World::fill_disk, 1},
-      {&World::corrupt_one, 1},     {&World::disturb_membership, 2}, {&World::spoil_log, 1}};
+      {&World::corrupt_one, 1},     {&World::disturb_membership, 2}, {&World::spoil_log, 1},
+      {&World::put_back_one, 1}};
   for (const auto& [fault, weight] : usual) {
     const int factors[] = {0, 1, 1, 5};
     const int times = weight * (hunts_leaders_ ? random.between(0, 3) / 3

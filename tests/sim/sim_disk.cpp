@@ -169,6 +169,19 @@ void SimDisk::spoil(const fs::path& path, std::uint64_t at) {
   content.stored.at(at) ^= 0x10;
 }
 
+SimDisk::Image SimDisk::image() const {
+  Image image;
+  for (const auto& [path, content] : names_) image[path] = content->shown;
+  return image;
+}
+
+void SimDisk::put_back(const Image& image) {
+  wipe();
+  for (const auto& [path, bytes] : image)
+    names_[path] = std::make_shared<Content>(bytes, bytes, bytes.size());
+  stored_names_ = names_;
+}
+
 void SimDisk::wipe() {
   names_.clear();
   stored_names_.clear();

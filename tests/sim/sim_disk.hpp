@@ -32,6 +32,11 @@ class SimDisk final : public Disk {
   void cut_power();
   // Flips a bit of a stored file. Precondition: the file has more than `at` bytes.
   void spoil(const std::filesystem::path& path, std::uint64_t at);
+  // What readers see now, as a snapshot of the file system has it.
+  using Image = std::map<std::filesystem::path, std::string>;
+  Image image() const;
+  // Replaces everything, durably. Open files must not be used afterwards.
+  void put_back(const Image& image);
   // Deletes everything.
   void wipe();
   const std::string& content(const std::filesystem::path& path) const {

@@ -30,13 +30,14 @@ class SimEngine final : public MemoryEngine {
   // `before_prepare` gets every batch before it is prepared, and `may_extend` decides whether
   // transactions may be added to one. `on_changes` gets all changes of a prepared batch.
   // `before_apply` gets the changes for the copy, accumulated part by part. `guess` stands for
-  // guess_snapshot().
+  // guess_snapshot(). `on_run` is called while a transaction of a batch runs.
   SimEngine(std::shared_ptr<MemoryDisk> content, SimDisk& disk, DraftCounts& counts,
             std::function<void(const Batch&)> before_prepare,
             std::function<bool(const Batch&)> may_extend,
             std::function<void(std::string_view)> on_changes,
             std::function<void(std::string_view)> before_apply,
-            std::function<std::string(std::uint64_t, std::size_t)> guess)
+            std::function<std::string(std::uint64_t, std::size_t)> guess,
+            std::function<void(const Transaction&)> on_run)
       : MemoryEngine(content),
         content_(std::move(content)),
         disk_(disk),
@@ -45,7 +46,8 @@ class SimEngine final : public MemoryEngine {
         may_extend_(std::move(may_extend)),
         on_changes_(std::move(on_changes)),
         before_apply_(std::move(before_apply)),
-        guess_(std::move(guess)) {}
+        guess_(std::move(guess)),
+        on_run_(std::move(on_run)) {}
 
   // Content with an outcome under this key pretends to be of release 0.2. No base has it.
   static constexpr const char* kRowsMark = "rows";
@@ -60,7 +62,7 @@ class SimEngine final : public MemoryEngine {
     before_prepare_(batch);
     changes_.clear();
     if (sealed_batches() != 0) ++counts_.run_on_top;
-    return MemoryEngine::prepare(batch, with_slow_ones(limits));
+    return MemoryEngine::prepare(batch, with_slow_ones(limits, batch));
   }
 
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override {
@@ -94,7 +96,7 @@ class SimEngine final : public MemoryEngine {
 
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override {
-    if (may_extend_(more)) return MemoryEngine::extend(more, with_slow_ones(limits));
+    if (may_extend_(more)) return MemoryEngine::extend(more, with_slow_ones(limits, more));
     discard_batch();
     return std::nullopt;
   }
@@ -112,11 +114,13 @@ class SimEngine final : public MemoryEngine {
 
  private:
   // Reports some transactions as slow, so that they are put behind the others.
-  PrepareLimits with_slow_ones(PrepareLimits limits) {
+  PrepareLimits with_slow_ones(PrepareLimits limits, const Batch& batch) {
     if (!limits.stop) return limits;
-    limits.stop = [this, stop = std::move(limits.stop)](std::size_t place,
-                                                        std::chrono::microseconds) {
-      return stop(place, std::chrono::milliseconds(++begun_ % 20 == 0 ? 50 : 0));
+    limits.stop = [this, &batch, stop = std::move(limits.stop)](std::size_t place,
+                                                                std::chrono::microseconds) {
+      auto reason = stop(place, std::chrono::milliseconds(++begun_ % 20 == 0 ? 50 : 0));
+      if (!reason) on_run_(batch[place]);
+      return reason;
     };
     return limits;
   }
@@ -131,6 +135,7 @@ class SimEngine final : public MemoryEngine {
   std::function<void(std::string_view)> on_changes_;
   std::function<void(std::string_view)> before_apply_;
   std::function<std::string(std::uint64_t, std::size_t)> guess_;
+  std::function<void(const Transaction&)> on_run_;
   // All parts so far of the open batch, and of the one that is held.
   std::string changes_;
   std::string held_changes_;

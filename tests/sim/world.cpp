@@ -159,31 +159,33 @@ void World::start(Host& host) {
     host.repairs = false;
   }
   if (host.disk->current()->torn && !host.repairs && !snapshots->completed()) ++summary_.replays;
-  auto node =
-      DbNode::open({.node = host.config,
-                    .limits = host.limits,
-                    .timing = host.timing,
-                    .dual_write_degrade = degrades_,
-                    .repair = host.repairs,
-                    .engine_name = "memory",
-                    .engine = std::make_unique<SimEngine>(
-                        host.disk, host.files, summary_.drafts,
-                        [this, &host](const Batch& batch) { see_prepare(host, batch); },
-                        [this, &host](const Batch& batch) { return see_extension(host, batch); },
-                        [this, &host](std::string_view changes) { see_changes(host, changes); },
-                        [this, &host](std::string_view changes) { see_apply(host, changes); },
-                        [this](std::uint64_t offset, std::size_t bytes) {
-                          return guess_snapshot(offset, bytes);
-                        }),
-                    .log = std::move(log),
-                    .snapshots = std::move(snapshots),
-                    .consensus = *host.consensus,
-                    .writer = *host.writer,
-                    .readers = *host.readers,
-                    .transport = network_,
-                    .observer = coordinator.observer(),
-                    .part_bytes = part_bytes_,
-                    .broken = broken_});
+  auto node = DbNode::open(
+      {.node = host.config,
+       .limits = host.limits,
+       .timing = host.timing,
+       .dual_write_degrade = degrades_,
+       .repair = host.repairs,
+       .engine_name = "memory",
+       .engine = std::make_unique<SimEngine>(
+           host.disk, host.files, summary_.drafts,
+           [this, &host](const Batch& batch) { see_prepare(host, batch); },
+           [this, &host](const Batch& batch) { return see_extension(host, batch); },
+           [this, &host](std::string_view changes) { see_changes(host, changes); },
+           [this, &host](std::string_view changes) { see_apply(host, changes); },
+           [this](std::uint64_t offset, std::size_t bytes) {
+             return guess_snapshot(offset, bytes);
+           },
+           [this, &host](const Transaction& running) { see_run(host, running); }),
+       .log = std::move(log),
+       .snapshots = std::move(snapshots),
+       .consensus = *host.consensus,
+       .writer = *host.writer,
+       .readers = *host.readers,
+       .transport = network_,
+       .observer = coordinator.observer(),
+       .part_bytes = part_bytes_,
+       .broken = broken_,
+       .writer_cpu_us = [this, &host] { return host.spins ? scheduler_.now_us() : 0; }});
   if (!node) throw Violation(host.config.id + " does not start: " + node.error().message);
   host.node = std::move(*node);
   check_fit(host.config.id, host.node->view().detail);
@@ -370,6 +372,8 @@ Summary World::run() {
   check_cut_off_follower();
   check_cut_off_leader();
   check_absence();
+  if (scheduler_.random.chance(250)) check_old_copy();
+  if (scheduler_.random.chance(250)) check_forgotten_acknowledgements();
   check_removal_from_two();
   clients_run_ = false;
   // Wait until the last requests have been answered.
@@ -378,6 +382,7 @@ Summary World::run() {
   check_sleeping_leader();
   check_overtaken_attempt();
   if (scheduler_.random.chance(200)) check_stalled_leader();
+  if (scheduler_.random.chance(250)) check_deadly_request();
   check_membership();
   check_restore();
   check_copies();

@@ -53,6 +53,9 @@ struct Summary {
   std::uint64_t changes = 0;
   std::uint64_t wipes = 0;
   std::uint64_t restores = 0;
+  // Number of disks that went back in time, and of leaders that a request stalled or killed.
+  std::uint64_t put_back = 0;
+  std::uint64_t victims = 0;
   // Hash over the whole run. Equal for equal seeds.
   std::uint64_t trace = 0;
 };
@@ -95,6 +98,8 @@ class World {
     // Ids of the transactions that its engine holds.
     std::vector<std::string> transactions;
     bool crash_scheduled = false;
+    // Its writer thread computes without a pause.
+    bool spins = false;
     // To be struck as soon as it has applied something as leader.
     bool strikes_on_apply = false;
     // Last values checked in the node's current run.
@@ -235,6 +240,31 @@ class World {
   void check_removal_from_two();
   void check_failed_handover();
 
+  // old_copies.cpp
+  struct OldCopy;
+  static std::shared_ptr<OldCopy> copy_of(const Host& host);
+  bool may_forget(const Host& host, const OldCopy& copy);
+  void put_back(Host& host, const OldCopy& copy);
+  void put_back_one();
+  Host* any_follower(const Host* except = nullptr);
+  void expect_to_catch_up(const Host& host, Index index);
+  void check_old_copy();
+  void check_forgotten_acknowledgements();
+
+  // deadly_requests.cpp
+  // What happens to the leader that runs a certain transaction.
+  struct Harm {
+    // hanging_disk happens once, and is not the transaction's fault.
+    enum class Kind { hanging_disk, endless_loop, crash, killed_for_memory } kind = Kind::crash;
+    std::string transaction;
+    // Its process forwards the transaction.
+    const Host* sender = nullptr;
+    int victims = 0;
+  };
+  void see_run(Host& host, const Transaction& transaction);
+  void hold_writer(Host& host, std::int64_t time_us);
+  void check_deadly_request();
+
   // saboteur.cpp
   void choose_faults();
   void sabotage();
@@ -312,6 +342,7 @@ class World {
   // When the last pause of a node ends.
   std::int64_t paused_until_us_ = 0;
   bool has_corrupted_ = false;
+  std::optional<Harm> harm_;
   bool clients_run_ = false;
   int slow_disk_per_thousand_ = 0;
   // Number of snapshot chunks that will still be sent with a wrong byte, even when all is calm.
