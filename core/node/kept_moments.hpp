@@ -4,10 +4,11 @@
 // Thread-safe.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <mutex>
-#include <vector>
+#include <unordered_map>
 
 #include "core/storage/engine.hpp"
 
@@ -15,10 +16,17 @@ namespace quorate {
 
 class KeptMoments {
  public:
-  // Returns null if there is none.
+  // Sets how many moments the nodes of this process keep together, from the number of files that
+  // they may open for them.
+  static void fit_to_files(std::size_t spare_files);
+
+  // Lends the reader of a moment, which keeps its place meanwhile. Returns null if there is none.
   std::unique_ptr<Reader> take(std::uint64_t moment);
-  // If there are too many, drops the one that has been idle longest.
-  void keep(std::uint64_t moment, std::unique_ptr<Reader> reader, std::int64_t now_us);
+  // Returns null, or the reader if its moment is new and all places are taken.
+  std::unique_ptr<Reader> keep(std::uint64_t moment, std::unique_ptr<Reader> reader,
+                               std::int64_t now_us);
+  // Frees the place of a moment, and returns its reader, or null.
+  std::unique_ptr<Reader> end(std::uint64_t moment);
 
   // Drops those that their clients seem to have left.
   void drop_idle(std::int64_t now_us);
@@ -28,14 +36,15 @@ class KeptMoments {
 
  private:
   struct Kept {
-    std::uint64_t moment = 0;
+    // Null while it is lent.
     std::unique_ptr<Reader> reader;
     std::int64_t used_us = 0;
+    MemoryShare place;
   };
 
   std::mutex mutex_;
-  // Guarded by mutex_. The one that was used last is at the end.
-  std::vector<Kept> kept_;
+  // Guarded by mutex_.
+  std::unordered_map<std::uint64_t, Kept> kept_;
   bool is_closed_ = false;
 };
 

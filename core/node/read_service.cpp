@@ -222,7 +222,10 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
 }
 
 void ReadService::end_moment(std::uint64_t moment) {
-  std::unique_ptr<Reader> reader = moments_.take(moment);
+  give_back_pinned(moments_.end(moment));
+}
+
+void ReadService::give_back_pinned(std::unique_ptr<Reader> reader) {
   if (!reader) return;
   reader->unpin();
   give_back_reader(std::move(reader));
@@ -240,9 +243,9 @@ Result<QueryResponse> ReadService::run_query(Query& query) {
       std::min(query.deadline, deadline_at(begin + to_us(node_.options.limits.statement_time)));
   auto result = read_with(**reader, query);
   query_times_.record(query.sql, node_.options.readers.now_us() - begin);
-  query.moment == 0
-      ? give_back_reader(std::move(*reader))
-      : moments_.keep(query.moment, std::move(*reader), node_.options.readers.now_us());
+  query.moment == 0 ? give_back_reader(std::move(*reader))
+                    : give_back_pinned(moments_.keep(query.moment, std::move(*reader),
+                                                     node_.options.readers.now_us()));
   if (!result && result.error().code == ErrorCode::shutting_down) return fail(interrupted());
   if (!result) return fail(result);
   return QueryResponse{.result = std::move(*result), .node = node_.id()};

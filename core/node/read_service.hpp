@@ -88,6 +88,8 @@ class ReadService {
   Result<std::unique_ptr<Reader>> borrow_reader();
   Result<std::unique_ptr<Reader>> borrow_pinned(std::uint64_t moment);
   void give_back_reader(std::unique_ptr<Reader> reader);
+  // Accepts null.
+  void give_back_pinned(std::unique_ptr<Reader> reader);
 
   NodeContext& node_;
   ContentVerifier& verifier_;

@@ -17,6 +17,7 @@
 #include <stop_token>
 #include <thread>
 
+#include "core/node/kept_moments.hpp"
 #include "core/telemetry/statement_times.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/access/first_admin.hpp"
@@ -63,6 +64,7 @@ std::size_t fit_to_file_limit(std::size_t connections) {
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
   const rlim_t most = limit.rlim_max - std::min(kOwnFiles, limit.rlim_max / 2);
+  KeptMoments::fit_to_files(most - std::min<rlim_t>(connections, most));
   if (connections <= most) return connections;
   spdlog::warn(
       "at most {} connections are accepted, not {}: this process may open only {} files (see "

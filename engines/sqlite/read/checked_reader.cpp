@@ -4,6 +4,12 @@
 
 namespace quorate {
 
+// A moment is kept only for queries, and a thousand copies of all checksums would fill the memory.
+Result<QueryResult> CheckedReader::query(const Query& query) {
+  if (query.moment != 0) pinned_.reset();
+  return SqliteReader::query(query);
+}
+
 Result<Position> CheckedReader::pin() {
   return guarded([this] {
     Result<Position> position = SqliteReader::pin();

@@ -15,6 +15,7 @@ class CheckedReader final : public SqliteReader {
   CheckedReader(std::shared_ptr<const DatabaseFile> file, std::shared_ptr<CommittedCopy> copy)
       : SqliteReader(std::move(file)), copy_(std::move(copy)) {}
 
+  Result<QueryResult> query(const Query& query) override;
   // Rows, pages and state are of the same entry if the engine commits nothing during this call.
   Result<Position> pin() override;
   void unpin() override;

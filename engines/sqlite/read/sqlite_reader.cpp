@@ -30,6 +30,15 @@ constexpr std::size_t kMaxDescriptions = 100;
 // Larger tables are not cached in Session::descriptions.
 constexpr std::size_t kMaxColumns = 100;
 
+// Many readers may wait for the next query of their moment, each with its page cache.
+void limit_cache_of_moment(sqlite3* connection) {
+  constexpr int kMostBytes = 512 * 1024;
+  int used = 0;
+  int highest = 0;
+  sqlite3_db_status(connection, SQLITE_DBSTATUS_CACHE_USED, &used, &highest, 0);
+  if (used > kMostBytes) sqlite3_db_release_memory(connection);
+}
+
 // While this exists, values can be read that are longer than clients may write. A restored file may
 // contain some.
 class AnyLength {
@@ -208,6 +217,9 @@ Result<QueryResult> SqliteReader::query(const Query& query) {
     auto result = query.others.empty() ? run(reading, query) : run_parts(query);
     reading.statements.settle();
     if (small_session_) small_session_->statements.settle();
+    if (query.moment != 0) limit_cache_of_moment(reading.connection.handle());
+    if (query.moment != 0 && small_session_)
+      limit_cache_of_moment(small_session_->connection.handle());
     return result;
   });
 }
