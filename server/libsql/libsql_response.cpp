@@ -60,6 +60,16 @@ awaitable<Result<void>> append_description(LibsqlCall& call, std::string sql, st
   co_return Result<void>();
 }
 
+// A transaction whose outcome is unknown has that error at each of its steps. @libsql/client awaits
+// only the first one, and the others would end its process as unhandled rejections.
+Result<void> check_outcome_known(const LibsqlStream::StepAnswers& answers) {
+  const auto is_unknown = [](const auto& answer) {
+    return answer && !*answer && answer->error().outcome == Outcome::unknown;
+  };
+  if (std::ranges::count_if(answers, is_unknown) < 2) return {};
+  return fail(**std::ranges::find_if(answers, is_unknown));
+}
+
 bool only_queries(const std::vector<LibsqlStep>& steps, SqlDialect dialect) {
   return std::ranges::all_of(steps, [dialect](const LibsqlStep& step) {
     return is_query(scan_sql(step.statement.statement.sql, dialect));
@@ -92,6 +102,7 @@ awaitable<Result<void>> answer_libsql_request(LibsqlCall& call, LibsqlRequest re
   } else if (request.kind == Kind::batch) {
     const BatchResults results =
         co_await run_libsql_batch(call, std::move(request.steps), LongResults::refused);
+    if (auto known = check_outcome_known(results.answers); !known) co_return known;
     append_steps(out.text, results.answers, infinity);
   } else {
     const Result<LibsqlAnswer> answer =

@@ -115,7 +115,10 @@ Error LibsqlStream::refusal() const {
 }
 
 awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
-  if (std::chrono::steady_clock::now() > deadline_)
+  const SqlScan scan = read_sql(statement.sql);
+  // Clients set these around a batch, and do not expect them to fail.
+  const bool is_setting = scan.verb == "PRAGMA" && statement.sql.contains('=');
+  if (std::chrono::steady_clock::now() > deadline_ && !is_setting)
     co_return fail(ErrorCode::deadline_exceeded, "The request took longer than it may.");
   const SqlScan scan = read_sql(statement.sql);
   if (!scan.has_statement)
