@@ -303,6 +303,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
         content:
@@ -2803,6 +2804,8 @@ paths:
       x-permission: user
       summary: Run one statement
       description: Version 1 of the protocol, for older clients.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
         content:
@@ -2867,6 +2870,8 @@ paths:
       x-permission: user
       summary: Run several statements
       description: Version 1 of the protocol, for older clients.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
         content:
@@ -2940,6 +2945,8 @@ paths:
       x-permission: user
       summary: Run the requests of a connection
       description: Version 2 of the protocol (Hrana 2 over HTTP). A `baton` stands for the connection. It is good at every node. If a request follows `close`, or a condition refers to a step that does not come before it, nothing runs and the status is 400.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
         content:
@@ -3013,6 +3020,8 @@ paths:
       x-permission: user
       summary: Run the requests of a connection
       description: The same as /v2/pipeline.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
         content:
@@ -3064,6 +3073,8 @@ paths:
       x-permission: user
       summary: Run several statements and return their rows line by line
       description: The rows of a query outside a transaction are streamed, however many there are. The last line has the type `replication_index`. Without it, the answer was cut off.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
         content:

@@ -31,6 +31,9 @@ class PipelineRun {
     text += R"({"type":"ok","response":{"type":)";
     append_json_string(text, type);
     const Result<void> done = co_await run(type, request);
+    KeyedRequest& keyed = call_.stream.keyed();
+    if (!done) keyed.note(done.error());
+    keyed.go_to_next_request();
     if (done) {
       text += "}}";
       co_return;
@@ -100,6 +103,7 @@ awaitable<Result<JsonValue>> read_exactly(const Services& services, const HttpRe
 }
 
 Result<void> resume(LibsqlStream& stream, JsonValue& body) {
+  if (auto valid = stream.use_key(); !valid) return valid;
   JsonValue* const baton = find_member(body, "baton");
   if (baton == nullptr) return {};
   if (const auto* text = baton->as<std::string>()) return stream.resume(*text);
@@ -127,8 +131,11 @@ HandlerResult answer_alone(const Services& services, const HttpRequest& request,
   Result<LibsqlRequest> decoded = decode_libsql_request(type, *body, {}, services);
   if (!decoded) co_return fail(decoded);
   LibsqlCall call(services, request);
+  if (auto valid = call.stream.use_key(); !valid) co_return fail(valid);
   LibsqlOutput out;
   const Result<void> done = co_await answer_libsql_request(call, std::move(*decoded), out);
+  if (!done) call.stream.keyed().note(done.error());
+  if (const auto& error = call.stream.keyed().interruption()) co_return fail(*error);
   if (!done && type == "execute") co_return refuse(done.error());
   if (!done) co_return fail(done);
   // It was the comma before the first member.
@@ -154,7 +161,10 @@ HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& 
     co_return fail(ErrorCode::malformed_request, "There are no \"requests\".");
   if (auto checked = check_pipeline(*requests); !checked) co_return fail(checked);
   PipelineRun run(call);
-  for (JsonValue& each : *requests) co_await run.answer(each);
+  for (JsonValue& each : *requests) {
+    co_await run.answer(each);
+    if (const auto& error = call.stream.keyed().interruption()) co_return fail(*error);
+  }
   HttpResponse response{.index = call.index(), .body = "{\"baton\":"};
   if (run.is_closed()) {
     call.stream.close();
@@ -180,6 +190,7 @@ HandlerResult post_libsql_cursor(const Services& services, const HttpRequest& re
   LibsqlCursor cursor(
       co_await run_libsql_batch(call, std::move(batch->steps), LongResults::streamed),
       IntegerStyle::number, infinity_style_of(request));
+  if (const auto& error = call.stream.keyed().interruption()) co_return fail(*error);
   const Result<std::string> baton = call.stream.baton();
   if (!baton) co_return fail(baton);
 

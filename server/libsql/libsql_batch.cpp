@@ -86,8 +86,10 @@ awaitable<BatchResults> run_libsql_batch(LibsqlCall& call, std::vector<LibsqlSte
   const std::vector<bool> is_apart = find_queries_apart(call, steps, long_results);
   BatchResults results;
   LibsqlStream::StepAnswers& answers = results.answers;
-  while (answers.size() < steps.size()) {
+  KeyedRequest& keyed = call.stream.keyed();
+  while (answers.size() < steps.size() && !keyed.interruption()) {
     const std::size_t next = answers.size();
+    keyed.go_to_step(next);
     if (!is_apart[next] || !call.stream.is_autocommit()) {
       std::size_t end = next + 1;
       while (end < steps.size() && !is_apart[end]) ++end;
@@ -98,6 +100,7 @@ awaitable<BatchResults> run_libsql_batch(LibsqlCall& call, std::vector<LibsqlSte
       answers.emplace_back(std::move(begun->answer));
       if (begun->rest.stream) results.remaining.emplace(next, std::move(begun->rest));
     } else {
+      keyed.note(begun.error());
       answers.emplace_back(fail(begun));
     }
   }

@@ -1,5 +1,6 @@
 // Runs several statements of a libSQL client, with as few transactions of the database as possible.
 #include <algorithm>
+#include <span>
 
 #include "server/api/transactions/transaction_reads.hpp"
 #include "server/libsql/libsql_conditions.hpp"
@@ -54,8 +55,10 @@ awaitable<Result<void>> LibsqlStream::run_script(std::string_view script) {
 
 awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlStep> steps) {
   StepAnswers answers;
-  while (answers.size() < steps.size()) {
+  const std::size_t first_step = keyed_.step();
+  while (answers.size() < steps.size() && !keyed_.interruption()) {
     const std::size_t next = answers.size();
+    keyed_.go_to_step(first_step + next);
     const std::optional<LibsqlCondition>& condition = steps[next].condition;
     if (condition && !holds(*condition, answers, is_autocommit())) {
       answers.emplace_back();
@@ -64,7 +67,11 @@ awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlS
     const bool is_done =
         co_await run_whole(steps, answers) || co_await run_together(steps, answers);
     if (!is_done) answers.emplace_back(co_await run(std::move(steps[next].statement.statement)));
+    for (const auto& answer : std::span(answers).subspan(next)) {
+      if (answer && !*answer) keyed_.note(answer->error());
+    }
   }
+  answers.resize(steps.size());
   co_return answers;
 }
 
@@ -155,6 +162,9 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
   const bool is_late =
       error.code == ErrorCode::statement_timeout || error.code == ErrorCode::deadline_exceeded;
   if (error.statement && error.outcome == Outcome::not_applied && !is_late) co_return false;
+  // In steps, it has the same key, stores no results, and tells what has become of that key.
+  if (may_be_too_large_to_keep(error) || error.code == ErrorCode::idempotency_key_reused)
+    co_return false;
   // It stays open, and the client may still end it.
   begin(kind_begun_by(begin_scan));
   answers.emplace_back(LibsqlAnswer{});

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "core/data/commit_key.hpp"
 #include "core/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_fate.hpp"
 #include "server/libsql/libsql_control.hpp"
 
@@ -22,9 +24,17 @@ LibsqlAnswer take_answer(WriteReceipt& receipt) {
 
 }  // namespace
 
+Result<void> LibsqlStream::use_key() {
+  Result<KeyedRequest> keyed = KeyedRequest::of(request_);
+  if (!keyed) return fail(keyed);
+  keyed_ = std::move(*keyed);
+  if (keyed_.has_key()) transaction_.expect_retries();
+  return {};
+}
+
 void LibsqlStream::begin(TransactionKind kind) {
   end();
-  transaction_.begin(kind);
+  transaction_.begin(kind, keyed_.transaction_id());
   is_read_only_ = kind == TransactionKind::read_only;
   is_in_transaction_ = true;
 }
@@ -120,7 +130,6 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
   const bool is_setting = scan.verb == "PRAGMA" && statement.sql.contains('=');
   if (std::chrono::steady_clock::now() > deadline_ && !is_setting)
     co_return fail(ErrorCode::deadline_exceeded, "The request took longer than it may.");
-  const SqlScan scan = read_sql(statement.sql);
   if (!scan.has_statement)
     co_return fail(ErrorCode::sql_error, "The text contains no SQL statement.");
   const bool ends_savepoint =
@@ -159,13 +168,31 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run_alone(Statement statement, con
     const bool is_write = !answer && answer.error().code == ErrorCode::forbidden_sql;
     if (!is_write || first == "EXPLAIN") co_return answer;
   }
+  co_return co_await write_alone(std::move(statement), scan.verb);
+}
+
+awaitable<Result<LibsqlAnswer>> LibsqlStream::write_alone(Statement statement, std::string verb) {
   std::vector<Statement> statements;
-  statements.push_back(std::move(statement));
+  // Only with a key may it be needed again.
+  statements.push_back(keyed_.has_key() ? statement : std::exchange(statement, {}));
   Result<WriteReceipt> receipt = co_await write_with_pragmas(std::move(statements));
-  if (!receipt) co_return fail(receipt);
-  LibsqlAnswer answer = take_answer(*receipt);
-  add_row_id(answer, scan.verb);
-  note_write(answer);
+  if (receipt) {
+    LibsqlAnswer answer = take_answer(*receipt);
+    add_row_id(answer, verb);
+    note_write(answer);
+    co_return answer;
+  }
+  if (receipt.error().code == ErrorCode::idempotency_key_reused)
+    co_return fail(already_committed());
+  if (!may_be_too_large_to_keep(receipt.error())) co_return fail(receipt);
+  // A transaction in steps commits under the same key, and stores no results.
+  begin(TransactionKind::immediate);
+  Result<LibsqlAnswer> answer = co_await run(std::move(statement));
+  if (answer) {
+    const Result<LibsqlAnswer> committed = co_await commit();
+    if (!committed) answer = fail(committed);
+  }
+  end();
   co_return answer;
 }
 
@@ -245,6 +272,8 @@ awaitable<Result<WriteReceipt>> LibsqlStream::write(std::vector<Statement> state
   Transaction transaction{.checks_references_at_end = transaction_.checks_references_at_end,
                           .keeps_orphans = transaction_.keeps_orphans};
   transaction.statements = std::move(statements);
+  if (const std::optional<std::string> id = keyed_.transaction_id())
+    give_key(transaction, commit_key(*id), services_.limits);
   Result<WriteReceipt> receipt = co_await write_transaction(
       services_, std::move(transaction), {.deadline = deadline_, .context = request_.context});
   if (receipt) note_index(receipt->index);

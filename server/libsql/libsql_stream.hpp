@@ -12,6 +12,7 @@
 
 #include "core/sql/sql_words.hpp"
 #include "server/api/services.hpp"
+#include "server/api/transactions/keyed_request.hpp"
 #include "server/api/transactions/open_transaction.hpp"
 #include "server/http/http_message.hpp"
 #include "server/libsql/libsql_json.hpp"
@@ -28,12 +29,17 @@ class LibsqlStream {
         deadline_(deadline),
         transaction_(services, request, deadline) {}
 
-  // A stream for which its client has no baton is closed.
+  // A stream for which its client has no baton is closed, unless a retry is to continue it.
   ~LibsqlStream() {
-    if (!has_baton_) close();
+    if (!has_baton_ && !keyed_.interruption()) close();
   }
   LibsqlStream(const LibsqlStream&) = delete;
   LibsqlStream& operator=(const LibsqlStream&) = delete;
+
+  // Makes a retry of the request safe, if it has an Idempotency-Key. Not for the messages of a
+  // WebSocket, which all have the headers of its handshake. Error: malformed_request.
+  Result<void> use_key();
+  KeyedRequest& keyed() { return keyed_; }
 
   // Takes up the state in a baton. Error: malformed_request, if it is none or too old.
   Result<void> resume(std::string_view baton);
@@ -63,12 +69,17 @@ class LibsqlStream {
 
  private:
   boost::asio::awaitable<Result<LibsqlAnswer>> run_alone(Statement statement, const SqlScan& scan);
+  boost::asio::awaitable<Result<LibsqlAnswer>> write_alone(Statement statement, std::string verb);
   boost::asio::awaitable<Result<LibsqlAnswer>> read(const Statement& statement,
                                                     std::size_t max_rows);
   boost::asio::awaitable<Result<LibsqlAnswer>> try_next(Statement statement);
   boost::asio::awaitable<Result<LibsqlAnswer>> commit();
   boost::asio::awaitable<Result<LibsqlAnswer>> roll_back();
   boost::asio::awaitable<Result<WriteReceipt>> write(std::vector<Statement> statements);
+  // Whether a write may have failed only because its results cannot be stored under its key.
+  bool may_be_too_large_to_keep(const Error& error) const {
+    return keyed_.has_key() && error.code == ErrorCode::result_too_large;
+  }
   // Runs the steps from a BEGIN to its COMMIT as one transaction. Returns false if the next ones
   // have another form.
   boost::asio::awaitable<bool> run_whole(std::vector<LibsqlStep>& steps, StepAnswers& answers);
@@ -100,6 +111,7 @@ class LibsqlStream {
   const Services& services_;
   const HttpRequest& request_;
   const Deadline deadline_;
+  KeyedRequest keyed_;
 
   // The latest that an answer was based on.
   std::optional<std::uint64_t> index_;

@@ -1,5 +1,6 @@
 // POST /v1/transactions/interactive
 #include "server/api/handler_tools.hpp"
+#include "server/api/transactions/keyed_request.hpp"
 #include "server/api/transactions/open_transaction.hpp"
 #include "server/api/transactions/state_token.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
@@ -12,11 +13,14 @@ namespace {
 constexpr std::uint8_t kStateVersion = 3;
 
 Result<void> resume(const Services& services, const HttpRequest& request,
-                    OpenTransaction& transaction, const InteractiveRequest& sent) {
+                    OpenTransaction& transaction, const InteractiveRequest& sent,
+                    const KeyedRequest& keyed) {
+  if (keyed.has_key()) transaction.expect_retries();
   if (sent.state.empty()) {
     const bool may_write = !request.context.rights || request.context.rights->allow_writing();
-    transaction.begin(sent.is_concurrent || !may_write ? TransactionKind::concurrent
-                                                       : TransactionKind::immediate);
+    transaction.begin(
+        sent.is_concurrent || !may_write ? TransactionKind::concurrent : TransactionKind::immediate,
+        keyed.transaction_id());
     transaction.checks_references_at_end = sent.checks_references_at_end;
     return {};
   }
@@ -60,9 +64,11 @@ HandlerResult post_interactive(const Services& services, const HttpRequest& requ
   if (!body) co_return fail(body);
   Result<InteractiveRequest> decoded = decode_interactive(*body, services.limits);
   if (!decoded) co_return fail(decoded);
+  Result<KeyedRequest> keyed = KeyedRequest::of(request);
+  if (!keyed) co_return fail(keyed);
 
   OpenTransaction transaction(services, request, deadline_after(decoded->timeout));
-  if (auto resumed = resume(services, request, transaction, *decoded); !resumed)
+  if (auto resumed = resume(services, request, transaction, *decoded, *keyed); !resumed)
     co_return fail(resumed);
   if (decoded->rolls_back) {
     if (auto undone = co_await transaction.roll_back(); !undone) co_return fail(undone);
@@ -76,8 +82,9 @@ HandlerResult post_interactive(const Services& services, const HttpRequest& requ
     receipt = co_await transaction.run(std::move(decoded->statements));
   }
   if (!receipt) {
-    // Most clients do not go on when their first request fails.
-    if (decoded->state.empty()) transaction.give_up_turn();
+    keyed->note(receipt.error());
+    // Most clients do not go on when their first request fails. A retry may have the turn by now.
+    if (decoded->state.empty() && !keyed->interruption()) transaction.give_up_turn();
     if (transaction.size() == known) co_return fail(receipt);
     co_return statement_problem(services, request, transaction, receipt.error());
   }

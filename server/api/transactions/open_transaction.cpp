@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/data/commit_key.hpp"
 #include "core/data/turn_step.hpp"
 #include "core/sql/sql_words.hpp"
 #include "core/util/random_number.hpp"
@@ -59,9 +60,11 @@ Result<WriteReceipt> of_last(Result<WriteReceipt> receipt, std::size_t earlier, 
 
 }  // namespace
 
-void OpenTransaction::begin(TransactionKind kind) {
+void OpenTransaction::begin(TransactionKind kind, std::optional<std::string> id) {
   give_up_turn();
-  log_.begin(to_string(Digest{.high = random_number(), .low = random_number()}));
+  may_be_repeated_ = id.has_value();
+  log_.begin(id ? std::move(*id)
+                : to_string(Digest{.high = random_number(), .low = random_number()}));
   const SharedValue<Rights>& rights = request_.context.rights;
   const bool gets_turn = !rights || rights->allow_writing();
   kind_ = kind == TransactionKind::immediate && !gets_turn ? TransactionKind::deferred : kind;
@@ -76,7 +79,7 @@ void OpenTransaction::begin(TransactionKind kind) {
 }
 
 std::string OpenTransaction::key() const {
-  return "interactive-" + log_.id();
+  return commit_key(log_.id());
 }
 
 std::uint64_t OpenTransaction::turn() const {
@@ -240,7 +243,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::step(const std::vector<Statemen
   next.statements = std::move(*earlier);
   next.statements.insert(next.statements.end(), more.begin(), more.end());
   // It must not run on top of its own commit. No request has this digest.
-  if (!commits && may_be_committed_) next.key = {.key = key()};
+  if (!commits && (may_be_committed_ || may_be_repeated_)) next.key = {.key = key()};
   co_return of_last(co_await write(std::move(next)), size(), more.size());
 }
 
@@ -313,6 +316,7 @@ Result<void> OpenTransaction::shorten(std::size_t size) {
 
 // What looks like a conflict may be the transaction's own commit, whose answer was lost.
 awaitable<Error> OpenTransaction::explain(Error error) {
+  may_be_committed_ |= may_be_repeated_ && error.code == ErrorCode::idempotency_key_reused;
   const bool is_conflict = error.code == ErrorCode::version_conflict && !error.statement;
   if (!may_be_committed_ || (!is_conflict && error.code != ErrorCode::idempotency_key_reused))
     co_return error;

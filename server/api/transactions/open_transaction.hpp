@@ -40,7 +40,10 @@ class OpenTransaction {
         log_(services.kept_statements) {}
 
   // Gives up its turn, forgets all statements, and becomes another transaction.
-  void begin(TransactionKind kind = TransactionKind::immediate);
+  // `id` is from KeyedRequest::transaction_id(): an earlier attempt may have had it too.
+  void begin(TransactionKind kind = TransactionKind::immediate, std::optional<std::string> id = {});
+  // Its requests will be retried on another process if this one ends.
+  void expect_retries() { log_.carry_many(); }
 
   // Runs more statements, and returns their results. If one fails, all of them are undone, and the
   // transaction can go on. Errors, without Error::statement unless a new statement has failed:
@@ -109,6 +112,8 @@ class OpenTransaction {
   const Deadline deadline_;
   // Its commit may have been sent.
   bool may_be_committed_ = false;
+  // An earlier attempt at this request may have begun it too, and even committed it.
+  bool may_be_repeated_ = false;
   bool is_rolled_back_ = false;
   // A node may be keeping the moment of its reads.
   bool has_read_ = false;

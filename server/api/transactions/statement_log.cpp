@@ -13,6 +13,8 @@ namespace {
 
 constexpr std::size_t kFewStatements = 16;
 constexpr std::size_t kFewStatementBytes = 16UL * 1024;
+// Each request sends all of them, and must fit into the buffer of a proxy that retries.
+constexpr std::size_t kManyStatementBytes = 256UL * 1024;
 // Whatever their size. After so many requests, a client that moves between processes is noticed.
 constexpr std::size_t kFirstStatements = 2;
 
@@ -53,7 +55,8 @@ void StatementLog::put(Encoder& out) const {
   Encoder latest;
   quorate::put(latest, latest_);
   const std::size_t bytes = latest.take().size();
-  const bool are_few = size() <= kFewStatements && bytes <= kFewStatementBytes;
+  const bool are_few = carries_many_ ? bytes <= kManyStatementBytes
+                                     : size() <= kFewStatements && bytes <= kFewStatementBytes;
   const bool carries = before_.count == 0 && bytes <= kMaxStateBytes / 2 &&
                        (is_carried_ || are_few || size() <= kFirstStatements);
   if (!carries && !latest_.empty()) kept_.append(id_, before_, latest_);

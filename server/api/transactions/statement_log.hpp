@@ -32,6 +32,8 @@ class StatementLog {
 
   // The client carries all statements, as far as its state has room.
   void carry_all() { is_carried_ = true; }
+  // The client carries many more than a few, because it will move if this process ends.
+  void carry_many() { carries_many_ = true; }
 
   void put(Encoder& out) const;
   // Returns false if a statement is too old.
@@ -45,6 +47,7 @@ class StatementLog {
   std::vector<Statement> latest_;
   Digest progress_;
   bool is_carried_ = false;
+  bool carries_many_ = false;
 };
 
 }  // namespace quorate
