@@ -19,7 +19,7 @@ class FormerHolder {
 
   // Call this whenever the node could run a write as leader.
   void note_term(Term term, std::int64_t now_us);
-  // Until when other writes wait, provided that there are steps among them.
+  // Until when other writes wait, provided that there are steps among them, or have been lately.
   std::int64_t awaited_until_us() const { return until_us_; }
 
   bool may_have_sent(const Transaction& step) const;

@@ -184,6 +184,7 @@ Result<void> LogApplier::commit_held(const Entry& entry) {
   }
   auto done = held.commit(entry.position());
   if (done) outcomes_.forget_refusals(held.transactions, entry.index);
+  if (done) outcomes_.note_commits(held.transactions);
   if (done && !decider_.has_in_flight(held.id))
     outcomes_.remember(std::move(held.transactions), held.mode, entry.position());
   node_.held.reset();

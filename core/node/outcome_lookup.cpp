@@ -1,6 +1,9 @@
 #include "core/node/outcome_lookup.hpp"
 
+#include <algorithm>
 #include <utility>
+
+#include "core/data/commit_key.hpp"
 
 namespace quorate {
 
@@ -148,6 +151,15 @@ void OutcomeLookup::forget_refusals(const std::vector<KnownTransaction>& transac
     if (transaction.key && refused_keys_.find(transaction.key->key))
       refused_keys_.remember(transaction.key->key, index, WriteReceipt{});
   }
+}
+
+void OutcomeLookup::note_commits(const std::vector<KnownTransaction>& transactions) {
+  constexpr std::int64_t kLatelyUs = 60'000'000;
+  const auto may_have_had_turn = [](const KnownTransaction& each) {
+    return each.key && is_commit_key(each.key->key);
+  };
+  if (std::ranges::any_of(transactions, may_have_had_turn))
+    turns_in_use_until_us_ = node_.now_us() + kLatelyUs;
 }
 
 void OutcomeLookup::name_nodes(WriteReceipt& receipt) const {

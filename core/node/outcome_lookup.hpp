@@ -60,6 +60,11 @@ class OutcomeLookup {
   // Forgets earlier refusals of these transactions, because they have succeeded.
   void forget_refusals(const std::vector<KnownTransaction>& transactions, Index index);
 
+  // Notes that these transactions have been committed, by any leader.
+  void note_commits(const std::vector<KnownTransaction>& transactions);
+  // Whether a transaction that may take several requests has been committed lately.
+  bool are_turns_in_use() const { return node_.now_us() < turns_in_use_until_us_; }
+
   // Fills in which nodes are known to have the transaction by now, and which are not.
   void name_nodes(WriteReceipt& receipt) const;
 
@@ -68,6 +73,7 @@ class OutcomeLookup {
   const Term opened_in_;
   // Index of the last restore. Keys from before it are gone. 0: there was none recently.
   Index restored_at_ = 0;
+  std::int64_t turns_in_use_until_us_ = 0;
   // By transaction id.
   RecentOutcomes recent_;
   // By idempotency key.

@@ -137,7 +137,8 @@ bool WritePipeline::run_next(std::int64_t now_us) {
     return false;
   }
   if (now_us < former_holder_.awaited_until_us() &&
-      pending_.queue.has_any([](const Submission& each) { return each.transaction.turn != 0; }))
+      (outcomes_.are_turns_in_use() ||
+       pending_.queue.has_any([](const Submission& each) { return each.transaction.turn != 0; })))
     return serve_former_holder(now_us);
   std::optional<CommitQueue::GatheringBatch> begun;
   if (open) {

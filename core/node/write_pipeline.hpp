@@ -28,6 +28,7 @@ class WritePipeline {
                 const LeadershipTransfer& transfer, const ContentRestore& restore,
                 SpaceKeeper& space)
       : node_(node),
+        outcomes_(outcomes),
         members_(members),
         transfer_(transfer),
         restore_(restore),
@@ -89,6 +90,7 @@ class WritePipeline {
   void propose_other(Submission submission);
 
   NodeContext& node_;
+  const OutcomeLookup& outcomes_;
   const MembershipManager& members_;
   const LeadershipTransfer& transfer_;
   const ContentRestore& restore_;
