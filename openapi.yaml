@@ -182,7 +182,8 @@ paths:
         Otherwise, a key in the header (at most 234 characters) stands for all, followed by `#` and the number of the
         transaction: then you can send the same stream again, and what was applied is not repeated. Send an empty line
         now and then if you pause for more than 30 seconds. Read the response while you send: a client that does not can
-        send at most as much as an ordinary body may have.
+        send at most as much as an ordinary body may have. With the header `Quorate-Duplex: half`, which nginx needs, the
+        response of a stream or an upload waits until the whole request is read.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Integers'

@@ -158,6 +158,7 @@ asio::awaitable<Session::Received> Session::receive() {
   request_.clear();
   rejection_.reset();
   continue_sent_ = false;
+  is_upload_stopped_ = false;
   ends_on_stop_ = false;
   parser_.emplace(request_, body_share_, context_.options.limits, context_.application);
   enter(Phase::idle);
@@ -205,6 +206,12 @@ asio::awaitable<Result<std::string>> Session::next() {
   }
   while (request_.body.empty() && !parser_->is_done()) {
     if (ends_on_stop_ && context_.stopping) co_return ended();
+    if (is_upload_stopped_) {
+      co_return fail(
+          ErrorCode::limit_exceeded,
+          "With Quorate-Duplex: half, the response waits for the end of the request, "
+          "and it has become too large for that. Split the request, or use a WebSocket.");
+    }
     enter(Phase::body);
     const Received more = co_await receive_more();
     if (more == Received::rejected && timed_out_) {

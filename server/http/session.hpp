@@ -85,6 +85,9 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   boost::asio::awaitable<Received> receive_more();
   boost::asio::awaitable<bool> send(const HttpResponse& response, bool keep_alive);
   boost::asio::awaitable<Sent> send_stream(const HttpResponse& response, bool keep_alive);
+  bool must_hold_response() const;
+  boost::asio::awaitable<BodyStream::Progress> hold_response(BodyStream& body, std::string& held,
+                                                             MemoryShare& memory);
   boost::asio::awaitable<bool> write(std::array<boost::asio::const_buffer, 3> parts,
                                      std::chrono::milliseconds patience);
   void watch_for_close();
@@ -143,6 +146,8 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   std::atomic<TimePoint> idle_since_ = std::chrono::steady_clock::now();
   std::atomic<bool> is_in_request_ = false;
   bool continue_sent_ = false;
+  // The response has begun, and so the rest of the upload will not come.
+  bool is_upload_stopped_ = false;
   // See BodySource::end_on_stop().
   bool ends_on_stop_ = false;
   // Set while the connection serves an HttpResponse::conversation.

@@ -181,6 +181,26 @@ asio::awaitable<bool> Session::read_ahead() {
   co_return has_read;
 }
 
+// nginx sends no more of a request once its response has begun, and is configured to say so.
+bool Session::must_hold_response() const {
+  return request_.upload != nullptr && !parser_->is_done() && !is_upload_stopped_ &&
+         request_.headers.find("Quorate-Duplex") == "half";
+}
+
+// Collects the response until the upload has been read, or there is no room for more.
+asio::awaitable<BodyStream::Progress> Session::hold_response(BodyStream& body, std::string& held,
+                                                             MemoryShare& memory) {
+  auto then = BodyStream::Progress::more;
+  while (then == BodyStream::Progress::more && must_hold_response()) {
+    std::string chunk;
+    then = co_await body.next(chunk);
+    held += chunk;
+    is_upload_stopped_ =
+        held.size() > context_.options.limits.body_bytes || !memory.grow_to(held.capacity());
+  }
+  co_return then;
+}
+
 // Sends one chunk at a time and reads no further before the client has taken it.
 asio::awaitable<Session::Sent> Session::send_stream(const HttpResponse& response, bool keep_alive) {
   head_.clear();
@@ -198,7 +218,12 @@ asio::awaitable<Session::Sent> Session::send_stream(const HttpResponse& response
     chunk.clear();
     if (subscriber_ != nullptr || chunk.capacity() > kKeptChunkBytes) chunk.shrink_to_fit();
     enter(Phase::working);
-    then = co_await response.stream->next(chunk);
+    MemoryShare held;
+    if (must_hold_response()) {
+      then = co_await hold_response(*response.stream, chunk, held);
+    } else {
+      then = co_await response.stream->next(chunk);
+    }
     if (request_.http_1_1) {
       // An empty chunk would end the body.
       if (!chunk.empty()) head_ += chunk_size_line(chunk.size());
