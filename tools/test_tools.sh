@@ -59,6 +59,7 @@ unpack() {
 }
 
 get_proxies() { unpack "$1" nginx caddy; }
+get_haproxy() { unpack "$1" haproxy && apt-cache depends haproxy | sed -n 's/^ *Depends: \(lib.*\)/\1/p' >"$1/LIBRARIES"; }
 get_pgbouncer() { unpack "$1" pgbouncer; }
 get_etcd() { unpack "$1" etcd-server; }
 # Debian 13 has promtool in a package of its own.
@@ -101,6 +102,14 @@ install_pgbouncer() {
   install_tool pgbouncer "$(debian_version)" get_pgbouncer
 }
 
+install_proxies() {
+  local libraries
+  install_tool proxies "$(debian_version)" get_proxies
+  install_tool haproxy "$(debian_version)" get_haproxy
+  mapfile -t libraries <build/tools/haproxy/LIBRARIES
+  install_packages "${libraries[@]}"
+}
+
 install_patroni() {
   install_postgres
   install_packages "${PATRONI_PACKAGES[@]}"
@@ -122,7 +131,7 @@ install_for_group() {
       install_postgres
       install_packages chromium e2fsprogs
       install_pgbouncer
-      install_tool proxies "$(debian_version)" get_proxies
+      install_proxies
       install_tool prometheus "$(debian_version)" get_prometheus
       install_s3_server
       ;;
@@ -136,6 +145,7 @@ install_for_group() {
       install_commands javac=default-jdk-headless mvn=maven go=golang-go node=nodejs npm=npm
       install_packages python3-venv
       install_tool generator "$GENERATOR" get_generator
+      install_proxies
       ;;
     tools)
       install_commands node=nodejs npm=npm

@@ -38,7 +38,7 @@ class Closed(Exception):
 
 
 class WebSocket:
-    def __init__(self, server, protocols="hrana3", headers=(), tls=None):
+    def __init__(self, server, protocols="hrana3", headers=(), tls=None, path="/"):
         self.socket = socket.create_connection((server.host, server.port), timeout=30)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
@@ -46,7 +46,7 @@ class WebSocket:
         self.input = self.socket.makefile("rb")
         self.last_id = 0
         self.early = {}
-        lines = ["GET / HTTP/1.1", f"Host: {server.host}:{server.port}", "Connection: Upgrade", "Upgrade: websocket",
+        lines = [f"GET {path} HTTP/1.1", f"Host: {server.host}:{server.port}", "Connection: Upgrade", "Upgrade: websocket",
                  "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==", *headers]
         if protocols:
             lines.append(f"Sec-WebSocket-Protocol: {protocols}")

@@ -1,50 +1,42 @@
-"""The proxies of docs/security.md, configured as it says, in front of a server."""
+"""The proxies of docs/proxies.md with TLS, configured as it says, in front of a server."""
 
 import json
 import re
 import signal
-import socket
 import subprocess
 import time
 
 import pytest
 import requests
 
+import proxies
 from conftest import BINARY, ROOT, Server
 
-# Caddy 2.6 sometimes gives up a server that answers at once, and ends the response as if it were whole (docs/security.md).
+# Caddy 2.6 sometimes gives up a server that answers at once, and ends the response as if it were whole (docs/proxies.md).
 CUT = "aborting with incomplete response"
 PASSWORD = "correct horse battery staple"
 TOOLS = ROOT / "build/tools/proxies"
-NGINX = """
-daemon off;
-pid nginx.pid;
-error_log stderr;
-events {}
-http {
-  access_log off;
-  client_body_temp_path body;
-  proxy_temp_path proxy;
-  fastcgi_temp_path fastcgi;
-  uwsgi_temp_path uwsgi;
-  scgi_temp_path scgi;
-"""
 
 
 def example(language):
-    return re.search(rf"^```{language}\n(.*?)^```\n", (ROOT / "docs/security.md").read_text(), re.DOTALL | re.MULTILINE)[1]
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    return re.search(rf"^```{language}\n(.*?)^```\n", (ROOT / "docs/proxies.md").read_text(), re.DOTALL | re.MULTILINE)[1]
 
 
 def nginx(folder, upstream, port):
-    config = example("nginx").replace("127.0.0.1:8080", upstream).replace("listen 443", f"listen 127.0.0.1:{port}")
-    (folder / "nginx.conf").write_text(NGINX + config + "}\n")
-    return [TOOLS / "usr/sbin/nginx", "-p", folder, "-c", folder / "nginx.conf"]
+    command = proxies.nginx(folder, port, [upstream] * 3)
+    config = folder / "quorate.conf"
+    with_tls = example("nginx").replace("listen 443", f"listen 127.0.0.1:{port}")
+    config.write_text(config.read_text().replace(f"listen 127.0.0.1:{port};", with_tls))
+    return command
+
+
+def haproxy(folder, upstream, port):
+    command = proxies.haproxy(folder, port, [upstream] * 3)
+    (folder / "certs/n1.pem").write_text((folder / "certs/n1.crt").read_text() + (folder / "certs/n1.key").read_text())
+    config = folder / "quorate.conf"
+    with_tls = example("haproxy").replace(":443", f"127.0.0.1:{port}")
+    config.write_text(config.read_text().replace(f"bind 127.0.0.1:{port}", with_tls))
+    return command
 
 
 def caddy(folder, upstream, port):
@@ -53,11 +45,11 @@ def caddy(folder, upstream, port):
     return [TOOLS / "usr/bin/caddy", "run", "--config", folder / "Caddyfile", "--adapter", "caddyfile"]
 
 
-@pytest.mark.parametrize("proxy", [nginx, caddy])
+@pytest.mark.parametrize("proxy", [haproxy, nginx, caddy])
 def test_a_proxy_in_front(tmp_path, proxy):
     subprocess.run([BINARY, "certs", "--out", tmp_path / "certs", "n1"], check=True, capture_output=True)
     server = Server(tmp_path, "--trusted-proxies", "127.0.0.1", "--audit-log", tmp_path / "audit").start()
-    port = free_port()
+    port = proxies.free_port()
     with (tmp_path / "proxy.log").open("w") as log:
         process = subprocess.Popen(proxy(tmp_path, f"127.0.0.1:{server.port}", port), stdout=log, stderr=log, cwd=tmp_path,
                                    env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
