@@ -40,6 +40,13 @@ function(make_interruptible SOURCE TARGET)
   replace_once("fts5ExprNearIsMatch(pRc," "fts5ExprNearIsMatch(pExpr->pConfig->db, pRc,")
   check_after("\n    int iAdv;" "db" "rc = SQLITE_INTERRUPT; goto ismatch_out;")
 
+  # A sort in memory cannot be left, but ends within a second or so of CPU time. On a busy machine, the call keeps the
+  # node from taking itself for stalled during CREATE INDEX.
+  set(PLACE "SorterRecord **pp = &pFinal;")
+  replace_once("${PLACE}" "${PLACE} u16 nCompared = 0;")
+  set(PLACE "res = pTask->xCompare(\n        pTask, &bCached, SRVAL(p1)")
+  replace_once("${PLACE}" "if( (++nCompared & 0x3fff)==0 ) quorateIsOver(pTask->pSorter->db); ${PLACE}")
+
   # Functions that go through a long value once for each of up to 1,000 arguments.
   set(CALLER "sqlite3_context_db_handle(ctx)")
   set(FAIL "sqlite3_result_error_code(ctx, SQLITE_INTERRUPT);")
