@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/ascii.hpp"
@@ -14,6 +15,8 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kOwnTables = "_cluster_";
+// As in CREATE UNLOGGED TABLE.
+constexpr std::size_t kOpeningWords = 3;
 
 bool is_in(std::span<const std::string_view> words, std::string_view word) {
   return std::ranges::find(words, word) != words.end();
@@ -22,7 +25,8 @@ bool is_in(std::span<const std::string_view> words, std::string_view word) {
 // Copies SQL token by token and replaces the placeholders.
 class Translation {
  public:
-  explicit Translation(std::string_view sql) : lexer_(sql, SqlDialect::postgres) {}
+  Translation(std::string_view sql, bool has_parameters)
+      : lexer_(sql, SqlDialect::postgres), has_parameters_(has_parameters) {}
 
   Result<PostgresText> run() {
     while (const SqlToken token = lexer_.next_or_gap()) text_.sql += translate(token);
@@ -37,11 +41,13 @@ class Translation {
     // in what counts as a comment here.
     if (token.is_gap() && !has_begun_) return "";
     if (token.is("??")) return "?";
-    if (token.kind == Kind::placeholder && !is_definition()) return placeholder(token.text);
+    if (token.kind == Kind::placeholder && takes_placeholders()) return placeholder(token.text);
     if (token.kind == Kind::quoted_name) check_name(token.text.substr(1, token.text.size() - 2));
     if (token.kind == Kind::word) {
-      check_name(token.text);
-      if (!std::exchange(has_begun_, true)) classify(to_lower(token.text));
+      const std::string word = to_lower(token.text);
+      check_name(word);
+      if (!std::exchange(has_begun_, true)) classify(word);
+      follow_definition(word);
     }
     return std::string(token.text);
   }
@@ -122,15 +128,28 @@ class Translation {
     return "$" + std::to_string(found - known.begin() + 1);
   }
 
-  // Those have no parameters, and $1 is one of a function.
-  bool is_definition() const { return has_begun_ && text_.kind == PostgresKind::definition; }
+  // Of the definitions, PostgreSQL binds parameters only in CALL and CREATE TABLE ... AS.
+  void follow_definition(const std::string& word) {
+    if (opening_.size() < kOpeningWords) opening_.push_back(word);
+    const bool creates_table =
+        opening_.front() == "create" && std::ranges::count(opening_, "table") != 0;
+    can_bind_ = can_bind_ || opening_.front() == "call" || (creates_table && word == "as");
+  }
+
+  // Otherwise `?` in a definition is an operator, and $1 belongs to a function.
+  bool takes_placeholders() const {
+    return !has_begun_ || text_.kind != PostgresKind::definition || (can_bind_ && has_parameters_);
+  }
 
   void refuse(std::string why) {
     if (!refusal_) refusal_ = Error{.code = ErrorCode::forbidden_sql, .message = std::move(why)};
   }
 
   SqlLexer lexer_;
+  const bool has_parameters_;
   PostgresText text_;
+  std::vector<std::string> opening_;
+  bool can_bind_ = false;
   bool has_begun_ = false;
   std::string previous_word_;
   std::optional<Error> refusal_;
@@ -138,8 +157,8 @@ class Translation {
 
 }  // namespace
 
-Result<PostgresText> read_postgres_text(std::string_view sql) {
-  return Translation(sql).run();
+Result<PostgresText> read_postgres_text(std::string_view sql, bool has_parameters) {
+  return Translation(sql, has_parameters).run();
 }
 
 }  // namespace quorate

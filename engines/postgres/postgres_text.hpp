@@ -33,6 +33,7 @@ struct PostgresText {
 
 // Accepts `?`, `:name`, `@name` and `$name`. `??` is the operator `?`. Errors: forbidden_sql, for
 // statements that would end the transaction or outlive it, and for Quorate's own tables.
-Result<PostgresText> read_postgres_text(std::string_view sql);
+// CALL and CREATE TABLE ... AS have placeholders only if the client has sent parameters.
+Result<PostgresText> read_postgres_text(std::string_view sql, bool has_parameters = false);
 
 }  // namespace quorate

@@ -67,7 +67,8 @@ Result<TransactionResult> PostgresTransaction::end() {
 }
 
 Result<PostgresText> PostgresTransaction::check(const Statement& statement) {
-  Result<PostgresText> text = read_postgres_text(statement.sql);
+  const bool has_parameters = statement.parameters != Parameters{} || !statement.rows.empty();
+  Result<PostgresText> text = read_postgres_text(statement.sql, has_parameters);
   if (text && limits_.definitions && text->kind == PostgresKind::definition)
     return fail(*limits_.definitions);
   return text;
@@ -110,7 +111,7 @@ Result<void> PostgresTransaction::wait_for_sent(const Ending& ending) {
 Result<void> PostgresTransaction::run_rows(const Statement& statement) {
   const Result<PostgresText> text = check(statement);
   if (!text) return fail(text);
-  if (text->kind == PostgresKind::definition) return takes_no_rows();
+  if (text->kind == PostgresKind::definition && text->placeholders.empty()) return takes_no_rows();
   const auto places = match_rows(text->placeholders, statement.rows);
   if (!places) return fail(places);
   StatementResult all;

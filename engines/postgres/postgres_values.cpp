@@ -119,8 +119,13 @@ std::string to_postgres_text(const Value& value) {
     end = std::to_chars(digits.data(), digits.data() + digits.size(), *whole).ptr;
   } else if (const auto* real = std::get_if<double>(&value)) {
     if (std::isinf(*real)) return *real > 0 ? "Infinity" : "-Infinity";
-    // The shortest text that gives the same number.
-    end = std::to_chars(digits.data(), digits.data() + digits.size(), *real).ptr;
+    // The shortest text that gives the same number. Integer types take no exponent, so only
+    // extreme numbers get one, as in JavaScript.
+    const double size = std::abs(*real);
+    const bool is_plain = size == 0 || (size >= 1e-6 && size < 1e21);
+    end = std::to_chars(digits.data(), digits.data() + digits.size(), *real,
+                        is_plain ? std::chars_format::fixed : std::chars_format::scientific)
+              .ptr;
   }
   return {digits.data(), end};
 }
