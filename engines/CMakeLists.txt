@@ -25,6 +25,7 @@ add_library(quorate_engines STATIC
   memory/statement_cache.cpp
   memory/token_cursor.cpp
   memory/tokenizer.cpp
+  postgres/postgres_claims.cpp
   postgres/postgres_commit.cpp
   postgres/postgres_connection.cpp
   postgres/postgres_copy.cpp
@@ -34,6 +35,7 @@ add_library(quorate_engines STATIC
   postgres/postgres_reader.cpp
   postgres/postgres_replication.cpp
   postgres/postgres_service.cpp
+  postgres/postgres_shards.cpp
   postgres/postgres_text.cpp
   postgres/postgres_transaction.cpp
   postgres/postgres_uri.cpp

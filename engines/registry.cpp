@@ -28,6 +28,7 @@ const std::map<std::string, SharedEngine>& shared_engines() {
       {"postgres",
        {.open = &open_postgres_engine,
         .open_replication = &open_postgres_replication,
+        .find_warnings = &find_postgres_warnings,
         .own_tools = "Use PostgreSQL's own tools: pg_dump and pg_basebackup for backups, CREATE "
                      "ROLE and GRANT for users, and whatever manages its servers, such as "
                      "Patroni, for the rest."}},

@@ -26,6 +26,8 @@ struct SharedEngine {
   // Null if the engine has no modes.
   Result<std::unique_ptr<ReplicationView>> (*open_replication)(const EngineOptions& options) =
       nullptr;
+  // Returns what weakens the guarantees in this database, for the log.
+  Result<std::vector<std::string>> (*find_warnings)(const EngineOptions& options) = nullptr;
   // Tells users how the database does what Quorate does for those that it replicates.
   std::string own_tools;
 };

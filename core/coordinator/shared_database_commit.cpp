@@ -128,7 +128,8 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::outcome_under_key(
 Result<KeyState> SharedDatabase::Impl::state_of_key(StorageEngine& session,
                                                     const std::string& key) const {
   const auto bytes = session.find_outcome(key);
-  if (!bytes && bytes.error().code == ErrorCode::overloaded)
+  if (!bytes &&
+      (bytes.error().code == ErrorCode::overloaded || bytes.error().outcome == Outcome::unknown))
     return KeyState{.state = KeyState::State::in_doubt};
   if (!bytes) return fail(bytes);
   if (!*bytes) return KeyState{};

@@ -30,7 +30,13 @@ const std::string kDurably =
     "ELSE coalesce($3, nullif(current_setting('synchronous_commit'), 'off'), 'on') END, true)";
 const std::string kMark =
     "INSERT INTO _cluster_commits (session, number) SELECT $1::bigint, $2::bigint " + kDurably;
-const std::string kFind = "SELECT outcome FROM _cluster_keys WHERE key = $1 AND expires > now()";
+// Shards may be added at any time. The NULL then fails the transaction before any server commits.
+const std::string kMarkUnlessSharded =
+    "INSERT INTO _cluster_commits (session, number) SELECT $1::bigint, CASE WHEN NOT " +
+    std::string(kHasShards) + " THEN $2::bigint END " + kDurably;
+// $2 is the key's claim.
+const std::string kFind =
+    "SELECT key = $1, outcome FROM _cluster_keys WHERE key IN ($1, $2) AND expires > now()";
 // See kAnnounce.
 const std::string kIsRunning =
     "SELECT FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 "
@@ -39,7 +45,9 @@ const std::string kIsRunning =
     "AND objid = (hashtext($1)::bigint & 4294967295)::oid";
 const std::string kSettle =
     "INSERT INTO _cluster_commits (session, number, is_void) SELECT $1::bigint, $2::bigint, true " +
-    kDurably + " ON CONFLICT (session, number) DO UPDATE SET written = now() RETURNING is_void";
+    kDurably +
+    " ON CONFLICT (session, number) DO UPDATE SET written = excluded.written "
+    "RETURNING is_void";
 const std::string kRemoveExpired =
     "DELETE FROM _cluster_keys WHERE key IN (SELECT key FROM _cluster_keys WHERE expires < now() "
     "LIMIT 10000 FOR UPDATE SKIP LOCKED)";
@@ -50,6 +58,24 @@ const std::string kRemoveMarks =
 Value synchronous_commit_for(std::optional<ConsistencyMode> mode) {
   if (!mode) return Null{};
   return std::string(*mode == ConsistencyMode::dual_write ? "remote_apply" : "on");
+}
+
+bool has_met_shards(const Error& error) {
+  return error.constraint && error.constraint->kind == "not_null" &&
+         error.constraint->table == "_cluster_commits";
+}
+
+Error piecemeal_failure(const Error& cause) {
+  // The usual message for a conflict asks for a retry.
+  const std::string why = cause.code == ErrorCode::overloaded
+                              ? "A server was overloaded, or met a serialization conflict."
+                              : cause.message;
+  return {.code = ErrorCode::node_unavailable,
+          .message =
+              "The commit failed, but some shards may have committed their part. Check the "
+              "rows before you repeat the write. " +
+              why,
+          .outcome = Outcome::unknown};
 }
 
 }  // namespace
@@ -75,8 +101,12 @@ Result<BatchOutcome> PostgresEngine::run_and_commit(const Transaction& transacti
     return fail(begun);
   }
   PostgresTransaction running(*connection_, transaction, limits, stop);
-  Result<TransactionResult> result = running.run(
-      {.send = [this] { return send_commit({}); }, .on_row = [this](auto* row) { note(row); }});
+  const auto send_end = [this] {
+    const Result<void> sent = send_records({}, true);
+    return sent ? send_commit() : sent;
+  };
+  Result<TransactionResult> result =
+      running.run({.send = send_end, .on_row = [this](auto* row) { note(row); }});
   must_run_again_ = !result && is_serialization_failure(running.failure());
   const bool is_lost = connection_->is_lost();
   const Result<void> done = end_commit(result ? Result<void>() : fail(result));
@@ -117,36 +147,81 @@ Result<void> PostgresEngine::commit(const std::vector<KeyedOutcome>& outcomes) {
     if (late) connection_->abandon();
     return late;
   };
-  Result<void> done = send_commit(outcomes);
+  const Result<CommitKind> kind = begin_commit(outcomes, stop);
+  if (!kind) {
+    rollback();
+    return fail(kind);
+  }
+  Result<void> done = send_commit();
   if (done) done = connection_->sync();
   if (done) done = connection_->read_rest(stop, [this](auto* row) { note(row); });
   const Result<void> finished = connection_->finish(stop);
   done = end_commit(done ? finished : done);
+  if (*kind == CommitKind::piecemeal) {
+    // This server commits last, so its success speaks for all.
+    if (done) claims_.release(schema_, outcomes);
+    if (!done) done = fail(piecemeal_failure(done.error()));
+  }
   if (!done) rollback();
   is_holding_ = false;
   note_mode({}, {});
   return done;
 }
 
+Result<CommitKind> PostgresEngine::begin_commit(const std::vector<KeyedOutcome>& outcomes,
+                                                const PostgresConnection::Stop& stop) {
+  // Saves a round trip. If it is wrong, the transaction has to run again.
+  const bool expects_no_shards = !service_.has_shards && !is_interactive_;
+  Result<CommitKind> kind =
+      expects_no_shards ? CommitKind::atomic : enlist_shards(*connection_, schema_, stop);
+  if (!kind) return kind;
+  if (*kind == CommitKind::atomic) {
+    const Result<void> sent = send_records(outcomes, expects_no_shards);
+    return sent ? kind : fail(sent);
+  }
+  // Reading the keys in this transaction would cause conflicts, which only the commit reports.
+  Result<void> done = claims_.forget_expired(schema_, outcomes);
+  for (const KeyedOutcome& outcome : outcomes) {
+    if (done) done = send_outcome(outcome);
+  }
+  if (done) done = send_mark(kMark);
+  // A claim blocks its key, so all that can fail harmlessly comes before it.
+  if (done) done = connection_->run("SELECT", {}, stop);
+  if (done) done = claims_.claim(schema_, outcomes);
+  return done ? kind : fail(done);
+}
+
 std::optional<Error> PostgresEngine::must_stop_commit() const {
   return commit_stop_ ? commit_stop_(0, {}) : std::nullopt;
 }
 
-// Sends all that ends the transaction, and makes the session ready for the next client.
-Result<void> PostgresEngine::send_commit(const std::vector<KeyedOutcome>& outcomes) {
+Result<void> PostgresEngine::send_records(const std::vector<KeyedOutcome>& outcomes,
+                                          bool expects_no_shards) {
   for (const KeyedOutcome& outcome : outcomes) {
     const Value key = outcome.key;
-    const Value time = outcome.keep_us;
-    const Value bytes = Blob{outcome.bytes};
     if (auto sent = connection_->send_own(own(kForget), {&key}); !sent) return sent;
-    if (auto sent = connection_->send_own(own(kKeep), {&key, &time, &bytes}); !sent) return sent;
+    if (auto sent = send_outcome(outcome); !sent) return sent;
   }
+  return send_mark(expects_no_shards ? kMarkUnlessSharded : kMark);
+}
+
+Result<void> PostgresEngine::send_outcome(const KeyedOutcome& outcome) {
+  const Value key = outcome.key;
+  const Value time = outcome.keep_us;
+  const Value bytes = Blob{outcome.bytes};
+  return connection_->send_own(own(kKeep), {&key, &time, &bytes});
+}
+
+Result<void> PostgresEngine::send_mark(const std::string& sql) {
   const Value session = session_;
   const Value number = commits_;
   const Value level = synchronous_commit_for(mode_);
+  return connection_->send_own(own(sql), {&session, &number, &level});
+}
+
+// Ends the transaction, and makes the session ready for the next client.
+Result<void> PostgresEngine::send_commit() {
   connection_->take_warning();
-  if (auto sent = connection_->send_own(own(kMark), {&session, &number, &level}); !sent)
-    return sent;
   if (auto sent = connection_->send_command("COMMIT"); !sent) return sent;
   if (auto sent = connection_->send_reset(); !sent) return sent;
   return connection_->send_own(position_sql());
@@ -162,6 +237,10 @@ Result<void> PostgresEngine::end_commit(Result<void> done) {
     const Result<bool> happened = was_committed();
     if (!happened) return fail(happened);
     if (!*happened) return fail(done ? Error{.code = ErrorCode::overloaded} : done.error());
+  } else if (!done && has_met_shards(done.error())) {
+    service_.has_shards = true;
+    must_run_again_ = true;
+    return fail(ErrorCode::overloaded, "The database has just got shards. Retry.");
   } else if (!has_committed) {
     // COMMIT only rolls back if the transaction has failed before.
     return done ? fail(ErrorCode::sql_error,
@@ -226,19 +305,31 @@ Result<bool> PostgresEngine::was_committed() {
 Result<std::optional<std::string>> PostgresEngine::find_outcome(const std::string& key) {
   if (auto connected = connect(); !connected) return fail(connected);
   const Value name = key;
+  const Value claim = PostgresClaims::name_of(key);
   std::optional<std::string> found;
-  const auto note = [&found](const PGresult* row) {
-    found = std::get<Blob>(value_of(row, 0, 0)).bytes;
+  bool is_claimed = false;
+  const auto note = [&found, &is_claimed](const PGresult* row) {
+    if (number_at(row, 0) == 0)
+      is_claimed = true;
+    else
+      found = std::get<Blob>(value_of(row, 0, 1)).bytes;
   };
-  if (auto read = connection_->run(own(kFind), {&name}, {}, note); !read) return fail(read);
+  if (auto read = connection_->run(own(kFind), {&name, &claim}, {}, note); !read) return fail(read);
   if (!found && service_.has_advisory_locks) {
     bool is_running = false;
     const auto note_lock = [&is_running](const PGresult*) { is_running = true; };
     Result<void> read = connection_->run(kIsRunning, {&name}, {}, note_lock);
     if (is_running) return fail(ErrorCode::overloaded, "The transaction is still running.");
     // It may have ended between the two questions.
-    if (read) read = connection_->run(own(kFind), {&name}, {}, note);
+    if (read) read = connection_->run(own(kFind), {&name, &claim}, {}, note);
     if (!read) return fail(read);
+  }
+  if (!found && is_claimed) {
+    return fail(
+        ErrorCode::node_unavailable,
+        "An earlier commit with this Idempotency-Key has not succeeded, but some shards may "
+        "have committed their part. Check the rows before you use a new key.",
+        Outcome::unknown);
   }
   if (!found) return found;
   // After a crash, the leader may show what no standby has yet, and whoever is told of the outcome

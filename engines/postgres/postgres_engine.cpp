@@ -94,6 +94,10 @@ Result<void> PostgresEngine::open() {
   if (auto created = create_tables(); !created) return created;
   const auto stop = PostgresConnection::cancel_after(kSetUpPatience);
   if (auto removed = connection_->run(kRemoveOldMarks, {}, stop); !removed) return removed;
+  Result<ShardSurvey> survey = set_up_shards(*connection_, schema_);
+  if (!survey) return fail(survey);
+  if (survey->has_shards) service_.has_shards = true;
+  warnings_ = std::move(survey->warnings);
   if (auto tested = test_index(); !tested) return tested;
   return read_position();
 }
@@ -135,9 +139,10 @@ Result<BatchOutcome> PostgresEngine::prepare(const Batch& batch, const PrepareLi
   if (is_holding_) return fail(ErrorCode::internal, "prepare() needs that nothing is held.");
   if (auto connected = connect(); !connected) return fail(connected);
   is_holding_ = true;
-  must_run_again_ = false;
+  must_run_again_ = is_interactive_ = false;
   if (batch.size() == 1) note_mode(batch.front(), limits);
-  if (limits.will_commit && batch.size() == 1 && needs_no_check(batch.front()))
+  if (limits.will_commit && !service_.has_shards && batch.size() == 1 &&
+      needs_no_check(batch.front()))
     return run_and_commit(batch.front(), limits);
   BatchOutcome outcome;
   for (const Transaction& transaction : batch) {
@@ -160,7 +165,7 @@ Result<BatchOutcome> PostgresEngine::prepare_step(const Transaction& step,
     if (earlier != 0) return fail(ErrorCode::not_supported, "A transaction cannot be run again.");
     rollback();
     if (auto connected = connect(); !connected) return fail(connected);
-    is_holding_ = true;
+    is_holding_ = is_interactive_ = true;
   } else if (!has_open_turn_) {
     return fail(ErrorCode::internal, "No transaction is open.");
   }
@@ -316,6 +321,12 @@ Result<std::unique_ptr<StorageEngine>> open_postgres_engine(const EngineOptions&
   auto engine = std::make_unique<PostgresEngine>(options.uri);
   if (auto opened = engine->open(); !opened) return fail(opened);
   return engine;
+}
+
+Result<std::vector<std::string>> find_postgres_warnings(const EngineOptions& options) {
+  PostgresEngine engine(options.uri);
+  if (auto opened = engine.open(); !opened) return fail(opened);
+  return engine.warnings();
 }
 
 }  // namespace quorate

@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "core/storage/engine.hpp"
+#include "engines/postgres/postgres_claims.hpp"
 #include "engines/postgres/postgres_connection.hpp"
+#include "engines/postgres/postgres_shards.hpp"
 
 namespace quorate {
 
@@ -22,6 +24,8 @@ class PostgresEngine final : public StorageEngine {
 
   // Connects, and creates Quorate's own tables if they are missing.
   Result<void> open();
+  // What open() has found that weakens the guarantees.
+  const std::vector<std::string>& warnings() const { return warnings_; }
 
   std::string version() const override { return server_version_; }
   Result<void> execute(const std::string& sql) override;
@@ -54,7 +58,14 @@ class PostgresEngine final : public StorageEngine {
   bool waits_for_lock();
   // For a transaction that needs no check before its commit.
   Result<BatchOutcome> run_and_commit(const Transaction& transaction, const PrepareLimits& limits);
-  Result<void> send_commit(const std::vector<KeyedOutcome>& outcomes);
+  // Does all that precedes the COMMIT. After an error, nothing is committed anywhere.
+  Result<CommitKind> begin_commit(const std::vector<KeyedOutcome>& outcomes,
+                                  const PostgresConnection::Stop& stop);
+  // `expects_no_shards`: the transaction fails if the database has some after all.
+  Result<void> send_records(const std::vector<KeyedOutcome>& outcomes, bool expects_no_shards);
+  Result<void> send_outcome(const KeyedOutcome& outcome);
+  Result<void> send_mark(const std::string& sql);
+  Result<void> send_commit();
   Result<void> end_commit(Result<void> done);
   void note(const PGresult* position);
   // `is_alone`: the batch has no other.
@@ -73,10 +84,14 @@ class PostgresEngine final : public StorageEngine {
   std::string schema_;
   std::unordered_map<const std::string*, std::string> own_sql_;
   std::unique_ptr<PostgresConnection> connection_;
+  PostgresClaims claims_{uri_};
   std::string server_version_;
+  std::vector<std::string> warnings_;
   bool is_holding_ = false;
   // What is held is a transaction that waits for its next step.
   bool has_open_turn_ = false;
+  // What is held has come in steps, so it cannot be run again.
+  bool is_interactive_ = false;
   // What is held has been committed already.
   bool is_committed_ = false;
   // PostgreSQL has an open transaction for what is held.
@@ -103,5 +118,7 @@ class PostgresEngine final : public StorageEngine {
 
 // Factory for the registry. options.uri is a connection URI of PostgreSQL.
 Result<std::unique_ptr<StorageEngine>> open_postgres_engine(const EngineOptions& options);
+// See PostgresEngine::warnings(). Opens a session of its own.
+Result<std::vector<std::string>> find_postgres_warnings(const EngineOptions& options);
 
 }  // namespace quorate

@@ -49,9 +49,26 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kConstrai
     {"P0001", "trigger"},
 }};
 
+// Citus reports a worker that is lost during a statement or a commit as an internal error, from
+// these functions.
+constexpr std::array<std::string_view, 6> kLostWorkerFunctions{
+    "ReportResultError",
+    "CheckRemoteTransactionsHealth",
+    "MarkRemoteTransactionFailed",
+    "FinishRemoteTransactionPrepare",
+    "ErrorIfPostCommitFailedShardPlacements",
+    "ScheduleNextPlacementExecution"};
+
 std::string field(const PGresult* result, int code) {
   const char* const text = PQresultErrorField(result, code);
   return text == nullptr ? "" : text;
+}
+
+bool is_lost_worker(const PGresult* result) {
+  const std::string_view state = state_of(result);
+  if (state == "58030") return field(result, PG_DIAG_SOURCE_FILE) == "multi_copy.c";
+  return state == "XX000" &&
+         std::ranges::count(kLostWorkerFunctions, field(result, PG_DIAG_SOURCE_FUNCTION)) != 0;
 }
 
 // Of a key, only the detail has the columns: "Key (a, b)=(1, 2) already exists."
@@ -116,6 +133,7 @@ Error error_of(const PGresult* result) {
   // function.
   if (state == "08P01" && PQresultErrorField(result, PG_DIAG_SOURCE_FUNCTION) == nullptr)
     error.code = ErrorCode::node_unavailable;
+  if (is_lost_worker(result)) error.code = ErrorCode::node_unavailable;
   if (is_serialization_failure(state)) {
     error.message = "Others changed the same rows at the same time. Retry.";
     return error;

@@ -15,7 +15,8 @@
 namespace quorate {
 namespace {
 
-// One row for each column. The position in the primary key is 0 for other columns.
+// One row for each column. The position in the primary key is 0 for other columns. Relations of
+// extensions are found only by name.
 const std::string kColumns = R"(
   SELECT c.relname, c.relkind IN ('v', 'm'), c.relhastriggers, a.attname,
          upper(format_type(a.atttypid, a.atttypmod)), a.attnotnull,
@@ -33,7 +34,9 @@ const std::string kColumns = R"(
     ORDER BY f.oid LIMIT 1) r ON true
   WHERE c.relkind IN ('r', 'v', 'm', 'f', 'p') AND pg_table_is_visible(c.oid)
     AND c.relnamespace NOT IN ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
-    AND left(c.relname, 9) <> '_cluster_' AND ($1 = '' OR c.relname = $1)
+    AND left(c.relname, 9) <> '_cluster_' AND (c.relname = $1 OR ($1 = '' AND NOT EXISTS (
+      SELECT FROM pg_depend e
+      WHERE e.classid = 'pg_class'::regclass AND e.objid = c.oid AND e.deptype = 'e')))
   ORDER BY c.relname COLLATE "C", a.attnum)";
 
 }  // namespace

@@ -15,7 +15,7 @@ constexpr std::chrono::seconds kReplicationPatience{3};
 const std::string kTouch =
     "INSERT INTO _cluster_commits (session, number) SELECT pg_backend_pid(), 0 "
     "FROM set_config('synchronous_commit', 'local', true) "
-    "ON CONFLICT (session, number) DO UPDATE SET written = now()";
+    "ON CONFLICT (session, number) DO UPDATE SET written = excluded.written";
 
 // Subscribers and archivers are no standbys. One that has reconnected may be listed twice for a
 // while, which only shows if it has a name.

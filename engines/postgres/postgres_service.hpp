@@ -28,6 +28,8 @@ struct PostgresService {
   std::atomic<bool> has_log = true;
   std::atomic<bool> has_cluster_id = true;
   std::atomic<bool> has_advisory_locks = true;
+  // It was seen to have Citus or foreign tables.
+  std::atomic<bool> has_shards = false;
   // A pooler stands before one of its hosts.
   std::atomic<bool> has_pooler = false;
   // It takes no settings at the start of a connection.

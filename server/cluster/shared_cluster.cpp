@@ -31,6 +31,12 @@ Result<std::unique_ptr<SharedCluster>> SharedCluster::open(ClusterConfig config,
                                         .mode = mode,
                                         .keeps_waiting = keeps_waiting});
   if (!database) return fail(database);
+  if (engine.find_warnings != nullptr) {
+    const auto warnings = engine.find_warnings(target);
+    if (!warnings) spdlog::warn("cannot examine the database: {}", warnings.error().message);
+    for (const std::string& warning : warnings.value_or(std::vector<std::string>()))
+      spdlog::warn("{}", warning);
+  }
   if (mode) {
     spdlog::info("mode {}; servers of the database: {}", to_string(config.mode), mode->servers());
     const auto now = SharedMode::Clock::now();

@@ -12,6 +12,7 @@ import sys
 import tempfile
 import time
 
+from . import shards
 from .__main__ import ROOT, START_TIMEOUT_S, command_of
 from .checker import check, print_findings
 from .cluster import Cluster
@@ -96,11 +97,17 @@ def main(arguments=None):
     parser = argparse.ArgumentParser(prog="tests.chaos.postgres", description=__doc__)
     parser.add_argument("--kills", type=int, default=50)
     parser.add_argument("--mode", choices=("quorum", "dual_write"), help="by default, PostgreSQL's settings decide")
+    parser.add_argument("--shards", choices=("citus", "postgres_fdw"),
+                        help="kill a coordinator and two workers instead, of the PostgreSQL in QUORATE_POSTGRES_PROGRAMS")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     parser.add_argument("--clients", type=int, default=12)
     parser.add_argument("--rate", type=float, default=150, help="operations a second, of all clients together")
     parser.add_argument("--binary", default=os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate")))
     options = parser.parse_args(arguments)
+    if options.shards:
+        if options.mode:
+            parser.error("--mode needs standbys, which --shards does not start")
+        return shards.run(options, SharedProcesses)
     sweep(tempfile.gettempdir())
     folder = pathlib.Path(tempfile.mkdtemp(prefix=f"quorate-chaos-{os.getpid()}-"))
     began = time.monotonic()
