@@ -6194,6 +6194,11 @@ components:
           type: string
           enum: [number, string]
           description: How messages write the integers of rows. By default as numbers.
+        part_bytes:
+          type: integer
+          minimum: 1024
+          maximum: 16777216
+          description: The largest body of a message with several changes. A larger transaction comes in parts. Without it, a new webhook gets 65536.
     Webhook:
       type: object
       description: A receiver of the change feed.
@@ -6228,6 +6233,9 @@ components:
           type: string
           enum: [number, string]
           description: How messages write the integers of rows. By default as numbers.
+        part_bytes:
+          type: integer
+          description: The largest body of a message with several changes. A webhook that was stored without it has parts with up to 1 MiB of changes.
         failing_since:
           type: string
           format: date-time

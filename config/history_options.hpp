@@ -17,6 +17,8 @@ struct HistoryOptions {
   std::chrono::milliseconds progress_every{10'000};
   // HOST, HOST:PORT or *.DOMAIN. Empty: no webhook may be set, and none is sent.
   std::vector<std::string> webhook_hosts;
+  // A PEM file with CAs that certify receivers, beside those that the system trusts. May be empty.
+  std::string webhook_authorities;
   std::chrono::milliseconds webhook_timeout{15'000};
   // The pause between attempts grows up to this.
   std::chrono::milliseconds webhook_longest_pause{300'000};

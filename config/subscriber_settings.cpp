@@ -40,6 +40,11 @@ void add_subscriber_settings(std::vector<Setting>& settings) {
                       .default_text = {},
                       .is_list = true,
                       .apply = apply_webhook_hosts});
+  settings.push_back(text(
+      "webhook-ca", group, "FILE",
+      [](ServeConfig& c) -> auto& { return c.history.webhook_authorities; },
+      "Certificate authorities (PEM) for the receivers of webhooks, beside those that the system "
+      "trusts. Give it to all nodes."));
   settings.push_back(milliseconds(
       "webhook-timeout-ms", group,
       [](ServeConfig& c) -> auto& { return c.history.webhook_timeout; },

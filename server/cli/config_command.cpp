@@ -15,6 +15,7 @@
 #include "server/cluster/file_access.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/tls/tls_context.hpp"
+#include "server/webhooks/webhook_target.hpp"
 
 namespace quorate {
 namespace {
@@ -89,6 +90,7 @@ void check_files(const LoadedConfig& loaded, ConfigErrors& mistakes) {
   };
   passes("--audit-log", check_audit_log(config));
   passes("--jwt-keys", open_jwt_keys(config));
+  passes("--webhook-ca", check_webhook_authorities(config.history.webhook_authorities));
   passes("--admin-token-file", read_admin_token(config));
   for (const NodeConfig& node : config.cluster.nodes) {
     if (config.cluster.engine == "sqlite" && !node.witness)

@@ -36,6 +36,7 @@
 #include "server/telemetry/logging.hpp"
 #include "server/telemetry/trace_exporter.hpp"
 #include "server/webhooks/webhook_handlers.hpp"
+#include "server/webhooks/webhook_target.hpp"
 
 namespace quorate {
 
@@ -241,6 +242,8 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   }
   Result<AccessOptions> access = access_options(config);
   if (!access) return report(access.error());
+  if (auto usable = check_webhook_authorities(config.history.webhook_authorities); !usable)
+    return report(usable.error());
   if (auto upgraded = legacy::upgrade_sql_logs(config.cluster, is_ending_signal_pending);
       !upgraded) {
     if (upgraded.error().code != ErrorCode::shutting_down) return report(upgraded.error());

@@ -19,6 +19,8 @@ namespace {
 
 // Each has a thread on the leader.
 constexpr std::size_t kMaxWebhooks = 64;
+// Below what common proxies and frameworks accept by default.
+constexpr std::size_t kUsualPartBytes = 64UL * 1024;
 
 boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const Services& services,
                                                                const HttpRequest& request) {
@@ -68,6 +70,7 @@ JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::u
                 {"position", to_string(progress.position)},
                 {"state", progress.is_stopped ? "stopped" : running},
                 {"index", index}};
+  if (webhook.part_bytes) json["part_bytes"] = *webhook.part_bytes;
   if (progress.error.empty()) return json;
   json["last_error"] = state.last_error.empty() ? progress.error : state.last_error;
   json["failing_since"] = history_time_text(progress.failing_since_us);
@@ -79,6 +82,7 @@ Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint
   if (webhook.id.empty()) {
     webhook.id = random_id();
     webhook.secret = make_webhook_secret();
+    webhook.part_bytes = kUsualPartBytes;
   }
   if (webhook.run.empty() || wanted.after || wanted.skips_to_now) {
     webhook.run = random_id();
@@ -89,6 +93,7 @@ Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint
   webhook.secret = wanted.secret.value_or(webhook.secret);
   webhook.tables = wanted.tables;
   webhook.integers = wanted.integers;
+  if (wanted.part_bytes) webhook.part_bytes = wanted.part_bytes;
   webhook.checked_index = index;
   return webhook;
 }

@@ -19,8 +19,12 @@ std::size_t ignore_body(const char*, std::size_t, std::size_t size, std::size_t*
 
 }  // namespace
 
-WebhookConnection::WebhookConnection(std::chrono::milliseconds timeout, std::stop_token stop)
-    : timeout_(timeout), stop_(std::move(stop)), driver_(curl_multi_init()) {}
+WebhookConnection::WebhookConnection(std::chrono::milliseconds timeout, std::string authorities,
+                                     std::stop_token stop)
+    : timeout_(timeout),
+      authorities_(std::move(authorities)),
+      stop_(std::move(stop)),
+      driver_(curl_multi_init()) {}
 
 CURLcode WebhookConnection::perform(CURL* transfer) {
   CURLM* const driver = driver_.get();
@@ -52,6 +56,8 @@ Result<ReceiverResponse> WebhookConnection::post(const WebhookTarget& target,
   set(CURLOPT_CURLU, target.get());
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_NOPROXY, "*");
+  // The system's directory of certificates still counts.
+  if (!authorities_.empty()) set(CURLOPT_CAINFO, authorities_.c_str());
   set(CURLOPT_HTTPHEADER, list.get());
   set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
   set(CURLOPT_POSTFIELDS, body.data());
@@ -63,12 +69,18 @@ Result<ReceiverResponse> WebhookConnection::post(const WebhookTarget& target,
   set(CURLOPT_WRITEFUNCTION, ignore_body);
   set(CURLOPT_WRITEDATA, &ignored);
   const CURLcode code = perform(transfer.get());
-  if (code != CURLE_OK && ignored <= kMaxIgnoredBytes) {
+  ReceiverResponse response;
+  curl_easy_getinfo(transfer.get(), CURLINFO_RESPONSE_CODE, &response.status);
+  curl_off_t sent = 0;
+  curl_easy_getinfo(transfer.get(), CURLINFO_SIZE_UPLOAD_T, &sent);
+  // The status is the verdict, whatever happens to the rest of the response. But a receiver cannot
+  // have accepted what was not sent.
+  const bool has_verdict =
+      response.status >= 300 || (response.status >= 200 && std::cmp_equal(sent, body.size()));
+  if (code != CURLE_OK && !has_verdict) {
     return fail(stop_.stop_requested() ? ErrorCode::shutting_down : ErrorCode::io_error,
                 why.front() == '\0' ? curl_easy_strerror(code) : why.data());
   }
-  ReceiverResponse response;
-  curl_easy_getinfo(transfer.get(), CURLINFO_RESPONSE_CODE, &response.status);
   curl_off_t retry_after_s = 0;
   curl_easy_getinfo(transfer.get(), CURLINFO_RETRY_AFTER, &retry_after_s);
   response.retry_after = std::chrono::seconds(std::max<curl_off_t>(retry_after_s, 0));

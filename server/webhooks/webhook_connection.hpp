@@ -25,7 +25,9 @@ struct ReceiverResponse {
 
 class WebhookConnection {
  public:
-  WebhookConnection(std::chrono::milliseconds timeout, std::stop_token stop);
+  // See HistoryOptions::webhook_authorities.
+  WebhookConnection(std::chrono::milliseconds timeout, std::string authorities,
+                    std::stop_token stop);
 
   // Each header is "Name: value". Errors: io_error, shutting_down.
   Result<ReceiverResponse> post(const WebhookTarget& target,
@@ -39,6 +41,7 @@ class WebhookConnection {
   CURLcode perform(CURL* transfer);
 
   const std::chrono::milliseconds timeout_;
+  const std::string authorities_;
   const std::stop_token stop_;
   // Keeps the connection.
   const std::unique_ptr<CURLM, Free> driver_;

@@ -29,6 +29,7 @@ constexpr std::uint64_t kUnsavedShare = 4;
 constexpr std::chrono::milliseconds kFirstRetryPause{500};
 constexpr std::uint64_t kMostDoublings = 30;
 constexpr long kGone = 410;
+constexpr long kContentTooLarge = 413;
 
 std::chrono::milliseconds retry_pause(std::uint64_t attempts, std::chrono::seconds retry_after,
                                       std::chrono::milliseconds longest) {
@@ -37,6 +38,11 @@ std::chrono::milliseconds retry_pause(std::uint64_t attempts, std::chrono::secon
   const std::chrono::milliseconds jitter(random_number() % (full.count() / 2 + 1));
   const auto asked = std::min(retry_after, std::chrono::ceil<std::chrono::seconds>(longest));
   return std::clamp<std::chrono::milliseconds>(asked, full - jitter, longest);
+}
+
+std::string too_large_text(const WebhookMessage& message) {
+  return " The body has " + std::to_string(message.body.size()) +
+         R"( bytes. Raise the receiver's limit, or PUT the webhook with a smaller "part_bytes".)";
 }
 
 std::string refusal_text(long status) {
@@ -54,7 +60,7 @@ WebhookDelivery::WebhookDelivery(Database& database, const HistoryOptions& optio
       webhook_(std::move(webhook)),
       mark_(mark_of_cluster(database.known_cluster_id())),
       ask_to_save_(std::move(ask_to_save)),
-      connection_(options.webhook_timeout, stop_.get_token()),
+      connection_(options.webhook_timeout, options.webhook_authorities, stop_.get_token()),
       known_index_(known_index),
       state_{.progress = std::move(progress)} {
   if (state_.progress.is_stopped) return;
@@ -168,6 +174,9 @@ bool WebhookDelivery::deliver(const WebhookMessage& message) {
     if (stop_.stop_requested()) return false;
     if (!response) {
       fail_and_pause(response.error().message);
+    } else if (response->status == kContentTooLarge) {
+      fail_and_pause(refusal_text(kContentTooLarge) + too_large_text(message),
+                     response->retry_after);
     } else if (response->status != kGone) {
       fail_and_pause(refusal_text(response->status), response->retry_after);
     } else {

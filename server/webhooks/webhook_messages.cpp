@@ -10,12 +10,19 @@ namespace {
 
 using BlockRecord = HistoryBlockReader::Record;
 
+// See Webhook::part_bytes.
+constexpr std::size_t kUnsetPartBytes = 1024UL * 1024;
+// More than a body needs beside the transaction's members and changes. Another number would give
+// other changes to the same ids.
+constexpr std::size_t kEnvelopeBytes = 256;
+
 // These settings decide where a transaction is cut. With others, a part has other changes, so it
 // must not be taken for one that the receiver has.
 std::string name_of_cut(const Webhook& webhook) {
   constexpr std::size_t kDigits = 8;
   std::string settings = webhook.integers == IntegerStyle::string ? "string" : "number";
   append_json_strings(settings, webhook.tables);
+  if (webhook.part_bytes) settings += std::to_string(*webhook.part_bytes);
   return to_string(digest_of(settings)).substr(0, kDigits);
 }
 
@@ -50,6 +57,11 @@ bool WebhookMessages::is_wanted(std::string_view table) const {
   return tables_.empty() || tables_.contains(table);
 }
 
+bool WebhookMessages::has_room_for(std::size_t bytes) const {
+  if (!webhook_.part_bytes) return bytes < kUnsetPartBytes;
+  return kEnvelopeBytes + transaction_members_.size() + bytes < *webhook_.part_bytes;
+}
+
 void WebhookMessages::begin(const HistoryTransaction& transaction) {
   if (transaction.is_continued) return;
   ordinal_ = transaction.ordinal;
@@ -64,7 +76,7 @@ bool WebhookMessages::add_change(HistoryBlockReader& reader) {
   std::string change;
   append_change(change, *reader.table(), reader.before(), reader.after(), webhook_.integers);
   const bool is_full =
-      !unsent_changes_.empty() && unsent_changes_.size() + change.size() >= kPartBytes;
+      !unsent_changes_.empty() && !has_room_for(unsent_changes_.size() + change.size());
   if (is_full && !send_changes(std::nullopt)) return false;
   unsent_changes_.append(unsent_changes_.empty() ? "" : ",").append(change);
   return true;

@@ -24,9 +24,6 @@ struct WebhookMessage {
 
 class WebhookMessages {
  public:
-  // A transaction's changes are cut into parts of at most this size, but of at least one change.
-  static constexpr std::size_t kPartBytes = 1024UL * 1024;
-
   // Returns false to give up.
   using Deliver = std::function<bool(const WebhookMessage&)>;
   enum class Ending : std::uint8_t { done, given_up, malformed };
@@ -48,6 +45,8 @@ class WebhookMessages {
   };
 
   bool is_wanted(std::string_view table) const;
+  // Whether the current transaction's message may have changes of this size.
+  bool has_room_for(std::size_t bytes) const;
   void begin(const HistoryTransaction& transaction);
   bool add_change(HistoryBlockReader& reader);
   void add_definition(const HistoryBlockReader& reader);

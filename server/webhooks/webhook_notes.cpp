@@ -16,6 +16,9 @@ std::optional<Webhook> decode_webhook(std::string_view name, std::string_view no
   const auto start = parse_feed_position(json.at("start").get<std::string>());
   if (!start) return std::nullopt;
   const bool quotes_integers = json.at("quotes_integers");
+  std::optional<std::size_t> part_bytes;
+  if (const auto given = json.find("part_bytes"); given != json.end() && !given->is_null())
+    part_bytes = given->get<std::size_t>();
   return Webhook{.name = std::string(name),
                  .id = json.at("id"),
                  .run = json.at("run"),
@@ -24,6 +27,7 @@ std::optional<Webhook> decode_webhook(std::string_view name, std::string_view no
                  .secret = json.at("secret"),
                  .tables = json.at("tables"),
                  .integers = quotes_integers ? IntegerStyle::string : IntegerStyle::number,
+                 .part_bytes = part_bytes,
                  .start = *start,
                  .checked_index = json.at("checked_index")};
 } catch (const JsonTree::exception&) {
@@ -65,6 +69,7 @@ std::string to_note(const Webhook& webhook) {
                   {"secret", webhook.secret},
                   {"tables", webhook.tables},
                   {"quotes_integers", webhook.integers == IntegerStyle::string},
+                  {"part_bytes", webhook.part_bytes ? JsonTree(*webhook.part_bytes) : JsonTree()},
                   {"start", to_string(webhook.start)},
                   {"checked_index", webhook.checked_index}});
 }

@@ -2,6 +2,7 @@
 // webhook and the leader another, so neither can overwrite the other's.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -31,6 +32,9 @@ struct Webhook {
   // Empty: all that have a history.
   std::vector<std::string> tables = {};
   IntegerStyle integers = IntegerStyle::number;
+  // The largest body, unless it has only one change. nullopt in webhooks that were stored without
+  // it: their parts have up to 1 MiB of changes, and must keep their ids.
+  std::optional<std::size_t> part_bytes = {};
   // Where this run begins.
   FeedPosition start = {};
   // The tables had a history at this index. One that was added to the list may have got it later

@@ -14,6 +14,8 @@ namespace {
 constexpr std::size_t kMaxWebhookTables = 100;
 constexpr std::size_t kMaxTableNameBytes = 1'000;
 constexpr std::size_t kMaxWebhookNameBytes = 64;
+constexpr std::int64_t kMinPartBytes = 1024;
+constexpr std::int64_t kMaxPartBytes = 16L * 1024 * 1024;
 
 Result<std::vector<std::string>> expect_table_names(const JsonPointer& place, JsonValue& value) {
   auto* const list = value.as<JsonValue::Array>();
@@ -80,8 +82,10 @@ Result<WebhookRequest> decode_webhook_request(std::string_view text, const JsonL
       request.skips_to_now = !request.after;
     } else if (name == "integers") {
       store(expect_integer_style(place, value), request.integers, error);
+    } else if (name == "part_bytes") {
+      store(expect_integer(place, value, kMinPartBytes, kMaxPartBytes), request.part_bytes, error);
     } else {
-      return unknown_field(root, name, "url, tables, secret, after, integers");
+      return unknown_field(root, name, "url, tables, secret, after, integers, part_bytes");
     }
     if (error) return fail(std::move(*error));
   }

@@ -1,6 +1,7 @@
 // The body of PUT /v1/webhooks/{name}.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +22,7 @@ struct WebhookRequest {
   // "after": "now"
   bool skips_to_now = false;
   IntegerStyle integers = IntegerStyle::number;
+  std::optional<std::size_t> part_bytes = {};
 };
 
 // Does not check the URL. Errors: malformed_request, limit_exceeded.

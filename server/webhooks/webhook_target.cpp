@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "core/util/ascii.hpp"
+#include "server/tls/tls_context.hpp"
 
 namespace quorate {
 namespace {
@@ -69,6 +70,12 @@ Result<WebhookTarget> allowed_target(const std::string& url,
     return refuse_url("The host " + host + ":" + port +
                       " is not in this server's --webhook-hosts.");
   return target;
+}
+
+Result<void> check_webhook_authorities(const std::string& file) {
+  if (file.empty() || certificate_end_s(file) != 0) return {};
+  return fail(ErrorCode::malformed_request,
+              "--webhook-ca " + file + " cannot be read, or has no certificate in PEM format.");
 }
 
 }  // namespace quorate

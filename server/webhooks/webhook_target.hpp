@@ -22,4 +22,7 @@ using WebhookTarget = std::unique_ptr<CURLU, FreeUrl>;
 Result<WebhookTarget> allowed_target(const std::string& url,
                                      const std::vector<std::string>& allowed);
 
+// Checks HistoryOptions::webhook_authorities. Error: malformed_request.
+Result<void> check_webhook_authorities(const std::string& file);
+
 }  // namespace quorate

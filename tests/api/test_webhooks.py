@@ -169,7 +169,7 @@ def test_410_stops_a_webhook_and_a_put_continues_where_it_was(hooks, make_receiv
 def test_a_large_transaction_comes_in_numbered_parts(hooks, receiver):
     table = hooks.table()
     receiver.respond = lambda _: 503 if len(receiver.messages) == 1 else 200
-    hooks.put("large", receiver.url, tables=[table])
+    hooks.put("large", receiver.url, tables=[table], part_bytes=2**20)
     fill = ("WITH RECURSIVE n(i) AS (SELECT {} UNION ALL SELECT i + 1 FROM n WHERE i < {})"
             " INSERT INTO {} SELECT i, hex(randomblob(500)) FROM n")
     hooks.server.must_write(fill.format(1, 3000, table))
