@@ -62,7 +62,8 @@ void add_log_settings(std::vector<Setting>& settings, const std::string& group) 
       "An OpenTelemetry collector that accepts traces over HTTP, such as http://127.0.0.1:4318. "
       "Without it, OTEL_EXPORTER_OTLP_ENDPOINT names one."));
   settings.push_back(count(
-      "trace-one-in", group, 1'000'000'000, [](ServeConfig& c) -> auto& { return c.trace.one_in; },
+      "trace-one-in", group, 1'000'000'000,
+      [](ServeConfig& c) -> auto& { return c.trace.sampling.one_in; },
       "Traces one in N of the requests that come without a traceparent."));
 }
 

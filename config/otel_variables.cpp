@@ -1,6 +1,7 @@
 #include "config/otel_variables.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <optional>
 #include <ranges>
@@ -136,6 +137,60 @@ void read_transport(OtelEnvironment& environment, TraceOptions& options) {
     environment.ignore(compression, "it must be gzip or none");
 }
 
+double read_sampler_ratio(OtelEnvironment& environment) {
+  const OtelVariable argument = environment.get("OTEL_TRACES_SAMPLER_ARG");
+  if (argument.value.empty()) return 1;
+  const char* const end = argument.value.data() + argument.value.size();
+  double ratio = -1;
+  if (std::from_chars(argument.value.data(), end, ratio).ptr == end && ratio >= 0 && ratio <= 1)
+    return ratio;
+  environment.ignore(argument, "it must be a number from 0 to 1");
+  return 1;
+}
+
+void read_sampler(OtelEnvironment& environment, TraceSampling& sampling) {
+  constexpr std::string_view kParentBased = "parentbased_";
+  const OtelVariable sampler = environment.get("OTEL_TRACES_SAMPLER");
+  const std::string name =
+      sampler.value.empty() ? "parentbased_always_on" : to_lower(sampler.value);
+  const bool follows_parent = name.starts_with(kParentBased);
+  const std::string root = name.substr(follows_parent ? kParentBased.size() : 0);
+  if (root == "traceidratio") {
+    sampling.ratio = read_sampler_ratio(environment);
+  } else if (root == "always_on" || root == "always_off") {
+    sampling.ratio = root == "always_on" ? 1 : 0;
+    if (const OtelVariable argument = environment.get("OTEL_TRACES_SAMPLER_ARG");
+        !argument.value.empty())
+      environment.ignore(argument, "the sampler " + name + " has no argument");
+  } else {
+    environment.ignore(
+        sampler,
+        "it must be always_on, always_off or traceidratio, with or without parentbased_ before it");
+    return;
+  }
+  sampling.follows_parent = follows_parent;
+}
+
+// Names the other variables of OpenTelemetry's specification that would change traces.
+void warn_of_unsupported(OtelEnvironment& environment, const OtelPairs& variables) {
+  constexpr std::array<std::string_view, 7> kPrefixes{"OTEL_BSP_",
+                                                      "OTEL_SPAN_",
+                                                      "OTEL_ATTRIBUTE_",
+                                                      "OTEL_EVENT_",
+                                                      "OTEL_LINK_",
+                                                      "OTEL_CONFIG_FILE",
+                                                      "OTEL_EXPERIMENTAL_CONFIG_FILE"};
+  for (const std::string& name : std::views::keys(variables)) {
+    const auto matches = [&name](std::string_view prefix) { return name.starts_with(prefix); };
+    const OtelVariable variable = environment.get(name);
+    if (!variable.value.empty() && std::ranges::any_of(kPrefixes, matches))
+      environment.ignore(variable, "Quorate does not support it");
+  }
+  const OtelVariable propagators = environment.get("OTEL_PROPAGATORS");
+  if (!propagators.value.empty() && !to_lower(propagators.value).contains("tracecontext"))
+    environment.ignore(propagators, "Quorate always reads traceparent, and no other header");
+}
+
 }  // namespace
 
 std::vector<std::string> apply_otel_variables(const std::map<std::string, std::string>& environment,
@@ -144,6 +199,8 @@ std::vector<std::string> apply_otel_variables(const std::map<std::string, std::s
   options.to = options.to.empty() ? read_endpoint(otel) : with_traces_path(options.to);
   if (options.to.empty()) return otel.warnings();
   read_transport(otel, options);
+  read_sampler(otel, options.sampling);
+  warn_of_unsupported(otel, environment);
   options.resource = read_baggage(otel, otel.get("OTEL_RESOURCE_ATTRIBUTES"));
   if (const OtelVariable service = otel.get("OTEL_SERVICE_NAME"); !service.value.empty())
     options.resource.insert_or_assign("service.name", service.value);

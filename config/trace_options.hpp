@@ -8,11 +8,20 @@
 
 namespace quorate {
 
+// Which requests are traced.
+struct TraceSampling {
+  // Of the requests that come without a traceparent, one in so many is considered.
+  std::size_t one_in = 1;
+  // A request's traceparent decides, if it has one.
+  bool follows_parent = true;
+  // Otherwise this share is traced, from 0 to 1, chosen by trace id.
+  double ratio = 1;
+};
+
 struct TraceOptions {
   // The URL that takes traces by OpenTelemetry's protocol over HTTP. Empty: they go nowhere.
   std::string to;
-  // Of the requests that come without a traceparent, one in so many is traced.
-  std::size_t one_in = 1;
+  TraceSampling sampling;
   // For each request to the collector. The values may be secret.
   std::map<std::string, std::string> headers;
   std::chrono::milliseconds timeout{10'000};

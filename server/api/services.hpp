@@ -8,6 +8,7 @@
 
 #include "config/history_options.hpp"
 #include "config/http_options.hpp"
+#include "config/trace_options.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/database.hpp"
 #include "core/sql/sql_words.hpp"
@@ -39,8 +40,7 @@ struct Services {
   HttpMetrics& metrics;
   Authenticator& authenticator;
   UserQuota& quota;
-  // See TraceOptions.
-  std::size_t trace_one_in = 1;
+  TraceSampling trace_sampling = {};
   // See ServeConfig.
   bool legacy_roles = false;
   // The files of this process's own certificates.

@@ -303,7 +303,7 @@ void Api::begin(HttpRequest& request) const {
   const std::string_view trace = request.headers.find("traceparent");
   const bool is_good = request.headers.count("traceparent") == 1 && is_trace_parent(trace);
   request.context.trace = is_good ? trace : "";
-  begin_span(request, services_.trace_one_in);
+  begin_span(request, services_.trace_sampling);
 }
 
 void Api::complete(HttpResponse& response, const HttpRequest& request) const {

@@ -1,21 +1,42 @@
 #include "server/app/request_span.hpp"
 
 #include <atomic>
+#include <charconv>
 #include <chrono>
+#include <cmath>
 
 #include "core/runtime/executor.hpp"
 #include "core/telemetry/spans.hpp"
 #include "server/api/router.hpp"
 
 namespace quorate {
+namespace {
 
-void begin_span(HttpRequest& request, std::size_t one_in) {
+// The last 56 bits of an id are random, so all processes with the same ratio choose the same
+// traces.
+bool is_within_ratio(std::string_view trace_id, double ratio) {
+  constexpr int kRandomBits = 56;
+  const std::string_view digits = trace_id.substr(trace_id.size() - kRandomBits / 4);
+  std::uint64_t random = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), random, 16);
+  return random >= static_cast<std::uint64_t>(std::ldexp(1 - ratio, kRandomBits));
+}
+
+}  // namespace
+
+void begin_span(HttpRequest& request, const TraceSampling& sampling) {
   if (!spans().has_receiver()) return;
   static std::atomic<std::size_t> count = 0;
   std::string& trace = request.context.trace;
-  if (trace.empty() ? count++ % one_in != 0 : !is_sampled(trace)) return;
+  if (trace.empty() && count++ % sampling.one_in != 0) return;
   const std::string trace_id =
       trace.empty() ? new_span_id() + new_span_id() : std::string(trace_id_of(trace));
+  const bool has_say = sampling.follows_parent && !trace.empty();
+  if (has_say ? !is_sampled(trace) : !is_within_ratio(trace_id, sampling.ratio)) {
+    // The id stays for the log, but the flag would have the request's parts traced.
+    if (!trace.empty()) trace.back() = '0';
+    return;
+  }
   if (!trace.empty()) request.client_span = span_id_of(trace);
   trace = "00-" + trace_id + "-" + new_span_id() + "-01";
 }

@@ -1,13 +1,14 @@
 // The span of each request that is traced.
 #pragma once
 
+#include "config/trace_options.hpp"
 #include "server/http/application.hpp"
 
 namespace quorate {
 
-// Decides whether to trace the request, from its context's traceparent; without one, one in so many
-// is traced. From then on, the context has a traceparent for what is done within the request.
-void begin_span(HttpRequest& request, std::size_t one_in);
+// Decides whether to trace the request. If so, its context gets a traceparent for what is done
+// within the request.
+void begin_span(HttpRequest& request, const TraceSampling& sampling);
 void end_span(const CompletedRequest& answered);
 
 }  // namespace quorate

@@ -281,7 +281,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
       .metrics = metrics,
       .authenticator = authenticator,
       .quota = quota,
-      .trace_one_in = config.trace.one_in,
+      .trace_sampling = config.trace.sampling,
       .legacy_roles = config.legacy_roles};
   services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
   services.certificates.erase("");

@@ -6,6 +6,8 @@
 #include <array>
 #include <memory>
 
+#include "core/util/version.hpp"
+
 namespace quorate {
 namespace {
 
@@ -72,6 +74,8 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
   };
   set(CURLOPT_URL, request.url.c_str());
   set(CURLOPT_PROTOCOLS_STR, "http,https");
+  // Some firewalls refuse requests without one.
+  set(CURLOPT_USERAGENT, ("quorate/" + std::string(kVersion)).c_str());
   set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
   set(CURLOPT_HTTPHEADER, headers.get());
   // An empty PUT needs its Content-Length, too.

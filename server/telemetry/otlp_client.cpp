@@ -5,7 +5,6 @@
 
 #include <new>
 
-#include "core/util/version.hpp"
 #include "server/http/http_fetch.hpp"
 #include "server/json/json_tree.hpp"
 
@@ -66,18 +65,17 @@ ExportOutcome outcome_of_export(const FetchedResponse& response) {
 
 ExportOutcome post_traces(const TraceOptions& options, const std::string& json,
                           std::chrono::milliseconds time, const std::atomic<bool>* is_cancelled) {
-  FetchRequest request{
-      .url = options.to,
-      .method = "POST",
-      .headers = {"Content-Type: application/json", "User-Agent: quorate/" + std::string(kVersion)},
-      .body = options.uses_gzip ? gzipped(json) : json,
-      .authorities = options.authorities,
-      .time = time,
-      .max_bytes = kMaxCollectorResponseBytes,
-      .is_repeatable = true,
-      .is_cancelled = is_cancelled,
-      .client_certificate = options.certificate,
-      .client_key = options.key};
+  FetchRequest request{.url = options.to,
+                       .method = "POST",
+                       .headers = {"Content-Type: application/json"},
+                       .body = options.uses_gzip ? gzipped(json) : json,
+                       .authorities = options.authorities,
+                       .time = time,
+                       .max_bytes = kMaxCollectorResponseBytes,
+                       .is_repeatable = true,
+                       .is_cancelled = is_cancelled,
+                       .client_certificate = options.certificate,
+                       .client_key = options.key};
   if (options.uses_gzip) request.headers.emplace_back("Content-Encoding: gzip");
   for (const auto& [name, value] : options.headers)
     request.headers.push_back(std::string(name).append(": ").append(value));
