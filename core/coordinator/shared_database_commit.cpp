@@ -41,7 +41,14 @@ SharedDatabase::Impl::Attempt SharedDatabase::Impl::try_once(StorageEngine& sess
   pending.transaction = std::move(batch.front());
   if (!outcome) return {.receipt = fail(outcome)};
   Result<TransactionResult>& result = outcome->transactions.front();
-  if (result) return {.receipt = commit(session, pending, std::move(*result))};
+  if (result) {
+    Result<WriteReceipt> receipt = commit(session, pending, std::move(*result));
+    // If the keys are on a shard, one that exists looks like any other violated constraint.
+    if (!receipt && receipt.error().code == ErrorCode::constraint_failed) {
+      if (auto known = outcome_under_key(session, pending)) return {.receipt = std::move(*known)};
+    }
+    return {.receipt = std::move(receipt)};
+  }
   session.rollback();
   if (must_task_end() && result.error().code == ErrorCode::overloaded)
     return {.receipt = fail(result)};
