@@ -110,6 +110,17 @@ def test_a_key_is_refused_for_another_write(server):
     assert count(server) == 1
 
 
+def test_a_request_that_meets_its_deadline_can_be_retried(make_server):
+    server = make_server("--turn-silence-ms", "60000", "--turn-time-ms", "60000", "--default-timeout-ms", "2000")
+    server.must_write("CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT)")
+    holder = sender(server)(execute("BEGIN IMMEDIATE"), execute(INSERT))
+    body, headers = {"requests": [batch(INSERT), CLOSE]}, {"Idempotency-Key": "waits"}
+    assert_problem(server.post("/v2/pipeline", body, headers=headers), 503, "deadline_exceeded", outcome="unknown")
+    sender(server)(execute("COMMIT"), baton=holder["baton"])
+    assert errors_of(server.post("/v2/pipeline", body, headers=headers).json()) == []
+    assert count(server) == 2
+
+
 def test_a_retry_continues_in_the_turn_of_the_first_attempt(make_server):
     server = make_server("--turn-silence-ms", "60000", "--turn-time-ms", "60000")
     server.must_write("CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT)")

@@ -10,6 +10,7 @@ bool is_failure_of_node(ErrorCode code) {
   switch (code) {
     case ErrorCode::no_leader:
     case ErrorCode::node_unavailable:
+    case ErrorCode::deadline_exceeded:
     case ErrorCode::leadership_lost:
     case ErrorCode::stale_read:
     case ErrorCode::quarantined:
