@@ -180,6 +180,9 @@ def run(entrance: str, times: dict[str, int], folder: pathlib.Path, flags: colle
     program = install("one_url.mjs")
     rows = []
     with contextlib.closing(processes.Cluster(folder, flags=flags)) as cluster:
+        for node in cluster:
+            # At a lower priority, they would miss their own timeouts on a busy machine.
+            node.niceness = 0
         cluster.start().leader().must_write(*SCHEMA)
         token = log_in(cluster)
         with open_entrance(entrance, cluster) as url:
