@@ -9,7 +9,7 @@ readonly USUAL_GROUPS=(unit contract sim tools api)
 readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster released chaos packages)
 readonly TEST_GROUPS=("${USUAL_GROUPS[@]}" "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
-readonly PATIENT_GROUPS=(cluster api released chaos packages image)  # they wait for processes and timeouts more than they compute
+readonly PATIENT_GROUPS=(cluster api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
 # Each worker takes whole files; more of them would slow down the servers that they watch.
 declare -rA WORKERS=([api]=3 [cluster]=3 [released]=3)
 readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
