@@ -202,15 +202,13 @@ def test_a_deferred_transaction_checks_its_reads_when_it_writes(start):
 
 @pytest.mark.parametrize("begin", ["BEGIN", "BEGIN TRANSACTION READONLY"])
 def test_a_transaction_that_reads_sees_one_moment(start, begin):
-    server = start(*LONG)
+    server = start(*LONG, "--max-connections", "100")
     streams = [Stream(server) for _ in range(66)]
     for number, stream in enumerate(streams):
         assert stream.run(begin) == [] and stream.run("SELECT balance FROM purse") == [[str(100 + number)]]
         server.must_write("UPDATE purse SET balance = balance + 1", "INSERT INTO note (text) VALUES ('')")
-    for number, stream in list(enumerate(streams))[2:]:
+    for number, stream in enumerate(streams):
         assert stream.run("SELECT count(*) FROM note") == [[str(number)]] and stream.run("COMMIT") == []
-    # The node has kept only 64 moments.
-    assert streams[0].run("SELECT count(*) FROM note") == "SQLITE_BUSY"
     assert streams[2].run(begin) == [] and streams[2].run("SELECT count(*) FROM note") == [["66"]]
 
 
