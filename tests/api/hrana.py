@@ -46,8 +46,9 @@ class WebSocket:
         self.input = self.socket.makefile("rb")
         self.last_id = 0
         self.early = {}
-        lines = [f"GET {path} HTTP/1.1", f"Host: {server.host}:{server.port}", "Connection: Upgrade", "Upgrade: websocket",
-                 "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==", *headers]
+        lines = [f"GET {path} HTTP/1.1", f"Host: {server.host}:{server.port}", "Connection: Upgrade",
+                 "Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
+                 *headers]
         if protocols:
             lines.append(f"Sec-WebSocket-Protocol: {protocols}")
         self.socket.sendall("\r\n".join([*lines, "", ""]).encode())
