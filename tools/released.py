@@ -6,6 +6,7 @@ waiting for its timeout is marked with `skip` there, and is not run.
 
 import argparse
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -44,6 +45,27 @@ def unpack(release: str, tree: Path) -> None:
     (tree / "build/tools").symlink_to(Path("build/tools").resolve())
     contract = tree / "tests/api/contract.py"
     contract.write_text(contract.read_text().replace(CLOSES_SCHEMAS, "pass"))
+
+
+def changed_files(released: Path, present: Path) -> list[str]:
+    """Returns the release's test files that do not run unchanged among today's: those that differ, that import a module
+    that differs, or that read the release's own documents."""
+
+    def differs(name: str, seen: set[str]) -> bool:
+        if name in seen or not (released / name).exists():
+            return False
+        seen.add(name)
+        text = (released / name).read_text()
+        if not (present / name).exists() or (present / name).read_text().replace(CLOSES_SCHEMAS, "pass") != text:
+            return True
+        modules = re.findall(r"^(?:from|import) (\w+)", text, re.MULTILINE)
+        return any(differs(f"{module}.py", seen) for module in [*modules, "conftest"])
+
+    return sorted(
+        file.name
+        for file in released.glob("test_*.py")
+        if differs(file.name, set()) or re.search(r"\b(ROOT|DOCUMENT)\b", file.read_text())
+    )
 
 
 def with_settings(binary: Path, settings: dict[str, str], tree: Path) -> Path:
@@ -87,10 +109,12 @@ def judge(outcomes: Outcomes, exceptions: set[str], files: list[str]) -> list[st
     ]
 
 
-def check_release(release: str, files: list[str], binary: Path) -> bool:
+def check_release(release: str, files: list[str], only_changed: bool, binary: Path) -> bool:
     exceptions = read_exceptions(release)
     tree = Path("build/released", release).resolve()
     unpack(release, tree)
+    if only_changed:
+        files = changed_files(tree / "tests/api", Path("tests/api"))
     log, report = tree.with_suffix(".log"), tree / "build/report.xml"
     print(f"{release}: running its tests, see {os.path.relpath(log)}", flush=True)
     tests = [f"tests/api/{file}" for file in files] or ["tests/api"]
@@ -119,6 +143,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev released", description=__doc__)
     parser.add_argument("release", nargs="?", choices=RELEASES, help="default: each in turn")
     parser.add_argument("files", nargs="*", metavar="FILE", help="files of its tests/api, such as test_rows.py")
+    parser.add_argument("--changed", action="store_true", help="only files that ./dev test does not run as they were")
     arguments = parser.parse_args()
     releases = [arguments.release] if arguments.release else list(RELEASES)
     files = [Path(file).name for file in arguments.files]
@@ -131,7 +156,7 @@ def main() -> int:
     except NoHistoryError as error:
         print(f"released: {error}", file=sys.stderr)
         return 2
-    results = [check_release(release, files, binary) for release in releases]
+    results = [check_release(release, files, arguments.changed, binary) for release in releases]
     return 0 if all(results) else 1
 
 

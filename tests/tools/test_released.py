@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from tools.released import judge, read_outcomes
+from tools.released import changed_files, judge, read_outcomes
 
 TESTS = """
 import pytest
@@ -44,3 +44,17 @@ def test_an_exception_that_is_not_needed_is_reported(outcomes):
     passes, missing = judge(outcomes, exceptions, [])
     assert "test_passes no longer fails" in passes and "test_other does not exist" in missing
     assert judge(outcomes, exceptions, ["test_a.py"]) == [passes]
+
+
+def test_only_files_that_run_unchanged_today_are_left_out(tmp_path):
+    released = {"conftest.py": "", "helper.py": "A = 1", "test_same.py": "import os", "test_edited.py": "A = 1",
+                "test_gone.py": "", "test_imports.py": "from helper import A", "test_reads.py": "ROOT / 'docs'"}
+    present = {name: text for name, text in released.items() if name != "test_gone.py"}
+    for directory, files in (("released", released), ("present", present | {"helper.py": "", "test_edited.py": ""})):
+        (tmp_path / directory).mkdir()
+        for name, text in files.items():
+            (tmp_path / directory / name).write_text(text)
+    wanted = ["test_edited.py", "test_gone.py", "test_imports.py", "test_reads.py"]
+    assert changed_files(tmp_path / "released", tmp_path / "present") == wanted
+    (tmp_path / "present/conftest.py").write_text("A = 2")
+    assert "test_same.py" in changed_files(tmp_path / "released", tmp_path / "present")
