@@ -68,6 +68,9 @@ boost::asio::awaitable<Health> judge_health(const Services& services, RequestCon
   std::set<std::string> own;
   for (const NodeConfig& node : config.nodes) own.insert(node.id);
   health.can_commit = can_commit(health.cluster, rules);
+  // A leader's view of its followers is a second old, but this has just been tried.
+  if (health.can_commit.is_ok() && health.can_read.reason == HealthReason::leader_silent)
+    health.can_commit = health.can_read;
   health.safe_to_stop = safe_to_stop(health.cluster, rules, own);
   if (rules.is_shared) co_return health;
   for (const NodeStatus& node : health.cluster.nodes)

@@ -72,6 +72,16 @@ def test_a_node_is_not_ready_while_its_leader_hangs(make_cluster):
     assert shown.returncode == 1 and "can commit: no (leader_silent)" in shown.stdout
 
 
+def test_a_leader_whose_followers_hang_cannot_commit(make_cluster):
+    cluster = make_cluster(flags=["--election-timeout-ms", "5000"])
+    leader = cluster.wait_leader("n1")
+    cluster.wait_settled()
+    for node in cluster.others(leader):
+        node.pause()
+    health = leader.status()["health"]
+    assert not health["can_read"]["ok"] and not health["can_commit"]["ok"], health
+
+
 def test_dual_write_requires_every_data_node(make_cluster):
     cluster = make_cluster(flags=[*PATIENT, "--mode", "dual_write"])
     leader = cluster.wait_leader("n1")
