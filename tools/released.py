@@ -23,7 +23,7 @@ RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}, "de06dac
 EXCEPTIONS = Path("tests/released_exceptions.toml")
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
-WORKERS = 3
+WORKERS = 2
 # With this line, a release's tests reject every field that its openapi.yaml does not name. Its clients do not.
 CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'
 

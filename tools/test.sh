@@ -11,7 +11,7 @@ readonly TEST_GROUPS=("${USUAL_GROUPS[@]}" "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
 readonly PATIENT_GROUPS=(cluster api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
 # Each worker takes whole files; more of them would slow down the servers that they watch.
-declare -rA WORKERS=([api]=3 [cluster]=3 [released]=3)
+declare -rA WORKERS=([api]=2 [cluster]=3 [released]=3)
 readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
 readonly GROUP_TIMEOUT_S=1800
 readonly SANITIZER_SIM_SEEDS=200  # the sanitizers make each seed about ten times slower
