@@ -237,7 +237,7 @@ def test_a_follower_without_room_for_a_large_change_says_so_and_catches_up_later
     def says_so():
         cluster["n1"].must_write(DELETE_ONE)
         node = state_of(cluster, "n2")
-        return node["state"] == "catching_up" and "no room for the latest changes" in node["detail"]
+        return node["state"] == "catching_up" and "no room for the latest changes" in node.get("detail", "")
     assert wait_until(says_so, PATIENCE_S), state_of(cluster, "n2")
     cluster["n2"].kill()
     cluster.start_node(cluster["n2"])
