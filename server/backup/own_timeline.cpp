@@ -153,7 +153,7 @@ Result<std::optional<BackupCatalog>> OwnTimeline::take(const Candidate& chosen,
   const Result<std::vector<BackupCatalog>> all = read_catalogs(store_);
   if (!all) return fail(all);
   const auto listed = std::ranges::find(*all, name, &BackupCatalog::cluster_id);
-  const BackupCatalog files = listed != all->end() ? *listed : BackupCatalog{.cluster_id = name};
+  BackupCatalog files = listed != all->end() ? *listed : BackupCatalog{.cluster_id = name};
   if (files.last_index() != chosen.files.last_index() ||
       files.last_written_ms() != chosen.files.last_written_ms())
     return std::nullopt;

@@ -282,8 +282,8 @@ def test_an_index_that_does_not_fit_is_refused_before_it_fills_the_disk(own, sma
     """It takes little room in the nodes' log, and much in their databases."""
     subprocess.run(["mount", "-o", "remount,size=300m", small_disk], check=True)
     for _ in range(45):
-        own.must_write("INSERT INTO t (v) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500) "
-                       "SELECT randomblob(2000) FROM n")
+        write_soon(own, "INSERT INTO t (v) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500) "
+                        "SELECT randomblob(2000) FROM n")
     assert_problem(own.write("CREATE INDEX large ON t (v)"), 507, "disk_full", outcome="not_applied")
     for _ in range(100):
         own.must_write("DELETE FROM t WHERE id = (SELECT max(id) FROM t)")
