@@ -6,9 +6,7 @@ COPY dev ./
 COPY tools/packages.sh tools/
 RUN ./dev setup build && rm -rf /var/lib/apt/lists/*
 COPY . .
-# The cache keeps what is compiled, and SQLite's source, for the next build.
-ARG CCACHE_DIR=/root/.cache/ccache
-RUN --mount=type=cache,target=/root/.cache ./dev package && rm -rf build/release
+RUN ./dev package && rm -rf build/release
 
 # Only the Debian package: docker build --target package --output build/packages .
 FROM scratch AS package

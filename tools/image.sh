@@ -30,19 +30,22 @@ has_recent_base() {
     ((EPOCHSECONDS - created < BASE_DAYS * 24 * 3600))
 }
 
-trap 'tail -n 40 "$LOG" >&2' ERR
+trap '(($? == 0)) || tail -n 40 "$LOG" >&3' EXIT
+exec 3>&2
 : >"$LOG"
 has_recent_base || make_base >>"$LOG" 2>&1
 compiled=$(ccache --get-config cache_dir)
-mkdir -p "$compiled"
+mkdir -p "$compiled" "$TMPDIR/sqlite"
 # Behind a proxy or a frozen mirror, apt needs the same settings as on this machine.
 apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' >"$TMPDIR/apt.conf" || true
-build=(buildah build --pull=never --layers --build-arg "DEBIAN=$RELEASE" --build-arg CCACHE_DIR=/ccache
-  --volume "$compiled:/ccache" --volume "$TMPDIR/apt.conf:/etc/apt/apt.conf.d/90builder:ro")
+build=(buildah build --pull=never --layers --build-arg "DEBIAN=$RELEASE" --volume "$compiled:/root/.cache/ccache"
+  --volume "$TMPDIR/sqlite:/root/.cache/quorate/sqlite" --volume "$TMPDIR/apt.conf:/etc/apt/apt.conf.d/90builder:ro")
 # With a name, the stage's layers outlast the pruning of those that earlier builds have left.
 {
   "${build[@]}" --target build --tag "quorate-build:$RELEASE" .
   "${build[@]}" --tag "quorate:$RELEASE" .
+  # An interrupted build leaves containers behind.
+  buildah rm --all
   buildah rmi --prune
 } >>"$LOG" 2>&1
 echo "the image for Debian $RELEASE has $(buildah images --format '{{.Size}}' "localhost/quorate:$RELEASE")"

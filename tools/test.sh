@@ -179,7 +179,6 @@ command_image() {
   printf '[storage]\ndriver = "%s"\ngraphroot = "%s"\nrunroot = "%s"\n' "$driver" "$storage/$driver" "$storage/run" \
     >"$storage/storage.conf"
   export CONTAINERS_STORAGE_CONF=$storage/storage.conf BUILDAH_ISOLATION=chroot QUORATE_TEST_IMAGE=localhost/quorate:$release
-  # buildah keeps the Dockerfile's cache in TMPDIR.
   log_file image >/dev/null
   TMPDIR=$storage/tmp flock "$storage" tools/image.sh "$release"
   [[ ${1:-} == --build-only ]] || run_tests release image
