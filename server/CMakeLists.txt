@@ -165,6 +165,7 @@ add_library(quorate_server STATIC
   client/client_command.cpp
   client/result_lines.cpp
   client/script_upload.cpp
+  cluster/cluster_addresses.cpp
   cluster/cluster_files.cpp
   cluster/cluster_joining.cpp
   cluster/cluster_log.cpp
@@ -176,7 +177,9 @@ add_library(quorate_server STATIC
   cluster/local_copy.cpp
   cluster/local_nodes.cpp
   cluster/member_endpoint.cpp
+  cluster/peer_record.cpp
   cluster/recovery.cpp
+  cluster/relocation.cpp
   cluster/restarted_nodes.cpp
   cluster/shared_cluster.cpp
   cluster/shared_witness.cpp

@@ -1,4 +1,4 @@
-// The implementation of ClusterMember, shared by its two source files.
+// The implementation of ClusterMember, shared by its source files.
 #pragma once
 
 #include <spdlog/spdlog.h>
@@ -12,6 +12,7 @@
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/local_nodes.hpp"
+#include "server/cluster/relocation.hpp"
 #include "server/cluster/shared_witness.hpp"
 #include "server/peer/peer_endpoint.hpp"
 
@@ -35,6 +36,11 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
     token_holders->note(hello.node, hello.has_admin_token);
     const std::lock_guard lock(mutex);
     peers[hello.node] = hello;
+    duplicates.note_connected(hello.node);
+  }
+  void on_refused_as_duplicate(const NodeId& node) override {
+    const std::lock_guard lock(mutex);
+    duplicates.note_refused(node, DuplicateWatch::Clock::now());
   }
   void on_disconnected(const NodeId& node) override {
     const std::lock_guard lock(mutex);
@@ -56,6 +62,10 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
     return peers;
   }
 
+  // Before the endpoint starts. Error: identity_mismatch if the files are known to be a copy.
+  Result<void> judge_address(const ClusterConfig& config, const std::string& address,
+                             const Membership& stored);
+
   // --- on the executor of the local nodes ---
   void tick_later();
   void tick();
@@ -66,8 +76,13 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   NodeId whom_to_ask(const std::map<NodeId, PeerHello>& present) const;
   void ask_to_join(const NodeId& asked);
   void update_peers();
+  void update_addresses(const Membership& membership);
   std::string next_address(const Member& member) const;
   void tell_addresses(const Membership& membership);
+  void tell_address(Member member, std::string address);
+  void keep_record(const PeerRecord& now);
+  // Returns whether the node has been stopped for good.
+  bool leave_if_copy();
   void begin_witness();
   void say_what_is_awaited() const;
   void say_why_refused(const Error& refused);
@@ -97,12 +112,16 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   Membership last_membership;
   // Members removed while this process was running. Only used on the executor.
   std::map<NodeId, Instance> removed;
+  // Both only used on the executor, once the endpoint has started.
+  PeerRecord record;
+  std::optional<Relocation> relocation;
 
-  // Guards is_stopping, peers, begin and refusal.
+  // Guards is_stopping, peers, duplicates, begin and refusal.
   std::mutex mutex;
   bool is_stopping = false;
   // Peers that are connected.
   std::map<NodeId, PeerHello> peers;
+  DuplicateWatch duplicates;
   // Received and not handled yet.
   std::optional<ClusterAssignment> begin;
   std::optional<Error> refusal;

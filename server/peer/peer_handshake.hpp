@@ -28,6 +28,7 @@ struct PeerRefusal {
 // The other side keeps another connection between the two processes instead of this one. Not an
 // error.
 inline constexpr std::string_view kConnectedAlready = "connected_already";
+inline constexpr std::string_view kDuplicateNodeId = "duplicate_node_id";
 
 // Returns the refusal if the certificate was issued to another node. Without TLS, `certified` is
 // empty.

@@ -65,7 +65,7 @@ std::optional<PeerRefusal> PeerTable::check_identity(const PeerHello& hello) con
   if (hello.boot == self_.boot && hello.node == self_.node && hello.instance == self_.instance) {
     return PeerRefusal{
         .status = 409,
-        .code = "duplicate_node_id",
+        .code = std::string(kDuplicateNodeId),
         .detail = "Node " + self_.node + " has connected to itself: the address is its own."};
   }
   const NodeId* hosted = nullptr;
@@ -73,7 +73,7 @@ std::optional<PeerRefusal> PeerTable::check_identity(const PeerHello& hello) con
   if (hello.hosts(self_.node)) hosted = &self_.node;
   if (hosted == nullptr) return std::nullopt;
   return PeerRefusal{.status = 409,
-                     .code = "duplicate_node_id",
+                     .code = std::string(kDuplicateNodeId),
                      .detail = "Both processes say that they are node " + *hosted + " (at " +
                                self_.peer_address + " and " + hello.peer_address +
                                "). Each node needs an id of its own."};
@@ -89,7 +89,7 @@ std::optional<PeerRefusal> PeerTable::check_other_connection(const PeerHello& he
   const PeerHello& other = route->hello();
   if (other.node != hello.node || other.instance != hello.instance) {
     return PeerRefusal{.status = 409,
-                       .code = "duplicate_node_id",
+                       .code = std::string(kDuplicateNodeId),
                        .detail = "Node " + hello.node +
                                  " is connected already, as another one, from " +
                                  other.peer_address + ". Each node needs an id of its own."};
@@ -100,7 +100,7 @@ std::optional<PeerRefusal> PeerTable::check_other_connection(const PeerHello& he
     const bool is_copy = !other.peer_address.empty() && other.peer_address != hello.peer_address;
     if (!is_copy) return std::nullopt;
     return PeerRefusal{.status = 409,
-                       .code = "duplicate_node_id",
+                       .code = std::string(kDuplicateNodeId),
                        .detail = "Node " + hello.node + " is connected already, from " +
                                  other.peer_address + ", with the same files as at " +
                                  hello.peer_address + ". Only one process may run with them."};
