@@ -4,7 +4,7 @@ source tools/packages.sh
 
 readonly CHAOS_PACKAGES=(python3 iproute2 iptables)
 readonly PATRONI_PACKAGES=(patroni python3-etcd python3-psycopg2)
-readonly LINT_PACKAGES=(clang-format-19 clang-tidy-19 python3 git shellcheck)
+readonly LINT_PACKAGES=(clang-format-19 clang-tidy-22 python3 git shellcheck)
 
 # What does not come from Debian, each in one version; it is kept in build/tools.
 readonly GENERATOR=7.14.0

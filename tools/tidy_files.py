@@ -15,9 +15,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-CLANG_TIDY = "clang-tidy-19"
+CLANG_TIDY = "clang-tidy-22"
 # Beyond the checks of .clang-tidy, which older files pass too.
 FURTHER_CHECKS = "--checks=readability-function-size"
+# The analyzer spends most of its 225,000 steps for a function inside libraries. `./dev tidy` allows them all.
+ANALYZER_BUDGET = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
 COMPILE_COMMANDS = Path("build/release/compile_commands.json")
 JOINED_SOURCES = Path("build/tidy")
 CLEAN_RESULTS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorate/tidy"
@@ -106,7 +108,8 @@ def select_findings(output: str, files: set[Path]) -> list[str]:
 def check_unit(unit: Unit, files: set[Path]) -> list[str]:
     reported = sorted(unit.inputs & files)
     headers = "|".join(re.escape(f"/{file.name}") + "$" for file in reported)
-    command = [CLANG_TIDY, "--quiet", FURTHER_CHECKS, f"--header-filter={headers}", str(unit.file), "--", *unit.flags]
+    command = [CLANG_TIDY, "--quiet", FURTHER_CHECKS, f"--header-filter={headers}", str(unit.file)]
+    command += ["--", *unit.flags, *ANALYZER_BUDGET]
     digest = hashlib.sha256(in_any_checkout(repr((command, reported))))
     inputs = sorted(unit.inputs, key=lambda file: in_any_checkout(str(file)))
     for file in [Path(".clang-tidy"), Path(__file__), *inputs]:

@@ -141,7 +141,7 @@ def test_functions_in_old_files_may_be_long(repository):
     })
     lint(repository, status=0)
     # As ./dev tidy runs it.
-    subprocess.run(["clang-tidy-19", "-p", "build/release", "lib/old/name.cpp"], cwd=repository, check=True, timeout=60)
+    subprocess.run(["clang-tidy-22", "-p", "build/release", "lib/old/name.cpp"], cwd=repository, check=True, timeout=60)
 
 
 def test_sources_that_are_built_as_one_are_all_checked(repository):
