@@ -8,6 +8,20 @@ namespace quorate {
 
 using boost::asio::awaitable;
 
+namespace {
+
+bool has_do_update(std::string_view sql) {
+  SqlLexer lexer(sql);
+  bool follows_do = false;
+  while (const SqlToken token = lexer.next()) {
+    if (follows_do && token.is("UPDATE")) return true;
+    follows_do = token.is("DO");
+  }
+  return false;
+}
+
+}  // namespace
+
 // SQLite ignores foreign_keys within a transaction. Tools that send OFF there count on its default,
 // which is off, so here it holds until the transaction ends or sends ON.
 LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
@@ -60,10 +74,13 @@ awaitable<Result<WriteReceipt>> LibsqlStream::write_with_pragmas(
   co_return receipt;
 }
 
-// An upsert that updates, or an INSERT that is ignored, leaves the last row id as it was.
-void LibsqlStream::add_row_id(LibsqlAnswer& answer, std::string_view verb) const {
+// An upsert that updates, or an INSERT that is ignored, leaves the last row id as it was. Any other
+// INSERT reports none: its row has the id 0, or no id at all.
+void LibsqlStream::add_row_id(LibsqlAnswer& answer, std::string_view sql) const {
   if (answer.last_insert_id != 0 || services_.dialect != SqlDialect::sqlite) return;
-  answer.is_insert = verb == "INSERT" || verb == "REPLACE";
+  const std::string verb = read_sql(sql).verb;
+  answer.is_insert =
+      (verb == "INSERT" || verb == "REPLACE") && (answer.rows_affected == 0 || has_do_update(sql));
   if (answer.is_insert) answer.last_insert_id = last_insert_id_;
 }
 

@@ -26,7 +26,8 @@ awaitable<Result<void>> LibsqlStream::run_script(std::string_view script) {
     }
     group.reset();
   };
-  bool is_begun = is_in_transaction_;
+  const bool was_in_transaction = is_in_transaction_;
+  bool is_begun = was_in_transaction;
   for (SqlScan scan = read_sql(script); scan.has_statement; scan = read_sql(script)) {
     const bool is_plain = !is_control(scan) && scan.words.front() != "PRAGMA";
     if (!is_plain) end_group();
@@ -49,8 +50,12 @@ awaitable<Result<void>> LibsqlStream::run_script(std::string_view script) {
   const auto place = static_cast<std::size_t>(failed - answers.begin());
   const bool is_own = std::ranges::any_of(
       groups, [place](const auto& each) { return each.first <= place && place <= each.second; });
-  if (is_own) end();
-  co_return fail(**failed);
+  const bool is_cut_short = broken_ == Broken::by_commit && !was_in_transaction;
+  if (is_own || is_cut_short) end();
+  if (!is_cut_short) co_return fail(**failed);
+  co_return fail(ErrorCode::sql_error,
+                 "An earlier request has committed a transaction of this script, and may not have "
+                 "run the statements after it. Look before you run them.");
 }
 
 awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlStep> steps) {
@@ -79,7 +84,7 @@ awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlS
 // faster. Runs those before the first that fails, and returns false if there are too few of them.
 awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
                                            StepAnswers& answers) {
-  if (!is_in_transaction_ || broken_ != Broken::no) co_return false;
+  if (!is_in_transaction_ || broken_ != Broken::no || has_failed_commit_) co_return false;
   if (!pragmas_.unsent().empty() || pragmas_.is_on(StreamPragma::query_only)) co_return false;
   std::vector<Statement> statements;
   for (std::size_t i = answers.size(); i < steps.size(); ++i) {
@@ -109,8 +114,7 @@ void LibsqlStream::add_answers(const std::vector<LibsqlStep>& steps, WriteReceip
   note_index(receipt.index);
   for (StatementResult& result : receipt.result.statements) {
     LibsqlAnswer answer = to_libsql_answer(std::move(result));
-    if (writes && answer.last_insert_id == 0)
-      add_row_id(answer, read_sql(steps[answers.size()].statement.statement.sql).verb);
+    if (writes) add_row_id(answer, steps[answers.size()].statement.statement.sql);
     answers.emplace_back(std::move(answer));
   }
   if (writes) note_write(**answers.back());

@@ -40,7 +40,7 @@ void LibsqlStream::begin(TransactionKind kind) {
 }
 
 void LibsqlStream::end() {
-  is_in_transaction_ = is_read_only_ = is_savepoint_ = false;
+  is_in_transaction_ = is_read_only_ = is_savepoint_ = has_failed_commit_ = false;
   broken_ = Broken::no;
   transaction_.begin();
   savepoints_.clear();
@@ -147,6 +147,11 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
     co_return co_await run_alone(std::move(statement), scan);
   }
   if (is_rollback(scan)) co_return co_await roll_back();
+  if (has_failed_commit_ && broken_ == Broken::no) {
+    co_return fail(ErrorCode::sql_error,
+                   "After a failed COMMIT, a request with an Idempotency-Key can only roll back. "
+                   "Continue the transaction in another request.");
+  }
   const bool commits = is_commit(scan) || ends_savepoint;
   if (commits && (broken_ == Broken::no || broken_ == Broken::by_commit))
     co_return co_await commit();
@@ -168,17 +173,18 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run_alone(Statement statement, con
     const bool is_write = !answer && answer.error().code == ErrorCode::forbidden_sql;
     if (!is_write || first == "EXPLAIN") co_return answer;
   }
-  co_return co_await write_alone(std::move(statement), scan.verb);
+  co_return co_await write_alone(std::move(statement));
 }
 
-awaitable<Result<LibsqlAnswer>> LibsqlStream::write_alone(Statement statement, std::string verb) {
+awaitable<Result<LibsqlAnswer>> LibsqlStream::write_alone(Statement statement) {
+  const std::string sql = statement.sql;
   std::vector<Statement> statements;
   // Only with a key may it be needed again.
   statements.push_back(keyed_.has_key() ? statement : std::exchange(statement, {}));
   Result<WriteReceipt> receipt = co_await write_with_pragmas(std::move(statements));
   if (receipt) {
     LibsqlAnswer answer = take_answer(*receipt);
-    add_row_id(answer, verb);
+    add_row_id(answer, sql);
     note_write(answer);
     co_return answer;
   }
@@ -286,9 +292,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::try_next(Statement statement) {
   if (receipt) {
     note_index(receipt->index);
     LibsqlAnswer answer = take_answer(*receipt);
-    const SqlScan scan = read_sql(statement.sql);
-    add_row_id(answer, scan.verb);
-    if (!is_query(scan)) note_write(answer);
+    add_row_id(answer, statement.sql);
+    if (!is_query(read_sql(statement.sql))) note_write(answer);
     co_return answer;
   }
   const Error& error = receipt.error();
@@ -309,6 +314,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::commit() {
   if (transaction_.size() != 0 && !transaction_.is_reading() && broken_ != Broken::by_commit) {
     const Result<WriteReceipt> receipt = co_await transaction_.commit();
     if (!receipt) {
+      has_failed_commit_ = keyed_.has_key();
       transaction_.is_rolled_back() ? end() : note_break(receipt.error());
       co_return fail(receipt);
     }

@@ -69,7 +69,7 @@ class LibsqlStream {
 
  private:
   boost::asio::awaitable<Result<LibsqlAnswer>> run_alone(Statement statement, const SqlScan& scan);
-  boost::asio::awaitable<Result<LibsqlAnswer>> write_alone(Statement statement, std::string verb);
+  boost::asio::awaitable<Result<LibsqlAnswer>> write_alone(Statement statement);
   boost::asio::awaitable<Result<LibsqlAnswer>> read(const Statement& statement,
                                                     std::size_t max_rows);
   boost::asio::awaitable<Result<LibsqlAnswer>> try_next(Statement statement);
@@ -102,7 +102,7 @@ class LibsqlStream {
   boost::asio::awaitable<Result<void>> send_pragmas();
   boost::asio::awaitable<Result<WriteReceipt>> write_with_pragmas(
       std::vector<Statement> statements);
-  void add_row_id(LibsqlAnswer& answer, std::string_view verb) const;
+  void add_row_id(LibsqlAnswer& answer, std::string_view sql) const;
   boost::asio::awaitable<Result<LibsqlAnswer>> change_savepoints(const SqlScan& scan);
   std::optional<std::size_t> find_savepoint(const SqlScan& scan) const;
   void begin(TransactionKind kind);
@@ -116,6 +116,9 @@ class LibsqlStream {
   // The latest that an answer was based on.
   std::optional<std::uint64_t> index_;
   mutable bool has_baton_ = false;
+  // A COMMIT of this keyed request has failed, and its transaction is still open. If the request
+  // went on to commit it, its retry would run the statements in between outside of any.
+  bool has_failed_commit_ = false;
 
   // --- the state ---
   // Its setting for foreign keys holds for single statements, too.

@@ -131,3 +131,23 @@ def test_a_retry_continues_in_the_turn_of_the_first_attempt(make_server):
         assert list(map(errors_of, responses)) == [[], []]
         baton = responses[1]["baton"]
     assert count(server) == 2
+
+
+def test_a_retried_script_says_that_its_rest_may_not_have_run(server):
+    send = sender(server)
+    first = f"BEGIN; SAVEPOINT a; {INSERT}; COMMIT;"
+    assert errors_of(send({"type": "sequence", "sql": first}, CLOSE)) == []
+    [error] = errors_of(send({"type": "sequence", "sql": first + INSERT}, execute("SELECT 1"), CLOSE))
+    assert "may not have run the statements after it" in error
+    assert count(server) == 1
+
+
+def test_a_failed_commit_is_repaired_in_another_request(server):
+    server.must_write("DROP TABLE IF EXISTS part", "CREATE TABLE part (item REFERENCES item DEFERRABLE INITIALLY DEFERRED)")
+    requests = [execute("BEGIN"), execute("INSERT INTO part VALUES (1)"), execute("COMMIT"), execute(INSERT), execute("COMMIT")]
+    first = sender(server)(*requests)
+    assert ["can only roll back" in error for error in errors_of(first)] == [False, True, True]
+    assert count(server) == 0
+    assert errors_of(sender(server)(*requests[3:], CLOSE, baton=first["baton"])) == []
+    assert count(server) == 1
+    server.must_write("DROP TABLE part")

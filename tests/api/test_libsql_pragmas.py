@@ -119,3 +119,8 @@ def test_an_insert_that_adds_no_row_reports_the_last_row_id(server, stream):
     assert [row_id(sql) for sql in ("BEGIN", upsert, "COMMIT")] == [None, "7", None]
     results = run_batch(stream, upsert, "INSERT INTO p VALUES (8, 'h')", ignored)["step_results"]
     assert [result["last_insert_rowid"] for result in results[1:4]] == ["7", "8", "8"]
+
+
+def test_a_row_with_the_id_zero_is_not_given_the_id_of_another(stream):
+    stream.run("INSERT INTO p VALUES (42, 'first')")
+    assert stream.send(execute("INSERT INTO p VALUES (0, 'do update')"))[0]["response"]["result"]["last_insert_rowid"] is None
