@@ -16,6 +16,8 @@ namespace {
 
 constexpr std::chrono::seconds kInterval{1};
 constexpr std::chrono::milliseconds kWaitPause{200};
+// Short enough that the client goes on to the next URL if a node hangs.
+constexpr std::chrono::seconds kStatusTime{10};
 
 struct Flags : ServerFlags {
   bool watches = false;
@@ -29,6 +31,15 @@ std::string free_disk(const JsonTree& node) {
   constexpr std::uint64_t kGiB = 1024UL * 1024 * 1024;
   return bytes < kGiB ? std::to_string(bytes / 1024 / 1024) + " MiB"
                       : std::to_string(bytes / kGiB) + " GiB";
+}
+
+// The server counts the whole log for a node that it has no word from.
+std::string behind(const JsonTree& node) {
+  const std::string state = node.value("state", "");
+  const bool is_unheard = (state == "unreachable" || state == "unknown" || state == "starting") &&
+                          node.value("applied_index", std::uint64_t{0}) == 0 &&
+                          node.value("match_index", std::uint64_t{0}) == 0;
+  return is_unheard ? "" : std::to_string(node.value("lag", std::uint64_t{0}));
 }
 
 std::string heard_from(const JsonTree& node) {
@@ -115,6 +126,7 @@ Result<JsonTree> wait_for_all_nodes(Flags& flags) {
 }
 
 int show_status(Flags& flags) {
+  flags.server.options.time = kStatusTime;
   do {
     const Result<JsonTree> cluster = wait_for_all_nodes(flags);
     if (flags.watches) std::cout << "\033[H\033[J";
@@ -149,17 +161,16 @@ std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
     const auto text = [&node](const char* name) {
       return TextCell{.text = on_one_line(node.value(name, ""))};
     };
-    table.rows.push_back(
-        {text("id"),
-         text("role"),
-         text("state"),
-         text("version"),
-         {.text = std::to_string(node.value("lag", std::uint64_t{0})), .is_number = true},
-         {.text = free_disk(node), .is_number = true},
-         {.text = heard_from(node)},
-         {.text = safe_to_stop_cell(node)},
-         text(node.contains("url") ? "url" : "peer"),
-         text("detail")});
+    table.rows.push_back({text("id"),
+                          text("role"),
+                          text("state"),
+                          text("version"),
+                          {.text = behind(node), .is_number = true},
+                          {.text = free_disk(node), .is_number = true},
+                          {.text = heard_from(node)},
+                          {.text = safe_to_stop_cell(node)},
+                          text(node.contains("url") ? "url" : "peer"),
+                          text("detail")});
   }
   remove_empty_columns(table);
   out += draw(table, width) + health_lines(cluster);

@@ -56,6 +56,15 @@ def test_the_verdicts_follow_the_nodes_that_are_left(make_cluster):
     assert status(leader).returncode == 1
 
 
+def test_a_node_that_the_leader_has_never_heard_is_not_shown_behind(make_cluster):
+    cluster = make_cluster(flags=PATIENT)
+    cluster.wait_leader("n1").must_write("CREATE TABLE item (body)")
+    cluster["n1"].kill()
+    cluster.wait_writable(cluster["n2"], "INSERT INTO item VALUES (1)")
+    [row] = [line for line in status(cluster["n2"]).stdout.splitlines() if re.match(r"\W*n1\b", line)]
+    assert not re.search(r" \d+ (?!s ago)", row), row
+
+
 def test_a_killed_node_is_missed_before_its_heartbeats_are(make_cluster):
     cluster = make_cluster(flags=["--election-timeout-ms", "5000"])
     leader = cluster.wait_leader("n1")
@@ -70,6 +79,9 @@ def test_a_node_is_not_ready_while_its_leader_hangs(make_cluster):
     assert not cluster["n2"].is_ready()
     shown = status(cluster["n2"])
     assert shown.returncode == 1 and "can commit: no (leader_silent)" in shown.stdout
+    both = subprocess.run([BINARY, "status", "--url", f"{cluster['n1'].url},{cluster['n2'].url}"], capture_output=True,
+                          text=True, timeout=PATIENCE_S)
+    assert "The cluster can commit" in both.stdout, both.stderr
 
 
 def test_a_leader_whose_followers_hang_cannot_commit(make_cluster):
