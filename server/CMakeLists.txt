@@ -165,7 +165,8 @@ add_library(quorate_server STATIC
   client/client_command.cpp
   client/result_lines.cpp
   client/script_upload.cpp
-  cluster/cluster_addresses.cpp
+  cluster/branch_choice.cpp
+  cluster/cluster_copies.cpp
   cluster/cluster_files.cpp
   cluster/cluster_joining.cpp
   cluster/cluster_log.cpp
@@ -179,7 +180,6 @@ add_library(quorate_server STATIC
   cluster/member_endpoint.cpp
   cluster/peer_record.cpp
   cluster/recovery.cpp
-  cluster/relocation.cpp
   cluster/restarted_nodes.cpp
   cluster/shared_cluster.cpp
   cluster/shared_witness.cpp
@@ -279,6 +279,7 @@ add_library(quorate_server STATIC
   peer/peer_frame.cpp
   peer/peer_handshake.cpp
   peer/peer_listener.cpp
+  peer/peer_probe.cpp
   peer/peer_send_queue.cpp
   peer/peer_table.cpp
   rows/handle_row_batch.cpp

@@ -14,6 +14,7 @@ namespace quorate {
 namespace {
 
 constexpr std::int64_t kTickUs = 100'000;
+constexpr std::chrono::seconds kTellingTime{1};
 
 }  // namespace
 
@@ -23,9 +24,9 @@ void ClusterMember::Impl::tick_later() {
 
 void ClusterMember::Impl::tick() {
   ++ticks;
-  if (leave_if_copy()) return;
   if (!belongs) try_to_begin();
-  if (belongs) update_peers();
+  update_branch();
+  if (belongs && !is_apart) update_peers();
   if (belongs && witness == nullptr) begin_witness();
   tick_later();
 }
@@ -53,7 +54,41 @@ void ClusterMember::Impl::update_peers() {
                                               .membership = *membership},
                     .instance = self.instance});
   }
-  update_addresses(*membership);
+  for (const Member& member : membership->members) {
+    if (member.id != id && !member.peer.empty() && !endpoint->is_reachable(member.id))
+      endpoint->set_address(member.id, next_address(member));
+  }
+  tell_addresses(*membership);
+}
+
+// Where to look for a member that is not connected. It may have moved since it told the cluster its
+// address, or since --cluster was written, so both are tried in turn.
+std::string ClusterMember::Impl::next_address(const Member& member) const {
+  const auto& configured = nodes->config().member.initial;
+  const auto found =
+      std::ranges::find(configured, member.id, &std::pair<NodeId, std::string>::first);
+  const bool is_configured_next = ticks / kTicksPerRequest % 2 != 0;
+  return found != configured.end() && is_configured_next ? found->second : member.peer;
+}
+
+// Members look for each other where the membership says they are. One that has moved may not find
+// the leader, so those that it has found tell its address too.
+void ClusterMember::Impl::tell_addresses(const Membership& membership) {
+  std::map<NodeId, PeerHello> hellos = present_peers();
+  hellos[id] = self;
+  for (const auto& [node, hello] : hellos) {
+    const Member* member = membership.find(node);
+    if (member == nullptr || member->instance != hello.instance ||
+        member->peer == hello.peer_address)
+      continue;
+    Member moved = *member;
+    // A voter stays one.
+    moved.voter = false;
+    moved.peer = hello.peer_address;
+    nodes->coordinator().change_member(
+        {.member = std::move(moved)}, {.deadline = std::chrono::steady_clock::now() + kTellingTime},
+        [](const Result<std::uint64_t>&) {});
+  }
 }
 
 void ClusterMember::Impl::begin_witness() {
@@ -157,11 +192,11 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
   if (!options) return fail(options);
   options->self.has_admin_token = token_holders.includes_self();
   if (impl->belongs) {
-    const std::string& given = options->self.peer_address;
-    const std::string address = given.empty() ? address_text(options->host, options->port) : given;
-    if (auto judged = impl->judge_address(config, address, files->latest_membership()); !judged)
-      return fail(judged);
+    if (auto checked = impl->check_for_original(config, *options, files->latest_membership());
+        !checked)
+      return fail(checked);
   }
+  options->self.branches = impl->branch.possible();
   auto endpoint = PeerEndpoint::start(*options, *impl);
   if (!endpoint) return fail(endpoint);
   impl->endpoint = std::move(*endpoint);

@@ -9,10 +9,10 @@
 #include <optional>
 #include <string>
 
+#include "server/cluster/branch_choice.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/local_nodes.hpp"
-#include "server/cluster/relocation.hpp"
 #include "server/cluster/shared_witness.hpp"
 #include "server/peer/peer_endpoint.hpp"
 
@@ -26,8 +26,10 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   // Once this node belongs to a cluster, the endpoint itself refuses nodes of other clusters.
   Result<void> admit(const PeerHello& hello) override {
     if (wanted_cluster_id.empty() || hello.cluster_id.empty() ||
-        hello.cluster_id == wanted_cluster_id)
-      return {};
+        hello.cluster_id == wanted_cluster_id) {
+      const std::lock_guard lock(mutex);
+      return branch.admit(id, hello);
+    }
     return fail(ErrorCode::identity_mismatch, "node " + hello.node + " belongs to cluster " +
                                                   hello.cluster_id + ", not to " +
                                                   wanted_cluster_id + ".");
@@ -36,11 +38,7 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
     token_holders->note(hello.node, hello.has_admin_token);
     const std::lock_guard lock(mutex);
     peers[hello.node] = hello;
-    duplicates.note_connected(hello.node);
-  }
-  void on_refused_as_duplicate(const NodeId& node) override {
-    const std::lock_guard lock(mutex);
-    duplicates.note_refused(node, DuplicateWatch::Clock::now());
+    branch.note_connected(hello);
   }
   void on_disconnected(const NodeId& node) override {
     const std::lock_guard lock(mutex);
@@ -62,9 +60,10 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
     return peers;
   }
 
-  // Before the endpoint starts. Error: identity_mismatch if the files are known to be a copy.
-  Result<void> judge_address(const ClusterConfig& config, const std::string& address,
-                             const Membership& stored);
+  // Before the endpoint starts. Error: identity_mismatch if the files are a copy that is pointed at
+  // its original's cluster.
+  Result<void> check_for_original(const ClusterConfig& config, const PeerOptions& options,
+                                  const Membership& stored);
 
   // --- on the executor of the local nodes ---
   void tick_later();
@@ -75,14 +74,10 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   Result<void> belong(const ClusterAssignment& cluster, Position base);
   NodeId whom_to_ask(const std::map<NodeId, PeerHello>& present) const;
   void ask_to_join(const NodeId& asked);
+  void update_branch();
   void update_peers();
-  void update_addresses(const Membership& membership);
   std::string next_address(const Member& member) const;
   void tell_addresses(const Membership& membership);
-  void tell_address(Member member, std::string address);
-  void keep_record(const PeerRecord& now);
-  // Returns whether the node has been stopped for good.
-  bool leave_if_copy();
   void begin_witness();
   void say_what_is_awaited() const;
   void say_why_refused(const Error& refused);
@@ -112,16 +107,17 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   Membership last_membership;
   // Members removed while this process was running. Only used on the executor.
   std::map<NodeId, Instance> removed;
-  // Both only used on the executor, once the endpoint has started.
+  // As it is stored. Only used on the executor.
   PeerRecord record;
-  std::optional<Relocation> relocation;
+  // As of the last update_branch(). Only used on the executor.
+  bool is_apart = false;
 
-  // Guards is_stopping, peers, duplicates, begin and refusal.
+  // Guards is_stopping, peers, branch, begin and refusal.
   std::mutex mutex;
   bool is_stopping = false;
   // Peers that are connected.
   std::map<NodeId, PeerHello> peers;
-  DuplicateWatch duplicates;
+  BranchChoice branch;
   // Received and not handled yet.
   std::optional<ClusterAssignment> begin;
   std::optional<Error> refusal;

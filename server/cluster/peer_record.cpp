@@ -1,5 +1,6 @@
 #include "server/cluster/peer_record.hpp"
 
+#include <filesystem>
 #include <fstream>
 
 #include "core/storage/disk.hpp"
@@ -9,24 +10,29 @@
 namespace quorate {
 namespace {
 
+constexpr std::int64_t kNoBranch = -1;
+
+std::filesystem::path peer_record_path(const NodeConfig& node) {
+  return std::filesystem::path(node.log) / "peers";
+}
+
 std::string text_of(const PeerRecord& record) {
   std::string text = record.is_copy ? "copy\n" : "member\n";
+  text += std::to_string(record.branch ? std::int64_t{*record.branch} : kNoBranch) + '\n';
   for (const std::string& address : record.named) text += address + '\n';
   return text;
 }
 
 }  // namespace
 
-std::filesystem::path peer_record_path(const NodeConfig& node) {
-  return std::filesystem::path(node.log) / "peers";
-}
-
 PeerRecord read_peer_record(const NodeConfig& node) {
   std::ifstream file(peer_record_path(node));
   std::string checksum;
   std::string kind;
-  file >> checksum >> kind;
+  std::int64_t branch = kNoBranch;
+  file >> checksum >> kind >> branch;
   PeerRecord record{.is_copy = kind == "copy"};
+  if (branch != kNoBranch) record.branch = static_cast<std::uint32_t>(branch);
   for (std::string address; file >> address;) record.named.insert(address);
   return checksum == to_string(digest_of(text_of(record))) ? record : PeerRecord();
 }

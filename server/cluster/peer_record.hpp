@@ -1,8 +1,9 @@
-// The file `peers` in a node's log directory: what the node remembers of how it was started, to
-// tell a move from a copy (server/cluster/relocation.hpp). Blocks.
+// The file `peers` in a node's log directory: what keeps copies of a cluster away from their
+// originals (server/cluster/branch_choice.hpp). Blocks.
 #pragma once
 
-#include <filesystem>
+#include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -12,14 +13,15 @@
 namespace quorate {
 
 struct PeerRecord {
-  // The addresses of other nodes in --cluster and --join, when the cluster last knew this node.
+  // nullopt: not known.
+  std::optional<std::uint32_t> branch = {};
+  // The addresses in --cluster and --join when the node last ran in that branch.
   std::set<std::string> named = {};
-  // The cluster has refused these files because their original was running.
+  // These files were started while their original was running.
   bool is_copy = false;
   bool operator==(const PeerRecord&) const = default;
 };
 
-std::filesystem::path peer_record_path(const NodeConfig& node);
 // A file that is missing or damaged counts as an empty record.
 PeerRecord read_peer_record(const NodeConfig& node);
 // Errors: disk_full, io_error.

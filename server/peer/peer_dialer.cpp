@@ -267,8 +267,6 @@ asio::awaitable<void> PeerDialer::refuse(PendingSocket& pending, const PeerRefus
 void PeerDialer::on_answer(Target& target, const PeerRefusal& refusal) {
   target.is_found = refusal.code == kConnectedAlready;
   if (target.is_found) return;
-  if (refusal.code == kDuplicateNodeId && !target.node.empty())
-    peer_table_.on_refused_as_duplicate(target.node);
   if (!limiter_.allows("refused|" + target.address + "|" + refusal.code)) return;
   spdlog::warn("{} refuses this node: {} ({} {})", target.name(), refusal.detail, refusal.status,
                refusal.code);

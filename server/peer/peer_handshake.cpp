@@ -27,8 +27,8 @@ constexpr std::uint64_t kMaxBodyBytes = 16UL * 1024;
 // Maximum length of a header field.
 constexpr std::size_t kMaxTextBytes = 512;
 
-std::string versions_text(const WireVersions& versions) {
-  return std::to_string(versions.oldest) + "-" + std::to_string(versions.newest);
+std::string range_text(const auto& range) {
+  return std::to_string(range.oldest) + "-" + std::to_string(range.newest);
 }
 
 // --- writing ---
@@ -43,7 +43,7 @@ void append_hello(std::string& head, const PeerHello& self) {
     hosted_nodes += (hosted_nodes.empty() ? "" : ",") + node;
   append_field(head, "Connection", "Upgrade");
   append_field(head, "Upgrade", kUpgrade);
-  append_field(head, "Quorate-Protocol", versions_text(self.formats));
+  append_field(head, "Quorate-Protocol", range_text(self.formats));
   append_field(head, "Quorate-Cluster", self.cluster_id);
   append_field(head, "Quorate-Node", self.node);
   append_field(head, "Quorate-Instance", to_text(self.instance));
@@ -52,6 +52,7 @@ void append_hello(std::string& head, const PeerHello& self) {
   append_field(head, "Quorate-Api-Url", self.api_url);
   if (self.witness) append_field(head, "Quorate-Role", kWitness);
   if (self.has_admin_token) append_field(head, "Quorate-Login", "required");
+  if (self.branches != Branches()) append_field(head, "Quorate-Branch", range_text(self.branches));
   if (!self.founder.empty()) append_field(head, "Quorate-Founder", self.founder);
   if (!hosted_nodes.empty()) head.append("Quorate-Also: ").append(hosted_nodes).append("\r\n");
   head += "\r\n";
@@ -75,14 +76,15 @@ bool parse_hex(std::string_view text, std::uint64_t& number) {
   return !text.empty() && code == std::errc() && last == end;
 }
 
-// Returns no versions for what earlier releases sent, a single number.
-WireVersions parse_versions(std::string_view text) {
-  WireVersions versions;
+// Returns nullopt for a single number, which earlier releases sent as their protocol.
+template <typename Range>
+std::optional<Range> parse_range(std::string_view text) {
+  Range range;
   const char* const end = text.data() + text.size();
-  const auto [dash, code] = std::from_chars(text.data(), end, versions.oldest);
-  if (code != std::errc() || dash == end || *dash != '-') return {};
-  const auto [last, other] = std::from_chars(dash + 1, end, versions.newest);
-  return other == std::errc() && last == end ? versions : WireVersions();
+  const auto [dash, code] = std::from_chars(text.data(), end, range.oldest);
+  if (code != std::errc() || dash == end || *dash != '-') return std::nullopt;
+  const auto [last, other] = std::from_chars(dash + 1, end, range.newest);
+  return other == std::errc() && last == end ? std::optional(range) : std::nullopt;
 }
 
 bool parse_also(std::string_view text, std::vector<NodeId>& nodes) {
@@ -103,12 +105,12 @@ std::expected<PeerHello, PeerRefusal> parse_hello(const http::fields& fields) {
   }
   const std::string_view protocol = field(fields, "Quorate-Protocol");
   PeerHello hello;
-  hello.formats = parse_versions(protocol);
+  hello.formats = parse_range<WireVersions>(protocol).value_or(WireVersions());
   if (!common_version(hello.formats, kWireVersions)) {
     return std::unexpected(PeerRefusal{.status = 426,
                                        .code = "wrong_protocol",
                                        .detail = "This version of Quorate speaks the protocols " +
-                                                 versions_text(kWireVersions) +
+                                                 range_text(kWireVersions) +
                                                  " between nodes, not '" + printable(protocol) +
                                                  "'. Upgrade a cluster by one release at a time."});
   }
@@ -125,6 +127,11 @@ std::expected<PeerHello, PeerRefusal> parse_hello(const http::fields& fields) {
   if (!role.empty() && role != kWitness) return bad("Quorate-Role");
   hello.witness = role == kWitness;
   hello.has_admin_token = !field(fields, "Quorate-Login").empty();
+  if (const std::string_view text = field(fields, "Quorate-Branch"); !text.empty()) {
+    const std::optional<Branches> branches = parse_range<Branches>(text);
+    if (!branches || branches->oldest > branches->newest) return bad("Quorate-Branch");
+    hello.branches = *branches;
+  }
   hello.founder = field(fields, "Quorate-Founder");
   if (!hello.founder.empty() && !is_node_id(hello.founder)) return bad("Quorate-Founder");
   hello.cluster_id = field(fields, "Quorate-Cluster");
@@ -195,7 +202,7 @@ std::string peer_refusal(const PeerRefusal& refusal) {
                        std::string(http::obsolete_reason(status)) + "\r\n";
   append_field(answer, "Content-Type", "application/problem+json");
   append_field(answer, "Content-Length", std::to_string(body.size()));
-  append_field(answer, "Quorate-Protocol", versions_text(kWireVersions));
+  append_field(answer, "Quorate-Protocol", range_text(kWireVersions));
   // RFC 9110 §15.5.22.
   if (refusal.status == 426) append_field(answer, "Upgrade", kUpgrade);
   append_field(answer, "Connection", refusal.status == 426 ? "Upgrade, close" : "close");

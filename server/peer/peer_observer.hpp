@@ -19,8 +19,6 @@ class PeerObserver {
   // connected.
   virtual void on_connected(const PeerHello& hello) = 0;
   virtual void on_disconnected(const NodeId& node) = 0;
-  // That node has refused this process, because another one runs with the same node id.
-  virtual void on_refused_as_duplicate(const NodeId&) {}
 };
 
 }  // namespace quorate

@@ -16,6 +16,15 @@
 
 namespace quorate {
 
+// The branches of its cluster that a node may belong to (server/cluster/branch_choice.hpp).
+struct Branches {
+  std::uint32_t oldest = 0;
+  std::uint32_t newest = 0;
+  bool operator==(const Branches&) const = default;
+
+  bool is_one() const { return oldest == newest; }
+};
+
 // What each of two processes says about itself when they connect.
 struct PeerHello {
   // Empty if the process belongs to no cluster yet.
@@ -38,6 +47,7 @@ struct PeerHello {
   WireVersions formats = kWireVersions;
   // Its clients must log in even while there are no users.
   bool has_admin_token = false;
+  Branches branches = {};
   bool operator==(const PeerHello&) const = default;
 
   bool hosts(const NodeId& id) const;

@@ -54,7 +54,6 @@ class PeerTable final : public PeerConnectionOwner {
   // Called when the peer's host refuses connections: the process is gone, so its node is reported
   // as unreachable.
   void on_refused(const NodeId& node) { receivers_.tell_unreachable(node); }
-  void on_refused_as_duplicate(const NodeId& node) { observer_.on_refused_as_duplicate(node); }
 
   // `on_lost` is called when the connection to a node has ended.
   void set_on_lost(std::function<void(const NodeId&)> on_lost) { on_lost_ = std::move(on_lost); }

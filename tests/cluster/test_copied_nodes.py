@@ -1,16 +1,13 @@
 """Copies of a node's files that can reach the cluster of the original. They must not take its place, and moves must."""
 
 import shutil
-import time
 
-from chaos.hosts import wait_until
-from processes import PATIENCE_S
+import pytest
 
 TABLE = "CREATE TABLE item (name TEXT PRIMARY KEY)"
 ROW = "INSERT OR IGNORE INTO item VALUES ('{}')"
 NAMES = "SELECT name FROM item ORDER BY name"
-# A node dials each of its two addresses for a peer for a second.
-DIALING_S = 2.5
+OTHER_BRANCH = "has run in a copy of the cluster"
 
 
 def copy_files(node, copy):
@@ -18,36 +15,33 @@ def copy_files(node, copy):
     shutil.copytree(node.volume.path, copy.volume.path, dirs_exist_ok=True)
 
 
-def addresses(node):
-    return {member["id"]: member.get("peer") for member in (node.status() or {"nodes": []})["nodes"]}
-
-
-def test_copies_with_their_own_addresses_stay_among_themselves(make_cluster):
+def start_staging(make_cluster):
+    """Returns a cluster of which only n3 runs, and one of copies of its n1 and n2."""
     original, staging = make_cluster(), make_cluster(size=2, start=False)
     original["n1"].must_write(TABLE)
     original.wait_settled()
-    for node in original:
-        if node.id in staging.nodes:
-            copy_files(node, staging[node.id])
-        else:
-            assert node.terminate() == 0
-    # The node that was not copied is all alone, and would welcome any n1 and n2.
-    alone = original["n3"]
-    alone.start()
+    for copy in staging:
+        copy_files(original[copy.id], copy)
     staging.start()
-    staging["n1"].wait_log("names none of its former peers")
     staging.wait_writable(staging["n1"], ROW.format("staging"))
-    erased = {"n1": staging["n1"].peer, "n2": staging["n2"].peer, "n3": None}
-    assert wait_until(lambda: all(addresses(node) == erased for node in staging), PATIENCE_S), staging.log_tails()
+    return original, staging
 
-    # Neither a restart nor a node that has never been a copy finds the way back.
+
+def test_copies_with_their_own_addresses_stay_among_themselves(make_cluster):
+    original, staging = start_staging(make_cluster)
+    alone = original["n3"]
+    staging["n1"].wait_log("names no address that it knows")
+    alone.wait_log("node n1 from", OTHER_BRANCH)
+
+    # That lasts through restarts, and holds for a node that has never been a copy.
     staging.stop()
+    assert alone.terminate() == 0
+    alone.start()
     staging.start()
     staging.join(staging.add("n4"), staging["n1"])
     staging.wait_ready()
-    time.sleep(DIALING_S)
+    alone.wait_log("node n4 from", OTHER_BRANCH)
     assert "connected with node" not in alone.log()
-    assert not alone.is_ready()
 
     original["n1"].start()
     original.wait_writable(alone, ROW.format("original"))
@@ -55,26 +49,53 @@ def test_copies_with_their_own_addresses_stay_among_themselves(make_cluster):
     assert staging["n4"].rows(NAMES) == [["staging"]]
 
 
-def test_a_copy_that_has_met_its_original_never_takes_its_place(make_cluster):
+def test_a_used_copy_is_refused_when_it_is_pointed_at_the_original_cluster(make_cluster):
+    original, staging = start_staging(make_cluster)
+    staging.stop()
+    original["n1"].start()
+    original.wait_writable(original["n1"], ROW.format("original"))
+    copy = staging["n2"]
+    copy.start(copy.command(*original.members_flag()))
+    for name in ("n1", "n3"):
+        copy.wait_log(f"node {name} at", OTHER_BRANCH)
+    assert not copy.is_ready()
+    assert original["n3"].rows(NAMES) == [["original"]]
+
+    # As the message says:
+    assert copy.terminate() == 0
+    copy.wipe()
+    copy.start()
+    original.wait_ready(copy)
+    assert copy.rows(NAMES) == [["original"]]
+
+
+def test_copies_of_a_cluster_that_has_grown_from_one_node(make_cluster):
+    original, staging = make_cluster(size=1), make_cluster(size=1, start=False)
+    for name in ("n2", "n3"):
+        original.join(original.add(name), original["n1"])
+    original.wait_settled()
+    for copy in (staging["n1"], staging.add("n2")):
+        copy_files(original[copy.id], copy)
+    staging.start_node(staging["n1"])
+    staging["n1"].wait_log("names no address that it knows")
+    staging.join(staging["n2"], staging["n1"])
+    staging.wait_writable(staging["n1"], "CREATE TABLE IF NOT EXISTS staged (a)")
+    original["n3"].wait_log("node n1 from", OTHER_BRANCH)
+
+
+@pytest.mark.parametrize("advertises_the_original", [False, True])
+def test_a_copy_that_has_met_its_original_never_takes_its_place(make_cluster, advertises_the_original):
     cluster = make_cluster()
-    cluster["n1"].must_write(TABLE)
     node, copy = cluster["n3"], cluster.add_stranger("copy", "n3")
     copy_files(node, copy)
     node.start()
     cluster.wait_ready()
-    copy.start(copy.command(*cluster.members_flag()))
-    copy.wait_log("node n3 stops", "are a copy", node.peer)
-    copy.wait_unready("n3")
-    assert "are a copy" in next(member for member in copy.status()["nodes"] if member["id"] == "n3")["detail"]
-
+    copy.start(copy.command(*cluster.members_flag(), *(["--peer-advertise", node.peer] if advertises_the_original else [])))
+    assert copy.wait_ended() == 2
+    copy.wait_log("its files are a copy", node.peer)
     node.kill()
-    time.sleep(DIALING_S)
-    assert "connected with node" not in copy.log()
-    assert copy.terminate() == 0
     copy.start()
     assert copy.wait_ended() == 2
-    copy.wait_log("are a copy")
-    assert addresses(cluster["n1"])["n3"] == node.peer
 
     # As the message says, the node can still be moved.
     shutil.rmtree(copy.volume.path)
@@ -92,20 +113,42 @@ def test_a_node_moves_although_the_peer_that_it_joined_through_is_gone(make_clus
     assert cluster["n1"].request("DELETE", "/v1/cluster/nodes/n3").status_code == 200
     cluster.wait_members("n1", "n2", "n4", settled=True)
     assert seed.terminate() == 0
+    node.wait_log("connected with node")
     assert node.terminate() == 0
     node.take_other_ports()
     cluster.join(node, seed)
     cluster.wait_writable(node, ROW.format("moved"))
 
 
-def test_a_node_that_stayed_behind_is_named_and_rejoins(make_cluster):
-    cluster, moved = make_cluster(), make_cluster(size=2, start=False)
+def test_a_node_moves_although_its_command_line_has_other_names_for_its_peers(make_cluster):
+    cluster = make_cluster()
     cluster["n1"].must_write(TABLE)
-    for node in moved:
-        copy_files(cluster[node.id], node)
-    moved.start()
-    moved.wait_writable(moved["n1"], ROW.format("moved"))
-    assert moved["n2"].terminate() == 0
-    moved.start_node(moved["n2"], "--join", cluster["n3"].peer)
-    cluster.wait_ready(cluster["n3"])
-    assert cluster["n3"].rows(NAMES) == [["moved"]]
+    node = cluster["n3"]
+    assert node.terminate() == 0
+    node.take_other_ports()
+    node.start(node.command(*(word.replace("127.0.0.1", "localhost") for word in cluster.members_flag())))
+    node.wait_log("names no address that it knows")
+    cluster.wait_writable(node, ROW.format("moved"))
+
+
+def test_all_nodes_move_at_once_and_one_takes_the_port_of_another(make_cluster):
+    cluster = make_cluster()
+    cluster["n1"].must_write(TABLE)
+    cluster.stop()
+    former_port = cluster["n2"].peer_port
+    for node in cluster:
+        node.take_other_ports()
+    cluster["n1"].peer_port = former_port
+    cluster.start()
+    cluster.wait_writable(cluster["n3"], ROW.format("moved"))
+    cluster.check_equal()
+
+
+def test_a_node_that_has_lost_its_record_takes_the_branch_of_its_peers(make_cluster):
+    _, staging = start_staging(make_cluster)
+    node = staging["n2"]
+    assert node.terminate() == 0
+    record = node.volume.path / "data.db-log/peers"
+    record.write_text(record.read_text().replace("member\n1\n", "member\n0\n"))
+    node.start()
+    staging.wait_writable(node, ROW.format("again"))

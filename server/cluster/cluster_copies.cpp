@@ -1,0 +1,60 @@
+// Keeps a copy of a member's files from taking its place in the cluster.
+#include "config/setting_values.hpp"
+#include "server/cluster/cluster_member_impl.hpp"
+#include "server/peer/peer_probe.hpp"
+
+namespace quorate {
+
+Result<void> ClusterMember::Impl::check_for_original(const ClusterConfig& config,
+                                                     const PeerOptions& options,
+                                                     const Membership& stored) {
+  const NodeConfig& node = config.nodes.front();
+  const std::string listening = address_text(options.host, options.port);
+  const std::string& advertised = options.self.peer_address;
+  record = read_peer_record(node);
+  branch = BranchChoice(config.member, advertised.empty() ? listening : advertised, stored, record);
+  if (branch.is_apart()) {
+    spdlog::warn(
+        "node {} has moved, and its command line names no address that it knows, so it looks only "
+        "for the peers named there; if its cluster has stayed, name a member with --join",
+        id);
+    return {};
+  }
+  const Member* known = stored.find(id);
+  if (known == nullptr || stored.members.size() == 1) return {};
+  if (!record.is_copy && known->peer != listening && is_twin_at(known->peer, options)) {
+    record.is_copy = true;
+    if (auto written = write_peer_record(node, record); !written)
+      spdlog::warn("node {}: {}", id, written.error().message);
+  }
+  if (!record.is_copy) return {};
+  return fail(ErrorCode::identity_mismatch,
+              "node " + id + " refuses to start: its files are a copy, and the original was " +
+                  "found running at " + known->peer +
+                  ". To run copies as a cluster of their own, give them a --cluster with only "
+                  "their own addresses. To move the node, stop the original, and then copy its "
+                  "files into an empty directory.");
+}
+
+void ClusterMember::Impl::update_branch() {
+  const bool may_choose = belongs && !self.branches.is_one();
+  const NodeId leader = may_choose ? nodes->coordinator().known_status().leader : NodeId();
+  std::unique_lock lock(mutex);
+  if (leader == id || peers.contains(leader)) branch.choose();
+  is_apart = branch.is_apart();
+  const Branches now = branch.possible();
+  lock.unlock();
+  const bool has_changed = std::exchange(self.branches, now) != now;
+  if (has_changed) endpoint->set_hello(self);
+  if (!belongs || !now.is_one() || (!has_changed && ticks % kTicksPerRequest != 1)) return;
+  const PeerRecord wanted{.branch = now.oldest, .named = named_addresses(nodes->config().member)};
+  if (wanted == record) return;
+  const Result<void> written = write_peer_record(nodes->config().nodes.front(), wanted);
+  if (written) {
+    record = wanted;
+  } else if (std::exchange(last_failure, written.error().message) != written.error().message) {
+    spdlog::warn("node {}: {}", id, last_failure);
+  }
+}
+
+}  // namespace quorate
