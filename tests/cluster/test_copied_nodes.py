@@ -40,7 +40,7 @@ def test_copies_with_their_own_addresses_stay_among_themselves(make_cluster):
     staging.start()
     staging.join(staging.add("n4"), staging["n1"])
     staging.wait_ready()
-    alone.wait_log("node n4 from", OTHER_BRANCH)
+    staging["n4"].wait_log("node n3 at", OTHER_BRANCH)
     assert "connected with node" not in alone.log()
 
     original["n1"].start()
