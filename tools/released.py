@@ -23,7 +23,8 @@ RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}, "de06dac
 EXCEPTIONS = Path("tests/released_exceptions.toml")
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
-WORKERS = 2
+# A test of 661975b stops the commits of the PostgreSQL server that all share.
+WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2}
 # With this line, a release's tests reject every field that its openapi.yaml does not name. Its clients do not.
 CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'
 
@@ -119,7 +120,8 @@ def check_release(release: str, files: list[str], only_changed: bool, binary: Pa
     print(f"{release}: running its tests, see {os.path.relpath(log)}", flush=True)
     tests = [f"tests/api/{file}" for file in files] or ["tests/api"]
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--rootdir=.", f"--junitxml={report}"]
-    command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={WORKERS}", "--dist=loadfile", "--durations=20"]
+    command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={WORKERS[release]}"]
+    command += ["--dist=loadfile", "--durations=20"]
     command += [f"--deselect=tests/api/{name}" for name in read_exceptions(release, is_skipped=True)]
     environment = {**os.environ, "QUORATE_BINARY": str(with_settings(binary, RELEASES[release], tree))}
     with log.open("w") as output:
