@@ -124,8 +124,9 @@ def test_a_slow_upload_does_not_keep_clients_from_deleting(serve, disk):
         wait_until(server, lambda: server.write("DELETE FROM t WHERE id = 1").ok)
 
 
-def test_a_snapshot_is_copied_if_much_is_written_during_its_upload(serve, disk):
+def test_a_snapshot_is_copied_if_much_is_written_during_its_upload(serve):
     with held_snapshot(serve) as server:
-        while (disk / "data.db-wal").stat().st_size < 140 * MIB:
+        # More than twice the limit of the write-ahead log.
+        for _ in range(16):
             server.must_write("UPDATE t SET v = randomblob(length(v)) WHERE id <= 10", timeout_ms=60_000)
     assert "the snapshot is copied first" in server.log()
