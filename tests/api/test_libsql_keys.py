@@ -143,8 +143,9 @@ def test_a_retried_script_says_that_its_rest_may_not_have_run(server):
 
 
 def test_a_failed_commit_is_repaired_in_another_request(server):
-    server.must_write("DROP TABLE IF EXISTS part", "CREATE TABLE part (item REFERENCES item DEFERRABLE INITIALLY DEFERRED)")
-    requests = [execute("BEGIN"), execute("INSERT INTO part VALUES (1)"), execute("COMMIT"), execute(INSERT), execute("COMMIT")]
+    server.must_write("DROP TABLE IF EXISTS part",
+                      "CREATE TABLE part (item REFERENCES item DEFERRABLE INITIALLY DEFERRED)")
+    requests = [execute(sql) for sql in ("BEGIN", "INSERT INTO part VALUES (1)", "COMMIT", INSERT, "COMMIT")]
     first = sender(server)(*requests)
     assert ["can only roll back" in error for error in errors_of(first)] == [False, True, True]
     assert count(server) == 0

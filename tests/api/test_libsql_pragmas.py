@@ -123,4 +123,5 @@ def test_an_insert_that_adds_no_row_reports_the_last_row_id(server, stream):
 
 def test_a_row_with_the_id_zero_is_not_given_the_id_of_another(stream):
     stream.run("INSERT INTO p VALUES (42, 'first')")
-    assert stream.send(execute("INSERT INTO p VALUES (0, 'do update')"))[0]["response"]["result"]["last_insert_rowid"] is None
+    [inserted] = stream.send(execute("INSERT INTO p VALUES (0, 'do update')"))
+    assert inserted["response"]["result"]["last_insert_rowid"] is None

@@ -90,7 +90,8 @@ def test_a_copy_that_has_met_its_original_never_takes_its_place(make_cluster, ad
     copy_files(node, copy)
     node.start()
     cluster.wait_ready()
-    copy.start(copy.command(*cluster.members_flag(), *(["--peer-advertise", node.peer] if advertises_the_original else [])))
+    advertised = ["--peer-advertise", node.peer] if advertises_the_original else []
+    copy.start(copy.command(*cluster.members_flag(), *advertised))
     assert copy.wait_ended() == 2
     copy.wait_log("its files are a copy", node.peer)
     node.kill()
