@@ -260,7 +260,9 @@ add_library(quorate_server STATIC
   libsql/stream_pragmas.cpp
   migrations/flat_layout.cpp
   migrations/flyway_layout.cpp
+  migrations/foreign_history.cpp
   migrations/journal_layout.cpp
+  migrations/migration_directives.cpp
   migrations/migration_files.cpp
   migrations/migration_history.cpp
   migrations/migration_layouts.cpp

@@ -129,7 +129,7 @@ install_for_group() {
     packages) install_packages "${CHAOS_PACKAGES[@]}" systemd ;;
     api)
       install_postgres
-      install_packages chromium e2fsprogs
+      install_packages chromium e2fsprogs sql-migrate
       install_pgbouncer
       install_proxies
       install_tool prometheus "$(debian_version)" get_prometheus

@@ -22,7 +22,7 @@ constexpr const char* kScriptPath = "/v1/scripts?timeout_ms=60000";
 
 struct MigrateFlags : ServerFlags {
   std::string folder;
-  std::string table;
+  HistoryChoice history;
   std::string encoding;
   std::vector<std::string> left_out;
   std::vector<std::string> placeholders;
@@ -115,7 +115,7 @@ int migrate(MigrateFlags& flags) {
   const Result<MigrationOptions> options = read_options(flags);
   if (!options) return report_failure(options.error().message);
   const auto history =
-      read_migration_history(flags.server, options->dialect, flags.table, *directory);
+      read_migration_history(flags.server, options->dialect, flags.history, *directory);
   if (!history) return report_failure(history.error().message);
   const Result<MigrationPlan> plan = plan_migrations(*directory, *history, *options);
   if (!plan) return report_failure(plan.error().message);
@@ -144,17 +144,21 @@ void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
       .add_option(
           "folder", flags->folder,
           "Numbered .sql files, or the directory of goose, dbmate, golang-migrate, sqlx, Flyway, "
-          "Prisma, Diesel or Drizzle. Each migration is one transaction. Down sections and undo "
-          "files "
-          "never run.")
+          "Prisma, Diesel, Drizzle, wrangler, sql-migrate or Atlas. Each migration is one "
+          "transaction. Down sections and undo files never run.")
       ->type_name("DIR")
       ->required();
   command.add_flag("--dry-run", flags->is_dry_run,
                    "Only show what would be applied, and how the schema would change.");
   command
-      .add_option("--table", flags->table,
+      .add_option("--table", flags->history.table,
                   "Keep the history in this table instead of schema_migrations, for example for a "
                   "second application. If another tool wrote it, adopt its history.")
+      ->type_name("NAME");
+  command
+      .add_option("--baseline", flags->history.baseline,
+                  "The name or version of the last migration that another tool has applied. It "
+                  "and the earlier ones are recorded, and do not run. With `none`, all run.")
       ->type_name("NAME");
   command
       .add_option("--encoding", flags->encoding,

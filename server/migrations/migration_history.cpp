@@ -2,17 +2,24 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
+#include <span>
 
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
+#include "server/migrations/foreign_history.hpp"
+#include "server/migrations/migration_versions.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::array<const char*, 7> kToolTables{
-    kDefaultHistoryTable,    "goose_db_version",   "_sqlx_migrations",
-    "flyway_schema_history", "_prisma_migrations", "__diesel_schema_migrations",
-    "__drizzle_migrations"};
+constexpr std::array kToolTables{kDefaultHistoryTable,   "goose_db_version",
+                                 "_sqlx_migrations",     "flyway_schema_history",
+                                 "_prisma_migrations",   "__diesel_schema_migrations",
+                                 "__drizzle_migrations", "d1_migrations",
+                                 "gorp_migrations",      "atlas_schema_revisions"};
+
+constexpr const char* kNoBaseline = "none";
 
 // Only a history that began with an adoption has this column, and only such a one adopts more. The
 // versions in a tool's table may be another application's otherwise.
@@ -57,10 +64,14 @@ Result<std::map<std::string, JsonTree>> read_tables(ApiClient& server, SqlDialec
     tables[to_lower(name)] = std::move(*result);
   }
   if (dialect != SqlDialect::postgres) return tables;
-  // There, Drizzle has a schema of its own.
-  Result<JsonTree> result = select_all(server, "drizzle.__drizzle_migrations");
-  if (result) tables.try_emplace("__drizzle_migrations", std::move(*result));
-  if (!result && is_server_failure(result.error().code)) return fail(result);
+  // There, Drizzle and Atlas have schemas of their own.
+  for (const auto& [schema, name] :
+       {std::pair("drizzle.", "__drizzle_migrations"),
+        std::pair("atlas_schema_revisions.", "atlas_schema_revisions")}) {
+    Result<JsonTree> result = select_all(server, std::string(schema) + name);
+    if (result) tables.try_emplace(name, std::move(*result));
+    if (!result && is_server_failure(result.error().code)) return fail(result);
+  }
   return tables;
 }
 
@@ -72,15 +83,17 @@ bool belongs_to(const ToolHistory& tool, const MigrationDirectory& directory) {
 }
 
 std::unexpected<Error> refuse_table(const std::string& table, const std::string& why) {
-  return fail(ErrorCode::malformed_request,
-              "The table " + table + " " + why +
-                  ". Name another table for the history with --table. Nothing was applied.");
+  return fail(
+      ErrorCode::malformed_request,
+      "The table " + table + " " + why +
+          ". Name another table for the history with --table, or say with --baseline what the "
+          "database has. Nothing was applied.");
 }
 
-// `named` is the table that the user named, or empty.
-Result<void> choose_tool(const std::map<std::string, JsonTree>& tables, const std::string& named,
+Result<void> choose_tool(const std::map<std::string, JsonTree>& tables, const HistoryChoice& choice,
                          const MigrationDirectory& directory, MigrationHistory& history) {
-  const bool is_first_run = history.applied.empty();
+  const std::string named = to_lower(choice.table);
+  const bool is_first_run = history.applied.empty() && choice.baseline.empty();
   for (const auto& [name, result] : tables) {
     if (digests_in(result)) continue;
     const bool is_in_the_way =
@@ -134,6 +147,53 @@ Result<void> check_not_adopted(const std::map<std::string, JsonTree>& tables,
   return {};
 }
 
+// Makes the migrations up to the baseline a history to adopt. A script may go on naming it.
+Result<void> set_baseline(const std::string& baseline, const MigrationDirectory& directory,
+                          MigrationHistory& history) {
+  const std::vector<Migration>& all = directory.migrations;
+  const auto is_named = [&baseline](const Migration& one) {
+    return one.name == baseline || one.name.starts_with(baseline + "/") ||
+           (is_digit(baseline[0]) &&
+            baseline.find_first_not_of("0123456789.") == std::string::npos &&
+            one.version == canonical_version(baseline));
+  };
+  const auto refuse = [&baseline](const std::string& why) {
+    return refuse_file("--baseline " + baseline, why);
+  };
+  const bool is_none = baseline == kNoBaseline;
+  if (!is_none && std::ranges::count_if(all, is_named) != 1)
+    return refuse("It must be the name or the version of one migration in " + directory.path + ".");
+  const std::span had(all.begin(), is_none ? all.begin() : std::ranges::find_if(all, is_named) + 1);
+  if (!history.applied.empty()) {
+    const bool is_done = had.empty() || history.applied.contains(had.back().name);
+    return is_done ? Result<void>()
+                   : refuse("The history in " + history.table + " has begun already.");
+  }
+  if (history.tool)
+    return refuse("The history of " + history.tool->tool + " tells what is applied. Leave it out.");
+  if (is_none) return {};
+  history.tool = ToolHistory{.table = "--baseline", .tool = "--baseline"};
+  for (const Migration& migration : had) history.tool->applied[migration.name] = "";
+  return {};
+}
+
+// Returns the tables of known tools that are about other migrations, or, with --table, about those
+// of another application.
+std::set<std::string> explained_tables(const std::map<std::string, JsonTree>& tables,
+                                       const HistoryChoice& choice,
+                                       const MigrationDirectory& directory) {
+  std::set<std::string> names;
+  for (const auto& [name, result] : tables) {
+    const std::optional<ToolHistory> tool = parse_tool_history(result);
+    const auto is_had = [&tool](const Migration& one) { return tool->find(one) != nullptr; };
+    // Where a tool records names, files that were renamed look like other ones.
+    const bool is_other =
+        tool && !tool->goes_by_name() && std::ranges::none_of(directory.migrations, is_had);
+    if (is_other || (tool && !choice.table.empty())) names.insert(name);
+  }
+  return names;
+}
+
 std::string sql_to_create(const std::string& table, const std::string& more_columns) {
   return "CREATE TABLE IF NOT EXISTS " + quoted_name(table) +
          " (name TEXT PRIMARY KEY, digest TEXT NOT NULL, applied_at TEXT NOT NULL DEFAULT "
@@ -144,9 +204,9 @@ std::string sql_to_create(const std::string& table, const std::string& more_colu
 }  // namespace
 
 Result<MigrationHistory> read_migration_history(ApiClient& server, SqlDialect dialect,
-                                                const std::string& table,
+                                                const HistoryChoice& choice,
                                                 const MigrationDirectory& directory) {
-  const std::string first = table.empty() ? kDefaultHistoryTable : to_lower(table);
+  const std::string first = choice.table.empty() ? kDefaultHistoryTable : to_lower(choice.table);
   const std::string second = first + "_quorate";
   std::vector<std::string> wanted{first, second};
   for (const std::string name : kToolTables) wanted.insert(wanted.end(), {name, name + "_quorate"});
@@ -155,16 +215,22 @@ Result<MigrationHistory> read_migration_history(ApiClient& server, SqlDialect di
   const bool is_taken =
       tables->contains(first) ? !digests_in(tables->at(first)) : tables->contains(second);
   MigrationHistory history{.table = is_taken ? second : first};
+  bool adopts = true;
   if (const auto own = tables->find(history.table); own != tables->end()) {
     auto digests = digests_in(own->second);
     if (!digests) return refuse_table(history.table, "is not a history of migrations");
     history.applied = std::move(*digests);
-    if (!column_place(own->second, kAdoptedColumn)) return history;
+    adopts = column_place(own->second, kAdoptedColumn).has_value();
   }
-  if (auto chosen = choose_tool(*tables, to_lower(table), directory, history); !chosen)
-    return fail(chosen);
-  if (auto first_time = check_not_adopted(*tables, directory, history); !first_time)
-    return fail(first_time);
+  Result<void> done = adopts ? choose_tool(*tables, choice, directory, history) : Result<void>();
+  if (done) done = check_not_adopted(*tables, directory, history);
+  if (done && !choice.baseline.empty()) {
+    done = set_baseline(choice.baseline, directory, history);
+  } else if (done && adopts && !history.tool && history.applied.empty()) {
+    done = check_no_foreign_history(server, dialect, directory,
+                                    explained_tables(*tables, choice, directory));
+  }
+  if (!done) return fail(done);
   return history;
 }
 

@@ -25,10 +25,17 @@ struct MigrationHistory {
   std::vector<std::string> notes = {};
 };
 
-// `table` is the one that the user named, or empty. Further errors: a table by that name is no
-// history of this directory, or several are.
+// What the user has said about the history. Both may be empty.
+struct HistoryChoice {
+  std::string table = {};
+  // The name or version of the last migration that the database has, or "none".
+  std::string baseline = {};
+};
+
+// Further errors: a table by that name is no history of this directory, or several are; an unknown
+// tool seems to have migrated the database; the baseline does not fit.
 Result<MigrationHistory> read_migration_history(ApiClient& server, SqlDialect dialect,
-                                                const std::string& table,
+                                                const HistoryChoice& choice,
                                                 const MigrationDirectory& directory);
 
 // Returns the digests in Quorate's own table, by name.

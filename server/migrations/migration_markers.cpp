@@ -47,7 +47,10 @@ MigrationMarker read_heading(Words words) {
   const bool is_down = words[0] == "down" || words[0] == "downgrade";
   if (std::ranges::all_of(words, is_down_word))
     return is_down ? MigrationMarker::down_heading : MigrationMarker::undo_heading;
-  return is_down ? MigrationMarker::down_remark : MigrationMarker::none;
+  // An unknown tool may put its name first.
+  if (words.size() == 2 && words[1] == "up") return MigrationMarker::up_remark;
+  const bool ends_with_down = words.size() == 2 && is_down_word(words[1]);
+  return is_down || ends_with_down ? MigrationMarker::down_remark : MigrationMarker::none;
 }
 
 }  // namespace
@@ -60,6 +63,9 @@ MigrationMarker read_marker(std::string_view comment) {
   const std::string_view after = comment.substr(before.size() + words[0].size());
   const bool is_tool = words[0] == "goose" || words[0] == "migrate" || words[0] == "micrate";
   if (is_tool && before.contains('+')) return read_annotation(words);
+  const bool has_direction = words.size() == 2 && (words[1] == "up" || words[1] == "down");
+  if (has_direction && words[0] == "rambler") return read_annotation(words);
+  if (has_direction && before.ends_with('+')) return MigrationMarker::unsupported;
   const std::size_t colon = after.find_first_not_of(" \t");
   if (is_tool && words.size() > 1 && after[colon] == ':') {
     // "-- Migrate: users to accounts" is prose.

@@ -9,7 +9,7 @@ namespace quorate {
 enum class MigrationMarker : std::uint8_t {
   // An ordinary comment, or an option that changes nothing here.
   none,
-  // Annotations of goose, dbmate, sql-migrate and Play.
+  // Annotations of goose, dbmate, sql-migrate, rambler and Play.
   up,
   down,
   statement_begin,
@@ -23,7 +23,8 @@ enum class MigrationMarker : std::uint8_t {
   down_heading,
   // Likewise "-- Rollback" or "-- Undo", which also introduce notes at the top of a file.
   undo_heading,
-  // A sentence that starts with the direction, such as "-- Down: drop the table".
+  // A sentence that starts with the direction, such as "-- Down: drop the table", or one word and
+  // the direction.
   up_remark,
   down_remark,
 };

@@ -49,8 +49,15 @@ class MigrationPlanner {
     const auto applied = history_.applied.find(migration.name);
     const bool is_applied = applied != history_.applied.end();
     if (!is_applied && is_replaced(migration)) return {};
-    const auto file = MigrationText::read(migration, options_.encoding, options_.dialect);
+    auto file = MigrationText::read(migration, options_.encoding, options_.dialect);
     if (!file) return fail(file);
+    // Flyway runs a repeatable one again when the value of a placeholder changes. Release 0.3
+    // recorded no values.
+    if (migration.kind == Kind::repeatable && file->text() &&
+        !(is_applied && file->matches(MigrationChecksum::digest, applied->second))) {
+      if (auto filled = fill_placeholders(*file->text(), options_.dialect, options_.placeholders))
+        file->identify_by(std::move(*filled));
+    }
     if (!is_applied) {
       const bool is_covered = history_.tool && history_.tool->covers(migration);
       return is_covered ? adopt(migration, *file) : add_pending(migration, *file);
@@ -88,7 +95,7 @@ class MigrationPlanner {
     const auto is_twin = [&migration](const Migration& other) {
       return &other != &migration && other.version == migration.version;
     };
-    if (directory_.layout == MigrationLayout::plain &&
+    if (directory_.layout == MigrationLayout::plain && !tool.goes_by_name() &&
         std::ranges::any_of(directory_.migrations, is_twin))
       return refuse_file(migration.name, tool.table + " has its number, which other files share.");
     const std::string* const checksum = tool.find(migration);
@@ -112,7 +119,9 @@ class MigrationPlanner {
   // A number in the tool's table does not prove that this file ran, if the history has another
   // file by that number, or a later one.
   Result<void> check_late_adoption(const Migration& migration, const std::string* checksum) const {
-    if (migration.version.empty() || (checksum != nullptr && !checksum->empty())) return {};
+    if (migration.version.empty() || history_.tool->goes_by_name() ||
+        (checksum != nullptr && !checksum->empty()))
+      return {};
     for (const auto& [name, digest] : missing_) {
       if (number_of_migration(name) != number_of_migration(migration.name)) continue;
       return refuse_file(migration.name, "Its number was applied as " + name +
@@ -147,12 +156,29 @@ class MigrationPlanner {
                                                history_.table + " too.");
       }
     }
+    if (const std::string* former = former_name(migration)) {
+      return refuse_file(migration.name,
+                         history_.tool->tool + " has applied its number as " + *former +
+                             ". Take the name back, or give a new file a new number.");
+    }
     Result<std::string> sql =
         migration_script(*file.text(), directory_.layout, options_.dialect, options_.placeholders);
     if (!sql) return refuse_file(migration.name, sql.error().message);
     plan_.pending.push_back(
         {.name = migration.name, .digest = file.digest(), .sql = std::move(*sql)});
     return {};
+  }
+
+  // A tool that records names has no checksum, so only the number shows that a file was renamed.
+  const std::string* former_name(const Migration& migration) const {
+    const std::string number = number_of_migration(migration.name);
+    if (!history_.tool || !history_.tool->goes_by_name() || number.empty()) return nullptr;
+    for (const auto& [name, checksum] : history_.tool->applied) {
+      if (number_of_migration(name) == number &&
+          std::ranges::count(directory_.migrations, name, &Migration::name) == 0)
+        return &name;
+    }
+    return nullptr;
   }
 
   // Merging two branches leaves pending migrations before applied ones.

@@ -6,6 +6,7 @@
 
 #include "core/text/line_ends.hpp"
 #include "core/util/quoting.hpp"
+#include "server/migrations/migration_directives.hpp"
 #include "server/migrations/migration_sections.hpp"
 
 namespace quorate {
@@ -24,27 +25,6 @@ bool is_in_comment(std::string_view sql, std::size_t place, SqlDialect dialect) 
   SqlToken token;
   while (lexer.offset() <= place) token = lexer.next_or_gap();
   return token.is_gap();
-}
-
-Result<std::string> fill_placeholders(std::string_view sql, SqlDialect dialect,
-                                      const Placeholders& values) {
-  std::string filled;
-  std::size_t copied = 0;
-  for (std::size_t at = sql.find("${"); at < sql.size(); at = sql.find("${", at + 2)) {
-    const std::size_t end = sql.find_first_of("}$\n", at + 2);
-    if (end == std::string_view::npos || sql[end] != '}') continue;
-    const std::string name(sql.substr(at + 2, end - at - 2));
-    if (const auto value = values.find(name); value != values.end()) {
-      filled.append(sql.substr(copied, at - copied)).append(value->second);
-      copied = end + 1;
-    } else if (!is_in_comment(sql, at, dialect)) {
-      std::string message = "Line " + std::to_string(count_line_ends(sql.substr(0, at)) + 1);
-      message.append(": Flyway's placeholder ${").append(name).append("} has no value. ");
-      message.append("Give it with --placeholder ").append(name).append("=VALUE.");
-      return fail(ErrorCode::malformed_request, message);
-    }
-  }
-  return filled.append(sql.substr(copied));
 }
 
 // Whether the script replaces a table with a new one of its name, and has not set foreign keys
@@ -83,8 +63,30 @@ bool rebuilds_table_unguarded(std::string_view sql) {
 
 }  // namespace
 
+Result<std::string> fill_placeholders(std::string_view sql, SqlDialect dialect,
+                                      const Placeholders& values) {
+  std::string filled;
+  std::size_t copied = 0;
+  for (std::size_t at = sql.find("${"); at < sql.size(); at = sql.find("${", at + 2)) {
+    const std::size_t end = sql.find_first_of("}$\n", at + 2);
+    if (end == std::string_view::npos || sql[end] != '}') continue;
+    const std::string name(sql.substr(at + 2, end - at - 2));
+    if (const auto value = values.find(name); value != values.end()) {
+      filled.append(sql.substr(copied, at - copied)).append(value->second);
+      copied = end + 1;
+    } else if (!is_in_comment(sql, at, dialect)) {
+      std::string message = "Line " + std::to_string(count_line_ends(sql.substr(0, at)) + 1);
+      message.append(": Flyway's placeholder ${").append(name).append("} has no value. ");
+      message.append("Give it with --placeholder ").append(name).append("=VALUE.");
+      return fail(ErrorCode::malformed_request, message);
+    }
+  }
+  return filled.append(sql.substr(copied));
+}
+
 Result<std::string> migration_script(std::string_view text, MigrationLayout layout,
                                      SqlDialect dialect, const Placeholders& placeholders) {
+  if (auto understood = check_directives(text, dialect); !understood) return fail(understood);
   const Headings headings =
       layout == MigrationLayout::plain ? Headings::divide : Headings::are_comments;
   Result<std::string> sql = up_section(text, dialect, headings);

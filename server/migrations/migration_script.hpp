@@ -13,8 +13,12 @@ namespace quorate {
 // The values of Flyway's ${name}, by name.
 using Placeholders = std::map<std::string, std::string, std::less<>>;
 
-// Each statement stays on its line. Errors start with "Line": those of up_section(), or a
-// placeholder has no value.
+// Error, which starts with "Line": a placeholder outside of comments has no value.
+Result<std::string> fill_placeholders(std::string_view sql, SqlDialect dialect,
+                                      const Placeholders& values);
+
+// Each statement stays on its line. Errors: those of check_directives(), up_section() and
+// fill_placeholders().
 Result<std::string> migration_script(std::string_view text, MigrationLayout layout,
                                      SqlDialect dialect, const Placeholders& placeholders);
 

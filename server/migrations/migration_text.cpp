@@ -91,19 +91,26 @@ Result<MigrationText> MigrationText::read(const Migration& migration, const std:
   if (!file.text_ && !encoding.empty())
     file.text_ = decode_text(file.bytes_, {.encoding = encoding, .option = EncodingOption::flag});
   if (file.text_) file.text_ = with_own_ends_as_lf(*file.text_, dialect);
+  if (file.text_) file.identity_ = *file.text_;
   return file;
 }
 
+void MigrationText::identify_by(std::string text) {
+  if (text == identity_) return;
+  bytes_ = text;
+  identity_ = std::move(text);
+}
+
 std::string MigrationText::digest() const {
-  return checksum_of(MigrationChecksum::digest, text_ ? with_line_ends(*text_) : bytes_);
+  return checksum_of(MigrationChecksum::digest, identity_ ? with_line_ends(*identity_) : bytes_);
 }
 
 bool MigrationText::matches(MigrationChecksum kind, const std::string& checksum) const {
   if (checksum_of(kind, bytes_) == checksum) return true;
-  if (!text_) return false;
+  if (!identity_) return false;
   for (const char* const mark : {"", "\xEF\xBB\xBF"}) {
     for (const char* const end : {"\n", "\r\n", "\r"}) {
-      if (checksum_of(kind, mark + with_line_ends(*text_, end)) == checksum) return true;
+      if (checksum_of(kind, mark + with_line_ends(*identity_, end)) == checksum) return true;
     }
   }
   return false;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "core/sql/sql_lexer.hpp"
@@ -31,6 +32,8 @@ class MigrationText {
   // encoding.
   const Result<std::string>& text() const { return text_; }
 
+  // From now on, the checksums are those of this text.
+  void identify_by(std::string text);
   // What the history records.
   std::string digest() const;
   // Whether the file has this checksum in any of the forms in which it may have been saved.
@@ -39,6 +42,8 @@ class MigrationText {
  private:
   std::string bytes_;
   Result<std::string> text_;
+  // What the checksums are of, unless it is `bytes_`.
+  std::optional<std::string> identity_;
 };
 
 }  // namespace quorate

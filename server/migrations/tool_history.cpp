@@ -124,15 +124,42 @@ ToolHistory drizzle_history(HistoryRows& rows) {
   return history;
 }
 
+ToolHistory history_of_names(const char* tool, HistoryRows& rows, const char* column) {
+  ToolHistory history{.tool = tool};
+  for (HistoryRow& row : rows) history.applied[row[column]] = "";
+  return history;
+}
+
+// Its first row may be a baseline or a checkpoint, and nothing before that is ever run. The type
+// has the bit 4 if a version was set by hand.
+ToolHistory atlas_history(HistoryRows& rows) {
+  ToolHistory history{.tool = "Atlas",
+                      .layouts = {Layout::plain, Layout::pairs, Layout::goose, Layout::dbmate}};
+  sort_rows(rows, "version");
+  for (HistoryRow& row : rows) {
+    // Such a row identifies the database to Atlas's cloud.
+    if (row["version"].starts_with('.')) continue;
+    const std::string version = canonical_version(row["version"]);
+    const std::string& type = row["type"];
+    const bool is_resolved = type == "4" || type == "6";
+    if (!is_resolved && (row["applied"] != row["total"] || !row["error"].empty()))
+      history.unfinished = row["version"];
+    if (history.applied.empty()) history.up_to = version;
+    history.applied[version] = "";
+  }
+  return history;
+}
+
 }  // namespace
 
 bool ToolHistory::fits(MigrationLayout layout) const {
-  return std::ranges::find(layouts, layout) != layouts.end();
+  return goes_by_name() || std::ranges::find(layouts, layout) != layouts.end();
 }
 
 const std::string* ToolHistory::find(const Migration& migration) const {
   auto found = applied.find(migration.name);
-  if (found == applied.end() && !migration.version.empty()) found = applied.find(migration.version);
+  if (found == applied.end() && !migration.version.empty() && !goes_by_name())
+    found = applied.find(migration.version);
   return found == applied.end() ? nullptr : &found->second;
 }
 
@@ -160,6 +187,11 @@ std::optional<ToolHistory> parse_tool_history(const JsonTree& result) {
   if (has("hash", "created_at")) return drizzle_history(rows);
   if (has("version", "dirty")) return golang_migrate_history(rows);
   if (has("version", "run_on")) return diesel_history(rows);
+  if (has("version", "type", "applied", "total", "error")) return atlas_history(rows);
+  if (has("id", "name", "applied_at") && columns.size() == 3)
+    return history_of_names("wrangler", rows, "name");
+  if (has("id", "applied_at") && columns.size() == 2)
+    return history_of_names("sql-migrate", rows, "id");
   if (has("version") && columns.size() == 1) return dbmate_history(rows);
   return std::nullopt;
 }

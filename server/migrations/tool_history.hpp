@@ -15,8 +15,9 @@ namespace quorate {
 struct ToolHistory {
   std::string table = {};
   std::string tool;
-  // Those that the tool can have read.
-  std::vector<MigrationLayout> layouts;
+  // Those that the tool can have read. Empty for a tool that records the files' names, which leave
+  // no doubt in any layout.
+  std::vector<MigrationLayout> layouts = {};
   // Checksums, or "", by version. A migration without a version goes by its name.
   std::map<std::string, std::string> applied = {};
   // If not empty, every version up to this one counts as applied.
@@ -27,6 +28,7 @@ struct ToolHistory {
   // The tool itself goes on if an applied file has changed.
   bool allows_changes = false;
 
+  bool goes_by_name() const { return layouts.empty(); }
   bool fits(MigrationLayout layout) const;
   bool is_empty() const { return applied.empty() && up_to.empty() && unfinished.empty(); }
   // Returns the checksum, or nullptr if the migration has no row of its own.

@@ -18,6 +18,8 @@ PRISMA = "CREATE TABLE _prisma_migrations (checksum, finished_at, migration_name
 SQLX = "CREATE TABLE _sqlx_migrations (version BIGINT, description, success, checksum, execution_time);"
 GOLANG_MIGRATE = "CREATE TABLE schema_migrations (version BIGINT, dirty BOOLEAN);"
 GOOSE = "CREATE TABLE goose_db_version (id INTEGER PRIMARY KEY, version_id, is_applied);"
+D1 = "CREATE TABLE d1_migrations (id INTEGER PRIMARY KEY, name TEXT UNIQUE, applied_at);"
+ATLAS = "CREATE TABLE atlas_schema_revisions (version, description, type, applied, total, error, hash);"
 
 
 def crc(text):
@@ -57,6 +59,21 @@ HISTORIES = {
     "Prisma": (
         {"1_a/migration.sql": step(1), "2_b/migration.sql": step(2)},
         PRISMA + f"INSERT INTO _prisma_migrations VALUES ('{SHA256}', 1, '1_a', NULL), ('', NULL, '2_b', 2)",
+    ),
+    "wrangler": (
+        {"0001_a.sql": step(1), "0001_b.sql": step(2), "0002_c.sql": step(3)},
+        D1 + "INSERT INTO d1_migrations VALUES (1, '0001_a.sql', 0), (2, '0002_c.sql', 0)",
+    ),
+    "wrangler with Drizzle's files": (
+        {"a.sql": step(1), "b.sql": step(2), "meta/_journal.json": JOURNAL},
+        D1 + "INSERT INTO d1_migrations VALUES (1, 'a.sql', 0)",
+    ),
+    "Atlas from a checkpoint": (
+        {"20240101_a.sql": step(0), "20240201_checkpoint.sql": "-- atlas:checkpoint\n" + step(1)}
+        | {"20240301_b.sql": step(3), "20240401_c.sql": "-- atlas:txmode none\n" + step(2), "atlas.sum": ""},
+        ATLAS
+        + """INSERT INTO atlas_schema_revisions VALUES ('.atlas_cloud_identifier', '', 2, 0, 0, NULL, ''),
+              ('20240201', '', 2, 2, 2, '', ''), ('20240301', '', 6, 1, 2, 'failed', '')""",
     ),
     "Diesel": (
         {"2024-01-31-120000_a/up.sql": step(1), "2024-02-01-120000_b/up.sql": step(2)},
@@ -100,6 +117,8 @@ UNUSABLE = [
     ("1_a.sql", SQLX + "INSERT INTO _sqlx_migrations VALUES (1, 'a', true, x'00', 1)", "changed since sqlx"),
     ("V1__a.sql", FLYWAY + "INSERT INTO flyway_schema_history VALUES (1, '1', 'SQL', '', 5, 1)", "changed since"),
     ("V1__a.sql", FLYWAY + "INSERT INTO flyway_schema_history VALUES (1, '1', 'SQL', '', 5, 0)", "did not finish"),
+    ("1_a.sql", ATLAS + "INSERT INTO atlas_schema_revisions VALUES ('1', '', 2, 1, 2, '', '')", "did not finish"),
+    ("1_a.sql", D1 + "INSERT INTO d1_migrations VALUES (1, '1_renamed.sql', 0)", "--baseline"),
     ("a/migration.sql", PRISMA + "INSERT INTO _prisma_migrations VALUES ('', NULL, 'a', NULL)", "did not finish"),
 ]
 
