@@ -6889,6 +6889,12 @@ components:
             - history_off
             - history_gone
             - undo_conflict
+        reason:
+          type: string
+          description: |
+            Tells apart errors of one code, for programs. Absent if the code says all that is known. Later releases
+            may add values. For SQL: `syntax`, `several_statements`, `no_statement`, `unknown_column`,
+            `datatype_mismatch` and `read_only`.
         retryable:
           type: boolean
           description: True when the same request may succeed later.
@@ -6923,7 +6929,7 @@ components:
         line:
           type: integer
           format: int64
-          description: For an upload, the line that failed, from 1, if there is one.
+          description: For a script or an upload, the line that failed, from 1, if there is one.
         node:
           type: string
           description: The node that caused the error, where one did.

@@ -109,6 +109,7 @@ add_library(quorate_core STATIC
   text/utf8.cpp
   util/digest.cpp
   util/error.cpp
+  util/error_reason.cpp
   util/version.cpp
   wire/batch_codec.cpp
   wire/chunk_blocks.cpp

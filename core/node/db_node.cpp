@@ -281,7 +281,8 @@ void DbNode::report_progress(bool now) {
                                    .engine_version = node_.options.engine_version,
                                    .api_url = node_.options.api_url,
                                    .version = kVersion,
-                                   .is_stopping = node_.is_stopping});
+                                   .is_stopping = node_.is_stopping,
+                                   .refuses_entries = space_.is_behind()});
 }
 
 void DbNode::go_down(NodeState state, Error why) {

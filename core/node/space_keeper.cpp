@@ -81,7 +81,7 @@ bool SpaceKeeper::blocks_others(const ConsensusDriver::View& view) const {
     return takes_part(member) && report != node_.reports.end() && peer != view.peers.end() &&
            peer->second.match == view.commit && report->second.free_bytes >= kMarginBytes &&
            (member.witness || report->second.applied.index == view.commit) &&
-           report->second.detail.contains(kNoRoomForEntries);
+           report->second.refuses_entries;
   };
   const auto refusing = std::ranges::count_if(node_.membership.members, refuses);
   return std::cmp_greater_equal(refusing, node_.membership.majority());

@@ -61,6 +61,7 @@ void WitnessNode::report(const ConsensusDriver::View& view) {
   if (options_.space != nullptr) {
     report.is_short_of_space = options_.space->is_short() || view.refuses_entries;
     report.free_bytes = options_.space->free_bytes();
+    report.refuses_entries = view.refuses_entries;
     if (view.refuses_entries) report.detail = kNoRoomForEntries;
   }
   options_.transport.send(

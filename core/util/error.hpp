@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <expected>
 #include <optional>
 #include <string>
@@ -83,6 +84,9 @@ enum class ErrorCode {
   internal,
 };
 
+// Defined in error_reason.hpp, so that a new reason does not recompile everything.
+enum class ErrorReason : std::uint8_t;
+
 // The constraint that failed, as far as the database says.
 struct FailedConstraint {
   // "unique", "not_null", "check", "foreign_key", "trigger" or "type". Also "primary_key" and
@@ -105,6 +109,9 @@ struct Error {
   // The node that caused the error, if any.
   std::string node = {};
   std::optional<FailedConstraint> constraint = {};
+  ErrorReason reason = {};
+  // The line of a script or upload that failed, from 1. See name_line().
+  std::optional<std::size_t> line = {};
 };
 
 template <typename T>

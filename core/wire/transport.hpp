@@ -83,6 +83,8 @@ struct AppliedReport {
   std::string version = {};
   // Its process has been told to stop.
   bool is_stopping = false;
+  // It stays behind, because its disk has no room for further entries.
+  bool refuses_entries = false;
 };
 
 // From the leader to a data node whose copy differs from the majority's: re-sync from a snapshot.

@@ -35,6 +35,7 @@ void fields(auto& visit, Like<FailedConstraint> auto& m) {
 void fields(auto& visit, Like<Error> auto& m) {
   visit(m.code, m.message, m.outcome, m.statement, m.params_index, m.constraint);
   visit.node(m.node);
+  if (visit.version() >= 20) visit(m.reason);
 }
 void fields(auto& visit, Like<Member> auto& m) {
   visit.node(m.id);
@@ -105,7 +106,10 @@ void fields(auto& visit, Like<ReleaseBatch> auto& m) {
 void fields(auto& visit, Like<AppliedReport> auto& m) {
   visit(m.applied, m.durable, m.digest, m.state, m.doubt, m.is_short_of_space, m.free_bytes,
         m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version);
-  if (visit.version() >= 20) visit(m.is_stopping);
+  if (visit.version() >= 20) return visit(m.is_stopping, m.refuses_entries);
+  // Earlier releases say it only in words.
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>)
+    m.refuses_entries = m.detail.contains("Its disk has no room for the latest changes.");
 }
 void fields(auto& visit, Like<RepairContent> auto& m) {
   visit(m.term, m.why);

@@ -39,6 +39,9 @@ template <>
 inline constexpr Access kLast<Access> = Access::write;
 template <>
 inline constexpr ErrorCode kLast<ErrorCode> = ErrorCode::internal;
+// An unknown reason counts as none.
+template <>
+inline constexpr ErrorReason kLast<ErrorReason> = ErrorReason{UINT8_MAX};
 template <>
 inline constexpr QueryKind kLast<QueryKind> = QueryKind::history;
 template <>

@@ -1,6 +1,7 @@
 #include "engines/memory/executor.hpp"
 
 #include "core/util/ascii.hpp"
+#include "core/util/error_reason.hpp"
 #include "engines/memory/selection.hpp"
 
 namespace quorate {
@@ -75,7 +76,7 @@ class Runner {
     const TableDefinition& definition = *table->definition;
     for (const auto& [column, expression] : update.assignments) {
       if (!definition.find_column(column))
-        return fail(ErrorCode::sql_error, "no such column: " + column);
+        return fail(ErrorCode::sql_error, ErrorReason::unknown_column, "no such column: " + column);
       if (auto checked = check_columns(expression, &definition); !checked) return fail(checked);
     }
     const auto ids = matching_rows(*table, update.where, execution_);
@@ -135,7 +136,7 @@ class Runner {
     for (const std::string& name : insert.columns) {
       const auto found = definition.find_column(name);
       if (!found)
-        return fail(ErrorCode::sql_error,
+        return fail(ErrorCode::sql_error, ErrorReason::unknown_column,
                     "table " + definition.name + " has no column named " + name);
       columns.push_back(*found);
     }

@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "core/util/error_reason.hpp"
+
 namespace quorate {
 namespace {
 
@@ -61,7 +63,8 @@ Value combine(Expression::Kind kind, const Value& left, const Value& right) {
 Result<void> check_columns(const Expression& expression, const TableDefinition* table) {
   if (expression.kind == Expression::Kind::column &&
       (table == nullptr || !table->find_column(expression.column))) {
-    return fail(ErrorCode::sql_error, "no such column: " + expression.column);
+    return fail(ErrorCode::sql_error, ErrorReason::unknown_column,
+                "no such column: " + expression.column);
   }
   for (const Expression& operand : expression.operands) {
     if (auto checked = check_columns(operand, table); !checked) return checked;

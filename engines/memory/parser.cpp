@@ -4,6 +4,7 @@
 #include <array>
 
 #include "core/util/ascii.hpp"
+#include "core/util/error_reason.hpp"
 #include "engines/memory/expression_parser.hpp"
 #include "engines/memory/token_cursor.hpp"
 
@@ -17,11 +18,14 @@ class Parser {
 
   ParsedStatement run() {
     while (cursor_.take_symbol(";")) continue;
-    if (cursor_.at_end()) reject("The SQL text contains no statement.");
+    if (cursor_.at_end())
+      reject("The SQL text contains no statement.", ErrorCode::sql_error,
+             ErrorReason::no_statement);
     parse_one();
     while (cursor_.take_symbol(";")) continue;
     if (!cursor_.at_end()) {
-      reject("The SQL text holds more than one statement; send each as a statement of its own.");
+      reject("The SQL text holds more than one statement; send each as a statement of its own.",
+             ErrorCode::sql_error, ErrorReason::several_statements);
     }
     return std::move(parsed_);
   }

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "core/util/ascii.hpp"
+#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {
@@ -47,7 +48,8 @@ Lookup look_up(const MemoryTable& table, const Conditions& conditions, const Sco
 Result<void> check_conditions(const Conditions& conditions, const TableDefinition& definition) {
   for (const Condition& condition : conditions) {
     if (!definition.find_column(condition.column)) {
-      return fail(ErrorCode::sql_error, "no such column: " + condition.column);
+      return fail(ErrorCode::sql_error, ErrorReason::unknown_column,
+                  "no such column: " + condition.column);
     }
     if (auto checked = check_columns(condition.right, &definition); !checked) return checked;
   }
@@ -107,7 +109,9 @@ Result<std::vector<std::optional<std::size_t>>> source_columns(const Select& sel
       columns.emplace_back(std::nullopt);
     } else {
       const auto found = definition.find_column(item.column);
-      if (!found) return fail(ErrorCode::sql_error, "no such column: " + item.column);
+      if (!found)
+        return fail(ErrorCode::sql_error, ErrorReason::unknown_column,
+                    "no such column: " + item.column);
       columns.push_back(found);
     }
   }
@@ -133,7 +137,9 @@ Result<void> sort_rows(const Select& select, const MemoryTable& table,
                        std::vector<std::int64_t>& ids) {
   if (!select.order_by) return {};
   const auto column = table.definition->find_column(*select.order_by);
-  if (!column) return fail(ErrorCode::sql_error, "no such column: " + *select.order_by);
+  if (!column)
+    return fail(ErrorCode::sql_error, ErrorReason::unknown_column,
+                "no such column: " + *select.order_by);
   std::ranges::sort(ids, [&](std::int64_t left, std::int64_t right) {
     const int order =
         compare_values((**table.rows.find(left))[*column], (**table.rows.find(right))[*column]);

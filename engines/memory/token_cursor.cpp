@@ -4,8 +4,8 @@
 
 namespace quorate {
 
-void reject(std::string message, ErrorCode code) {
-  throw SyntaxError{Error{.code = code, .message = std::move(message)}};
+void reject(std::string message, ErrorCode code, ErrorReason reason) {
+  throw SyntaxError{Error{.code = code, .message = std::move(message), .reason = reason}};
 }
 
 bool TokenCursor::take_word(std::string_view upper_case_word) {

@@ -17,7 +17,8 @@ struct SyntaxError {
   Error error;
 };
 
-[[noreturn]] void reject(std::string message, ErrorCode code = ErrorCode::sql_error);
+[[noreturn]] void reject(std::string message, ErrorCode code = ErrorCode::sql_error,
+                         ErrorReason reason = {});
 
 // take_word() and take_symbol() consume the current token and return true if it matches. The
 // expect_...() functions throw SyntaxError if it does not.

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
 #include "engines/postgres/postgres_error.hpp"
 #include "engines/postgres/postgres_values.hpp"
 
@@ -243,7 +244,9 @@ Result<const PGresult*> PostgresConnection::next_row(const Stop& stop) {
     if (status == PGRES_COMMAND_OK && std::strcmp(PQcmdStatus(last_.get()), "COMMIT") == 0)
       has_committed_ = true;
     if (status == PGRES_EMPTY_QUERY && !cause_)
-      cause_ = Error{.code = ErrorCode::sql_error, .message = "There is no SQL statement."};
+      cause_ = Error{.code = ErrorCode::sql_error,
+                     .message = "There is no SQL statement.",
+                     .reason = ErrorReason::no_statement};
   }
 }
 

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
+
 namespace quorate {
 namespace {
 
@@ -96,6 +98,15 @@ std::optional<FailedConstraint> failed_constraint(const PGresult* result) {
                           .columns = columns_of(result)};
 }
 
+ErrorReason reason_of_state(const PGresult* result) {
+  const std::string_view state = state_of(result);
+  if (state == "42703") return ErrorReason::unknown_column;
+  if (state != "42601") return ErrorReason::none;
+  const std::string function = field(result, PG_DIAG_SOURCE_FUNCTION);
+  if (function == "exec_parse_message") return ErrorReason::several_statements;
+  return function == "scanner_yyerror" ? ErrorReason::syntax : ErrorReason::none;
+}
+
 std::string one_line(std::string text) {
   std::erase(text, '\t');
   std::ranges::replace(text, '\n', ' ');
@@ -123,7 +134,7 @@ bool is_serialization_failure(std::string_view state) {
 Error error_of(const PGresult* result) {
   const std::string_view state = state_of(result);
   std::size_t best = 0;
-  Error error{.code = ErrorCode::sql_error};
+  Error error{.code = ErrorCode::sql_error, .reason = reason_of_state(result)};
   for (const auto& [prefix, code] : kCodes) {
     if (!state.starts_with(prefix) || prefix.size() < best) continue;
     best = prefix.size();

@@ -1,5 +1,6 @@
 #include <array>
 
+#include "core/util/error_reason.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/ingest/ingest_handlers.hpp"
 #include "server/api/pages/page_handlers.hpp"
@@ -25,8 +26,8 @@ HandlerResult with_current_columns(const Services& services, const HttpRequest& 
   constexpr int kMostAttempts = 4;
   for (int attempt = 1;; ++attempt) {
     Result<HttpResponse> response = co_await handler(services, request);
-    const bool may_have_changed = !response && response.error().code == ErrorCode::sql_error &&
-                                  response.error().message.contains("column");
+    const bool may_have_changed =
+        !response && response.error().reason == ErrorReason::unknown_column;
     if (!may_have_changed || attempt == kMostAttempts) co_return response;
   }
 }

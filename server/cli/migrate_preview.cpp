@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "core/util/error_reason.hpp"
 #include "server/client/client_command.hpp"
 #include "server/shell/text_table.hpp"
 
@@ -25,15 +26,15 @@ std::set<std::string> statements_in(const JsonTree& rows) {
 
 // The server counts lines from the beginning of the whole script. Makes the message name the file
 // and its line, and returns that file, or nullptr if there is no line.
-MigrationStep* locate_error(std::string& message, std::vector<MigrationStep>& migrations) {
-  constexpr std::string_view kLine = "Line ";
-  if (!message.starts_with(kLine)) return nullptr;
-  std::size_t line = std::strtoul(message.c_str() + kLine.size(), nullptr, 10);
+MigrationStep* locate_error(Error& error, std::vector<MigrationStep>& migrations) {
+  if (!error.line) return nullptr;
+  std::size_t line = *error.line;
   for (MigrationStep& migration : migrations) {
     const auto lines = static_cast<std::size_t>(std::ranges::count(migration.sql, '\n')) + 1;
     if (line <= lines) {
-      message = migration.name + ": Line " + std::to_string(line) +
-                message.substr(std::min(message.find(':'), message.size()));
+      take_line(error);
+      name_line(error, line);
+      error.message.insert(0, migration.name + ": ");
       return &migration;
     }
     line -= lines;
@@ -58,7 +59,7 @@ Result<JsonTree> run_and_undo(ApiClient& server, std::vector<MigrationStep> migr
       return first && !is_consistent ? fail(*first) : answer;
     }
     const bool may_retry = is_reference_failure(answer.error());
-    MigrationStep* const failed = locate_error(answer.error().message, migrations);
+    MigrationStep* const failed = locate_error(answer.error(), migrations);
     if (!may_retry) return answer;
     if (!first) first = answer.error();
     if (failed == nullptr || failed->sql.starts_with(kCheckReferencesAtEnd)) return fail(*first);

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "core/util/digest.hpp"
+#include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "server/http/http_fetch.hpp"
 
@@ -35,6 +36,28 @@ ErrorCode code_of(const JsonTree& problem, long status) {
       return static_cast<ErrorCode>(code);
   }
   return status == 404 ? ErrorCode::not_found : ErrorCode::malformed_request;
+}
+
+// Gives the error what the problem says beyond its code and detail.
+void copy_particulars(const JsonTree& problem, Error& error) {
+  const auto number = [&problem](const char* name) -> std::optional<std::size_t> {
+    if (!problem.value(name, JsonTree()).is_number_unsigned()) return std::nullopt;
+    return problem[name].get<std::size_t>();
+  };
+  const auto text = [&problem](const char* name) {
+    return problem.value(name, JsonTree()).is_string() ? problem[name].get<std::string>() : "";
+  };
+  error.params_index = number("params_index");
+  error.line = number("line");
+  error.reason = error_reason_named(text("reason"));
+  if (!text("constraint").empty())
+    error.constraint = FailedConstraint{.kind = text("constraint"), .table = text("table")};
+}
+
+// These are the refusals whose detail says that the change may have been applied.
+bool is_unknown_to_server(const JsonTree& problem) {
+  return problem.is_object() && problem.value("outcome", JsonTree()) == "unknown" &&
+         problem.value("code", JsonTree()) == "deadline_exceeded";
 }
 
 // A proxy may respond with a success of its own, whatever has become of the request.
@@ -128,7 +151,7 @@ Result<void> ApiClient::stream_query(const std::string& sql, ResultLines::Take t
   if (lines.is_complete()) return {};
   if (lines.problem().is_object())
     return fail(code_of(lines.problem(), 500), lines.problem().value("detail", ""));
-  if (is_cancelled) return fail(ErrorCode::io_error, kCancelled);
+  if (is_cancelled) return fail(ErrorCode::io_error, ErrorReason::cancelled, kCancelled);
   if (!sent) return fail(sent);
   return fail(ErrorCode::io_error, url() + " has ended the result early.");
 }
@@ -141,7 +164,7 @@ Result<JsonTree> ApiClient::send(const Request& request) {
     if (!urls) return fail(urls);
     urls_ = std::move(*urls);
   }
-  if (is_cancelled) return fail(ErrorCode::io_error, kCancelled);
+  if (is_cancelled) return fail(ErrorCode::io_error, ErrorReason::cancelled, kCancelled);
   const auto begin = std::chrono::steady_clock::now();
   const auto latest = begin + kPatience;
   bool is_told = false;
@@ -158,8 +181,13 @@ Result<JsonTree> ApiClient::send(const Request& request) {
     if (may_be_applied && !answer.is_decided) error.outcome = Outcome::unknown;
     may_be_applied = error.outcome == Outcome::unknown;
     if (!answer.may_repeat || is_cancelled || std::chrono::steady_clock::now() > latest) {
-      if (is_cancelled && answer.may_repeat) error.message = kCancelled;
-      const bool is_said = error.message.ends_with("may have been applied.");
+      const bool is_interrupted = is_cancelled && answer.may_repeat;
+      if (is_interrupted) {
+        error.message = kCancelled;
+        error.reason = ErrorReason::cancelled;
+      }
+      // A server that does not know the outcome says so itself.
+      const bool is_said = !is_interrupted && is_unknown_to_server(last_problem_);
       if (may_be_applied && !is_said && !request.idempotency_key.empty())
         error.message += " It may have been applied.";
       return std::move(answer.json);
@@ -226,8 +254,7 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
       detail += " Here, give --login NAME, or a token in the environment variable QUORATE_TOKEN.";
     auto failure = fail(code_of(json, response->status), std::move(detail),
                         is_unknown ? Outcome::unknown : Outcome::not_applied);
-    if (json["params_index"].is_number_unsigned())
-      failure.error().params_index = json["params_index"].get<std::size_t>();
+    copy_particulars(json, failure.error());
     return {
         .json = std::move(failure),
         .may_repeat = may_repeat && json.value("retryable", false),

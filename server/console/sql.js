@@ -24,12 +24,11 @@ function remember(sql) {
 }
 
 // Only these can be a query. The database says so if one of them writes, or if there are several.
-const SEVERAL = /more than one statement|multiple commands/;
 const mayOnlyRead = (sql) =>
   /^(\s|--[^\n]*(\n|$)|\/\*[^]*?\*\/)*(select|with|values|explain|pragma|table|show)\b/i.test(sql);
 const isNoQuery = (error) =>
   error instanceof Problem &&
-  (error.code === "forbidden_sql" || (error.code === "sql_error" && SEVERAL.test(error.detail)));
+  (error.code === "forbidden_sql" || error.reason === "several_statements");
 
 // Returns {results, note}.
 async function runSql(sql, signal) {

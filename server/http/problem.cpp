@@ -1,5 +1,6 @@
 #include "server/http/problem.hpp"
 
+#include "core/util/error_reason.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/json/json_writer.hpp"
 
@@ -41,6 +42,8 @@ HttpResponse make_response(const ProblemKind& kind, const Error& error, bool ret
   append_json_integer(out, std::uint64_t{kind.status});
   append_member(out, "detail", error.message);
   append_member(out, "code", kind.code);
+  if (const std::string_view reason = to_string(error.reason); !reason.empty())
+    append_member(out, "reason", reason);
   out += retryable ? ",\"retryable\":true" : ",\"retryable\":false";
   append_member(out, "outcome", to_string(error.outcome));
   if (error.statement) {
@@ -50,6 +53,10 @@ HttpResponse make_response(const ProblemKind& kind, const Error& error, bool ret
   if (error.params_index) {
     out += ",\"params_index\":";
     append_json_integer(out, std::uint64_t{*error.params_index});
+  }
+  if (error.line) {
+    out += ",\"line\":";
+    append_json_integer(out, std::uint64_t{*error.line});
   }
   if (!error.node.empty()) append_member(out, "node", error.node);
   if (error.constraint) append_constraint(out, *error.constraint);

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
 #include "server/json/base64.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/json/request_fields.hpp"
@@ -157,34 +158,29 @@ std::string_view extended_code_of(const Error& error) {
                                           {"foreign_key", "SQLITE_CONSTRAINT_FOREIGNKEY"},
                                           {"trigger", "SQLITE_CONSTRAINT_TRIGGER"},
                                           {"type", "SQLITE_CONSTRAINT_DATATYPE"}}};
-  std::string_view kind;
-  if (error.constraint)
-    kind = error.constraint->kind;
-  else if (error.message.contains("FOREIGN KEY constraint"))
-    kind = "foreign_key";
-  const auto* const found = std::ranges::find(kByKind, kind, &Entry::first);
+  if (!error.constraint) return "";
+  const auto* const found = std::ranges::find(kByKind, error.constraint->kind, &Entry::first);
   return found == kByKind.end() ? "" : found->second;
 }
 
 // libSQL's server parses a text before SQLite sees it, and has codes of its own for that.
-std::string_view code_of_bad_sql(std::string_view message) {
-  if (message.ends_with(": syntax error") || message == "incomplete input" ||
-      message.starts_with("unrecognized token: "))
-    return "SQL_PARSE_ERROR";
-  if (message.starts_with("The SQL text holds more than one")) return "SQL_MANY_STATEMENTS";
-  if (message.ends_with(" no SQL statement.")) return "SQL_NO_STATEMENT";
-  return message == "datatype mismatch" ? "SQLITE_MISMATCH" : "SQLITE_ERROR";
+std::string_view code_of_bad_sql(ErrorReason reason) {
+  switch (reason) {
+    case ErrorReason::syntax: return "SQL_PARSE_ERROR";
+    case ErrorReason::several_statements: return "SQL_MANY_STATEMENTS";
+    case ErrorReason::no_statement: return "SQL_NO_STATEMENT";
+    default: return "SQLITE_ERROR";
+  }
 }
 
 SqliteCode sqlite_code(const Error& error) {
   // Applications repeat what gets SQLITE_BUSY.
   if (error.outcome == Outcome::unknown) return {"SQLITE_INTERRUPT", {}};
-  const auto says = [&error](std::string_view text) { return error.message.contains(text); };
+  if (error.reason == ErrorReason::datatype_mismatch) return {"SQLITE_MISMATCH", {}};
+  if (error.reason == ErrorReason::read_only) return {"SQLITE_READONLY", {}};
   switch (error.code) {
-    case ErrorCode::constraint_failed:
-      if (error.message == "datatype mismatch") return {"SQLITE_MISMATCH", {}};
-      return {"SQLITE_CONSTRAINT", extended_code_of(error)};
-    case ErrorCode::sql_error: return {code_of_bad_sql(error.message), {}};
+    case ErrorCode::constraint_failed: return {"SQLITE_CONSTRAINT", extended_code_of(error)};
+    case ErrorCode::sql_error: return {code_of_bad_sql(error.reason), {}};
     case ErrorCode::version_conflict:
     case ErrorCode::overloaded:
     case ErrorCode::no_leader:
@@ -193,8 +189,6 @@ SqliteCode sqlite_code(const Error& error) {
     case ErrorCode::statement_timeout:
     case ErrorCode::deadline_exceeded: return {"SQLITE_INTERRUPT", {}};
     case ErrorCode::forbidden_sql:
-      if (says("readonly")) return {"SQLITE_READONLY", {}};
-      return {"SQLITE_AUTH", {}};
     case ErrorCode::not_permitted: return {"SQLITE_AUTH", {}};
     case ErrorCode::parameter_mismatch: return {"ARGS_INVALID", {}};
     case ErrorCode::result_too_large: return {"RESPONSE_TOO_LARGE", {}};

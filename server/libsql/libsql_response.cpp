@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
 #include "server/libsql/libsql_batch.hpp"
 #include "server/libsql/libsql_control.hpp"
 #include "server/libsql/libsql_parameters.hpp"
@@ -37,7 +38,8 @@ void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers,
 awaitable<Result<void>> append_description(LibsqlCall& call, std::string sql, std::string& out) {
   const Services& services = call.services;
   const SqlScan scan = scan_sql(sql, services.dialect);
-  if (!scan.has_statement) co_return fail(ErrorCode::sql_error, "There is no SQL statement.");
+  if (!scan.has_statement)
+    co_return fail(ErrorCode::sql_error, ErrorReason::no_statement, "There is no SQL statement.");
   const auto names = parameter_names(sql, services.dialect, services.limits);
   if (!names) co_return fail(names);
   out += "{\"params\":[";

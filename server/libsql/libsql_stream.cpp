@@ -4,6 +4,7 @@
 #include <array>
 
 #include "core/data/commit_key.hpp"
+#include "core/util/error_reason.hpp"
 #include "core/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
@@ -131,7 +132,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
   if (std::chrono::steady_clock::now() > deadline_ && !is_setting)
     co_return fail(ErrorCode::deadline_exceeded, "The request took longer than it may.");
   if (!scan.has_statement)
-    co_return fail(ErrorCode::sql_error, "The text contains no SQL statement.");
+    co_return fail(ErrorCode::sql_error, ErrorReason::no_statement,
+                   "The text contains no SQL statement.");
   const bool ends_savepoint =
       is_savepoint_ && scan.words.front() == "RELEASE" && find_savepoint(scan) == 0;
   if (!ends_savepoint) {
@@ -140,7 +142,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
       co_return co_await change_savepoints(scan);
     if (auto answer = control(scan)) co_return std::move(*answer);
     if (pragmas_.is_on(StreamPragma::query_only) && !is_control(scan) && may_write_database(scan))
-      co_return fail(ErrorCode::forbidden_sql, "attempt to write a readonly database");
+      co_return fail(ErrorCode::forbidden_sql, ErrorReason::read_only,
+                     "attempt to write a readonly database");
   }
   if (!is_in_transaction_) {
     if (auto answer = answer_about_writes(statement, scan)) co_return std::move(*answer);
@@ -157,7 +160,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
     co_return co_await commit();
   if (broken_ != Broken::no) co_return std::unexpected(refusal());
   if (is_read_only_ && !is_query(scan))
-    co_return fail(ErrorCode::forbidden_sql, "attempt to write a readonly database");
+    co_return fail(ErrorCode::forbidden_sql, ErrorReason::read_only,
+                   "attempt to write a readonly database");
   if (!is_query(scan)) {
     if (auto sent = co_await send_pragmas(); !sent) co_return fail(sent);
   }

@@ -29,7 +29,7 @@ inline constexpr const char* kCheckReferencesAtEnd = "PRAGMA foreign_keys = OFF;
 // SQLite's foreign keys off, so their migrations may drop a parent before its children, or insert
 // it after them.
 inline bool is_reference_failure(const Error& error) {
-  return error.code == ErrorCode::constraint_failed && error.message.contains("FOREIGN KEY");
+  return error.constraint && error.constraint->kind == "foreign_key";
 }
 
 }  // namespace quorate

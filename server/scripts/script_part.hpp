@@ -7,6 +7,8 @@
 
 #include "core/data/transaction.hpp"
 
+#include "core/util/error_reason.hpp"
+
 namespace quorate {
 
 struct ScriptPart {
@@ -30,7 +32,7 @@ struct ScriptPart {
   void name_line(Error& error) const {
     if (!error.statement || *error.statement >= first_lines.size()) return;
     const std::size_t line = lines[first_lines[*error.statement] + error.params_index.value_or(0)];
-    error.message = "Line " + std::to_string(line) + ": " + error.message;
+    quorate::name_line(error, line);
   }
 
   std::vector<Statement> statements;

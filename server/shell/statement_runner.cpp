@@ -5,6 +5,7 @@
 #include <iostream>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
 #include "server/shell/missing_where.hpp"
 #include "server/shell/query_printing.hpp"
 #include "server/shell/terminal.hpp"
@@ -70,12 +71,8 @@ Result<void> StatementRunner::add_to_script(const std::string& text, const SqlSc
   const Transaction ended = *std::exchange(transaction_, std::nullopt);
   Result<JsonTree> answer = session_.server.send_script("/v1/scripts", ended.script);
   // The server counts the lines from BEGIN.
-  constexpr std::string_view kLine = "Line ";
-  if (!answer && answer.error().message.starts_with(kLine)) {
-    std::string& message = answer.error().message;
-    line = ended.first_line + std::strtoul(message.c_str() + kLine.size(), nullptr, 10) - 1;
-    message.erase(0, message.find(": ") + 2);
-  }
+  if (const auto failed = answer ? std::nullopt : take_line(answer.error()))
+    line = ended.first_line + *failed - 1;
   return show(answer);
 }
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/util/error_reason.hpp"
+
 namespace quorate {
 namespace {
 
@@ -62,13 +64,27 @@ std::optional<FailedConstraint> failed_constraint(int sqlite_code, std::string_v
   }
 }
 
+// SQLite has one result code for most of these, so they can only be told by its fixed wording.
+ErrorReason reason_of(int sqlite_code, std::string_view message) {
+  if (sqlite_code == SQLITE_MISMATCH) return ErrorReason::datatype_mismatch;
+  if ((sqlite_code & kPrimaryCodeMask) != SQLITE_ERROR) return ErrorReason::none;
+  if ((message.starts_with("near ") && message.ends_with(": syntax error")) ||
+      message == "incomplete input" || message.starts_with("unrecognized token: "))
+    return ErrorReason::syntax;
+  if (message.starts_with("no such column: ") ||
+      (message.starts_with("table ") && message.contains(" has no column named ")))
+    return ErrorReason::unknown_column;
+  return ErrorReason::none;
+}
+
 Error make_error(int sqlite_code, const std::string& message) {
   // SQLite has no code for a header whose schema format it does not know.
   const ErrorCode code =
       message == "unsupported file format" ? ErrorCode::corrupt : error_code_of(sqlite_code);
   return Error{.code = code,
                .message = describe(code, message),
-               .constraint = failed_constraint(sqlite_code, message)};
+               .constraint = failed_constraint(sqlite_code, message),
+               .reason = reason_of(sqlite_code, message)};
 }
 
 }  // namespace
@@ -108,6 +124,26 @@ bool is_disk_failure(int sqlite_code) {
 
 Error last_error(sqlite3* database) {
   return make_error(sqlite3_extended_errcode(database), sqlite3_errmsg(database));
+}
+
+Error last_client_error(sqlite3* database) {
+  Error error = last_error(database);
+  if (error.code != ErrorCode::sql_error) return error;
+  const std::string_view message = error.message;
+  if (message.contains("may not be modified")) error.code = ErrorCode::forbidden_sql;
+  // Other engines have further tables of that name.
+  if (message.starts_with("no such ") && message.contains(": _cluster_") &&
+      error.reason != ErrorReason::unknown_column) {
+    return {.code = ErrorCode::forbidden_sql,
+            .message = "Names that begin with _cluster_ belong to the cluster."};
+  }
+  if (message.starts_with("cannot VACUUM")) {
+    return {.code = ErrorCode::forbidden_sql,
+            .message =
+                "VACUUM INTO is not allowed: it writes a file on the server. GET /v1/backup "
+                "returns a copy of the database."};
+  }
+  return error;
 }
 
 Error to_error(const SQLite::Exception& exception) {

@@ -18,6 +18,8 @@ ErrorCode error_code_of(int sqlite_code);
 
 // Returns the connection's last error, with SQLite's own message.
 Error last_error(sqlite3* database);
+// The same for a statement of a client: what the cluster does not allow becomes forbidden_sql.
+Error last_client_error(sqlite3* database);
 
 Error to_error(const SQLite::Exception& exception);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/util/ascii.hpp"
+#include "core/util/error_reason.hpp"
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
@@ -48,7 +49,7 @@ constexpr std::size_t kLargeValueBytes = 4UL * 1024;
 // from SQLite itself.
 Error client_error(Connection& connection) {
   if (connection.guard().refusal()) return *connection.guard().refusal();
-  Error error = last_error(connection.handle());
+  Error error = last_client_error(connection.handle());
   if (!connection.authorizer().refusal().empty()) {
     error.code = ErrorCode::forbidden_sql;
     error.message = connection.authorizer().refusal();
@@ -58,20 +59,6 @@ Error client_error(Connection& connection) {
   if (sqlite3_extended_errcode(connection.handle()) == SQLITE_CORRUPT_INDEX) {
     error = {.code = ErrorCode::sql_error,
              .message = "An index does not fit the rows of its table. REINDEX rebuilds it."};
-  }
-  if (error.code == ErrorCode::sql_error && error.message.contains("may not be modified"))
-    error.code = ErrorCode::forbidden_sql;
-  // Other engines have further tables of that name.
-  if (error.code == ErrorCode::sql_error && error.message.starts_with("no such ") &&
-      error.message.contains(": _cluster_") && !error.message.starts_with("no such column")) {
-    error = {.code = ErrorCode::forbidden_sql,
-             .message = "Names that begin with _cluster_ belong to the cluster."};
-  }
-  if (error.message.starts_with("cannot VACUUM")) {
-    error = {.code = ErrorCode::forbidden_sql,
-             .message =
-                 "VACUUM INTO is not allowed: it writes a file on the server. GET /v1/backup "
-                 "returns a copy of the database."};
   }
   return error;
 }
@@ -181,9 +168,11 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
     if (code != SQLITE_OK) return std::unexpected(client_error(connection));
     rest.remove_prefix(std::min(rest.size(), static_cast<std::size_t>(tail - rest.data())));
   }
-  if (handle == nullptr) return fail(ErrorCode::sql_error, "The SQL text contains no statement.");
+  if (handle == nullptr)
+    return fail(ErrorCode::sql_error, ErrorReason::no_statement,
+                "The SQL text contains no statement.");
   if (!is_blank(rest)) {
-    return fail(ErrorCode::sql_error,
+    return fail(ErrorCode::sql_error, ErrorReason::several_statements,
                 "The SQL text holds more than one statement; send each as a statement of its own.");
   }
   statement.kind_ = kind_of(sql);

@@ -1,0 +1,45 @@
+// Tells apart errors of one code, so that no code has to search a message. Reasons travel between
+// nodes by number, and to clients by name: add new ones at the end.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+enum class ErrorReason : std::uint8_t {
+  // The code says all that is known.
+  none,
+  // The SQL cannot be parsed.
+  syntax,
+  // The SQL text has several statements where one is expected.
+  several_statements,
+  // The SQL text is empty, or has only comments.
+  no_statement,
+  // The statement names a column that does not exist.
+  unknown_column,
+  // A row id or a LIMIT is not an integer.
+  datatype_mismatch,
+  // The statement writes, in a transaction that may only read.
+  read_only,
+  // The user has interrupted a command.
+  cancelled,
+};
+
+// Returns the snake_case name that clients see. Empty for `none`.
+std::string_view to_string(ErrorReason reason);
+// Returns `none` for a name that this release does not know.
+ErrorReason error_reason_named(std::string_view name);
+
+std::unexpected<Error> fail(ErrorCode code, ErrorReason reason, std::string message);
+
+// Sets Error::line, and puts "Line 7: " before the message.
+void name_line(Error& error, std::size_t line);
+// Reverses name_line(), for a caller that counts lines differently. Returns the line, if any.
+std::optional<std::size_t> take_line(Error& error);
+
+}  // namespace quorate
