@@ -50,6 +50,10 @@ void BranchChoice::note_connected(const PeerHello& hello) {
   choose();
 }
 
+void BranchChoice::note_moved() {
+  if (std::exchange(is_apart_, false)) possible_.newest = possible_.oldest;
+}
+
 void BranchChoice::choose() {
   is_apart_ = false;
   if (possible_.newest == kAny) possible_.newest = possible_.oldest;

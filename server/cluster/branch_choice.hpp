@@ -35,6 +35,8 @@ class BranchChoice {
   // Error: identity_mismatch if the peer is of another branch.
   Result<void> admit(const NodeId& self, const PeerHello& hello) const;
   void note_connected(const PeerHello& hello);
+  // An apart node has found its cluster waiting for it, and stays in its branch.
+  void note_moved();
   // Call this once the node leads, or is connected with the leader.
   void choose();
 

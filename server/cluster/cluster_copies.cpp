@@ -1,9 +1,30 @@
 // Keeps a copy of a member's files from taking its place in the cluster.
+#include <algorithm>
+#include <chrono>
+
 #include "config/setting_values.hpp"
 #include "server/cluster/cluster_member_impl.hpp"
 #include "server/peer/peer_probe.hpp"
 
 namespace quorate {
+namespace {
+
+constexpr std::chrono::milliseconds kMoveLookPause{250};
+// Longer than the nodes of a cluster take to start one after another.
+constexpr std::chrono::seconds kMoveTime{3};
+
+// Whether this member is down, and so few others are that they could not form a cluster of copies.
+bool is_missed_by_its_cluster(const NodeId& id, const Membership& stored) {
+  std::size_t silent = 0;
+  for (const Member& member : stored.members) {
+    const bool listens = is_listening_at(member.peer);
+    if (member.id == id && listens) return false;
+    if (member.voter && !listens) ++silent;
+  }
+  return silent < stored.majority();
+}
+
+}  // namespace
 
 Result<void> ClusterMember::Impl::check_for_original(const ClusterConfig& config,
                                                      const PeerOptions& options,
@@ -18,6 +39,11 @@ Result<void> ClusterMember::Impl::check_for_original(const ClusterConfig& config
         "node {} has moved, and its command line names no address that it knows, so it looks only "
         "for the peers named there; if its cluster has stayed, name a member with --join",
         id);
+    // The first node of a cluster that has grown names only itself, whether it has moved or not.
+    if (!record.is_copy && config.member.join.empty() && config.member.initial.size() == 1) {
+      move_watch = std::jthread(
+          [this, stored](const std::stop_token& stop) { watch_for_move(stop, stored); });
+    }
     return {};
   }
   const Member* known = stored.find(id);
@@ -34,6 +60,24 @@ Result<void> ClusterMember::Impl::check_for_original(const ClusterConfig& config
                   ". To run copies as a cluster of their own, give them a --cluster with only "
                   "their own addresses. To move the node, stop the original, and then copy its "
                   "files into an empty directory.");
+}
+
+void ClusterMember::Impl::watch_for_move(const std::stop_token& stop, const Membership& stored) {
+  auto missed_since = std::chrono::steady_clock::now();
+  while (!stop.stop_requested()) {
+    const bool is_missed = is_missed_by_its_cluster(id, stored);
+    const auto now = std::chrono::steady_clock::now();
+    if (!is_missed) missed_since = now;
+    {
+      const std::lock_guard lock(mutex);
+      if (!branch.is_apart()) return;
+      if (now - missed_since >= kMoveTime) {
+        spdlog::info("node {} rejoins its cluster, which runs without it", id);
+        return branch.note_moved();
+      }
+    }
+    std::this_thread::sleep_for(kMoveLookPause);
+  }
 }
 
 void ClusterMember::Impl::update_branch() {

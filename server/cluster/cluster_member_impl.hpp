@@ -8,6 +8,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 
 #include "server/cluster/branch_choice.hpp"
 #include "server/cluster/cluster_files.hpp"
@@ -64,6 +65,8 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   // its original's cluster.
   Result<void> check_for_original(const ClusterConfig& config, const PeerOptions& options,
                                   const Membership& stored);
+  // On `move_watch`, until the node is no longer apart.
+  void watch_for_move(const std::stop_token& stop, const Membership& stored);
 
   // --- on the executor of the local nodes ---
   void tick_later();
@@ -127,6 +130,7 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   std::unique_ptr<LocalNodes> nodes;
   // Set on the executor, with the mutex held.
   std::unique_ptr<SharedWitness> witness;
+  std::jthread move_watch;
 };
 
 }  // namespace quorate

@@ -17,17 +17,29 @@ constexpr std::chrono::seconds kProbeTime{1};
 constexpr std::size_t kProbeReadBytes = 4UL * 1024;
 
 // Throws if there is no connection.
-boost::asio::awaitable<bool> is_refused_as_duplicate(const std::string& address,
-                                                     const PeerOptions& options) {
+boost::asio::awaitable<bool> connect_to(const std::string& address, PeerStream& stream) {
   using boost::asio::use_awaitable;
   const auto place = parse_listen_address(address);
   if (!place) co_return false;
-  const auto executor = co_await boost::asio::this_coro::executor;
-  boost::asio::ip::tcp::resolver resolver(executor);
+  boost::asio::ip::tcp::resolver resolver(stream.socket().get_executor());
   const auto found =
       co_await resolver.async_resolve(place->host, std::to_string(place->port), use_awaitable);
-  PeerStream stream{PeerStream::Socket(executor)};
   co_await boost::asio::async_connect(stream.socket(), found, use_awaitable);
+  co_return true;
+}
+
+boost::asio::awaitable<bool> accepts_connection(const std::string& address) {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  PeerStream stream{PeerStream::Socket(executor)};
+  co_return co_await connect_to(address, stream);
+}
+
+boost::asio::awaitable<bool> is_refused_as_duplicate(const std::string& address,
+                                                     const PeerOptions& options) {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  PeerStream stream{PeerStream::Socket(executor)};
+  if (const bool is_connected = co_await connect_to(address, stream); !is_connected)
+    co_return false;
   if (const std::string failure = co_await stream.connect(options.tls.get()); !failure.empty())
     co_return false;
   if (co_await stream.write(peer_request(options.self, address))) co_return false;
@@ -41,16 +53,24 @@ boost::asio::awaitable<bool> is_refused_as_duplicate(const std::string& address,
   }
 }
 
+// Returns false if the probe throws or takes too long.
+bool run_probe(boost::asio::awaitable<bool> probe) {
+  bool answer = false;
+  boost::asio::io_context io;
+  boost::asio::co_spawn(io, std::move(probe),
+                        [&answer](const std::exception_ptr&, bool given) { answer = given; });
+  io.run_for(kProbeTime);
+  return answer;
+}
+
 }  // namespace
 
 bool is_twin_at(const std::string& address, const PeerOptions& options) {
-  bool is_twin = false;
-  boost::asio::io_context io;
-  boost::asio::co_spawn(
-      io, is_refused_as_duplicate(address, options),
-      [&is_twin](const std::exception_ptr&, bool is_refused) { is_twin = is_refused; });
-  io.run_for(kProbeTime);
-  return is_twin;
+  return run_probe(is_refused_as_duplicate(address, options));
+}
+
+bool is_listening_at(const std::string& address) {
+  return run_probe(accepts_connection(address));
 }
 
 }  // namespace quorate

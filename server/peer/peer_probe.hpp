@@ -12,4 +12,7 @@ namespace quorate {
 // process must not be listening yet, because it could find itself.
 bool is_twin_at(const std::string& address, const PeerOptions& options);
 
+// Returns whether anything accepts a connection at this address. Sends nothing, and blocks as long.
+bool is_listening_at(const std::string& address);
+
 }  // namespace quorate

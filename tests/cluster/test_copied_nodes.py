@@ -69,11 +69,33 @@ def test_a_used_copy_is_refused_when_it_is_pointed_at_the_original_cluster(make_
     assert copy.rows(NAMES) == [["original"]]
 
 
-def test_copies_of_a_cluster_that_has_grown_from_one_node(make_cluster):
-    original, staging = make_cluster(size=1), make_cluster(size=1, start=False)
+def grow_from_one_node(make_cluster):
+    cluster = make_cluster(size=1)
     for name in ("n2", "n3"):
-        original.join(original.add(name), original["n1"])
-    original.wait_settled()
+        cluster.join(cluster.add(name), cluster["n1"])
+    cluster.wait_members("n1", "n2", "n3", settled=True)
+    return cluster
+
+
+@pytest.mark.parametrize("others_start_later", [False, True])
+def test_the_first_node_of_a_grown_cluster_moves_and_names_only_itself(make_cluster, others_start_later):
+    cluster = grow_from_one_node(make_cluster)
+    first = cluster["n1"]
+    first.must_write(TABLE)
+    stopped = cluster.others(first) if others_start_later else []
+    for node in (first, *stopped):
+        assert node.terminate() == 0
+    first.take_other_ports()
+    cluster.start_node(first)
+    first.wait_log("names no address that it knows")
+    for node in stopped:
+        node.start()
+    cluster.wait_writable(first, ROW.format("moved"))
+    cluster.wait_members("n1", "n2", "n3", settled=True)
+
+
+def test_copies_of_a_cluster_that_has_grown_from_one_node(make_cluster):
+    original, staging = grow_from_one_node(make_cluster), make_cluster(size=1, start=False)
     for copy in (staging["n1"], staging.add("n2")):
         copy_files(original[copy.id], copy)
     staging.start_node(staging["n1"])
