@@ -15,6 +15,7 @@ readonly SCHEMATHESIS=4.32.5
 readonly PYTHON_LINTERS=(ruff==0.17.5 mypy==2.4.1)
 readonly SCRIPT_LINTERS=(@biomejs/biome@2.6.9 typescript@5.8.3 @types/node@18.19.130)
 readonly SEAWEEDFS=4.18 VERSITYGW=1.8.0 VERSITYGW_GO=1.25.5
+readonly WRANGLER=3.114.14 ATLAS=1.1.0  # wrangler 4 needs a later Node.js than Debian 12 has
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
 # install_tool NAME VERSION FUNCTION: calls the function to fill build/tools/NAME, unless this version is there.
@@ -85,6 +86,17 @@ install_s3_server() {
   fi
 }
 
+get_wrangler() { npm install --no-audit --no-fund --prefix "$1" "wrangler@$WRANGLER"; }
+get_atlas() { micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "atlasgo=$ATLAS"; }
+
+# Tools whose histories `quorate migrate` adopts. Only conda-forge has Atlas.
+install_migration_tools() {
+  install_commands node=nodejs npm=npm ip=iproute2
+  install_packages sql-migrate
+  install_tool wrangler "$WRANGLER" get_wrangler
+  if command -v micromamba >/dev/null; then install_tool atlas "$ATLAS" get_atlas; fi
+}
+
 # Unless told otherwise, Debian's package starts a server.
 install_postgres() {
   local settings=/etc/postgresql-common/createcluster.conf
@@ -129,7 +141,8 @@ install_for_group() {
     packages) install_packages "${CHAOS_PACKAGES[@]}" systemd ;;
     api)
       install_postgres
-      install_packages chromium e2fsprogs sql-migrate
+      install_packages chromium e2fsprogs
+      install_migration_tools
       install_pgbouncer
       install_proxies
       install_tool prometheus "$(debian_version)" get_prometheus

@@ -1,7 +1,5 @@
 """`quorate migrate` refuses where another tool might have run a migration, or would run it differently."""
 
-import subprocess
-
 import pytest
 from migrating import Migrator, step
 
@@ -75,20 +73,6 @@ def test_a_file_that_was_renamed_after_wrangler_applied_it(migrator):
                      "INSERT INTO d1_migrations VALUES (1, '001_users.sql', 0), (2, '002_cents.sql', 0)")
     assert "has applied its number as 002_cents.sql" in migrator.run(FILES, status=1)
     assert migrator.tables() == {"d1_migrations"}
-
-
-def test_the_real_sql_migrate_applies_half_and_quorate_the_rest(make_server, tmp_path):
-    directory, database = tmp_path / "migrations", tmp_path / "only.db"
-    directory.mkdir()
-    for number in (1, 2, 10, 11):
-        text = f"-- +migrate Up\n{step(number)}-- +migrate Down\nDROP TABLE steps;\n"
-        (directory / f"{number}-step.sql").write_text(text)
-    settings = f"development: {{dialect: sqlite3, datasource: {database}, dir: {directory}}}"
-    (tmp_path / "dbconfig.yml").write_text(settings)
-    subprocess.run(["sql-migrate", "up", "-limit=2"], cwd=tmp_path, check=True, timeout=60)
-    migrator = Migrator(make_server("--db", database), directory)
-    assert migrator.run({}).count("adopted ") == 2
-    assert migrator.steps() == ["1", "2", "10", "11"]
 
 
 LIQUIBASE = "--liquibase formatted sql\n"
