@@ -1,18 +1,14 @@
 #include "server/migrations/migration_directives.hpp"
 
 #include <algorithm>
-#include <initializer_list>
 #include <sstream>
 #include <string>
 
 #include "core/util/ascii.hpp"
+#include "server/migrations/migration_words.hpp"
 
 namespace quorate {
 namespace {
-
-bool is_listed(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
-}
 
 // Both take a comment in lower case, without its dashes, and return the part that is not
 // understood, or nothing.
@@ -21,7 +17,7 @@ std::string unknown_to_atlas(const std::string& comment) {
   if (!comment.starts_with("atlas:")) return "";
   const std::string name = comment.substr(0, comment.find_first_of(" \t"));
   // Prose has a blank after the colon.
-  return is_listed(name, {"atlas:", "atlas:nolint", "atlas:txmode", "atlas:sum"}) ? "" : name;
+  return is_among(name, {"atlas:", "atlas:nolint", "atlas:txmode", "atlas:sum"}) ? "" : name;
 }
 
 std::string unknown_to_liquibase(const std::string& comment) {
@@ -29,14 +25,14 @@ std::string unknown_to_liquibase(const std::string& comment) {
   std::string first;
   words >> first;
   if (first.starts_with("precondition") || first.starts_with("ignorelines") ||
-      is_listed(first, {"property", "include", "includeall"}))
+      is_among(first, {"property", "include", "includeall"}))
     return first;
   std::string author_and_id;
   if (first != "changeset" || !(words >> author_and_id)) return "";
   for (std::string word; words >> word;) {
     const std::string name = word.substr(0, word.find(':'));
-    const bool is_harmless = is_listed(
-        name, {"splitstatements", "stripcomments", "runintransaction", "logicalfilepath"});
+    const bool is_harmless =
+        is_among(name, {"splitstatements", "stripcomments", "runintransaction", "logicalfilepath"});
     if (name != word && !is_harmless) return name;
   }
   return "";

@@ -1,7 +1,6 @@
 #include "server/migrations/migration_markers.hpp"
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <string>
 #include <vector>
@@ -16,17 +15,11 @@ using Words = std::vector<std::string>;
 // No marker is longer, and a comment can be as long as its file.
 constexpr std::size_t kMaxMarkerBytes = 400;
 
-bool is_among(std::string_view word, std::span<const std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
-}
-
 // `words` start with the name of the tool.
 MigrationMarker read_annotation(const Words& words) {
-  constexpr std::array<std::string_view, 4> kOptions{"notransaction", "transaction", "true",
-                                                     "false"};
   std::string command;
   for (const std::string& word : std::span(words).subspan(1)) {
-    if (!is_among(word, kOptions)) command += word;
+    if (!is_among(word, {"notransaction", "transaction", "true", "false"})) command += word;
   }
   if (command == "up") return MigrationMarker::up;
   if (command == "down") return MigrationMarker::down;
@@ -38,9 +31,10 @@ MigrationMarker read_annotation(const Words& words) {
 }
 
 MigrationMarker read_heading(Words words) {
-  constexpr std::array<std::string_view, 9> kFillers{
-      "migration", "migrations", "migrate", "goose", "script", "section", "sql", "begin", "start"};
-  std::erase_if(words, [&](const std::string& word) { return is_among(word, kFillers); });
+  std::erase_if(words, [](const std::string& word) {
+    return is_among(word, {"migration", "migrations", "migrate", "goose", "script", "section",
+                           "sql", "begin", "start"});
+  });
   if (words.empty()) return MigrationMarker::none;
   if (words[0] == "up" || words[0] == "upgrade")
     return words.size() == 1 ? MigrationMarker::up_heading : MigrationMarker::up_remark;

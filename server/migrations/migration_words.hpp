@@ -2,7 +2,7 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,10 +27,12 @@ inline std::vector<std::string> words_of(std::string_view text) {
   return words;
 }
 
+inline bool is_among(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::ranges::find(words, word) != words.end();
+}
+
 inline bool is_down_word(std::string_view word) {
-  constexpr std::array<std::string_view, 6> kWords{"down", "downs",    "downgrade",
-                                                   "undo", "rollback", "revert"};
-  return std::ranges::find(kWords, word) != kWords.end();
+  return is_among(word, {"down", "downs", "downgrade", "undo", "rollback", "revert"});
 }
 
 }  // namespace quorate
