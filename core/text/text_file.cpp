@@ -8,6 +8,8 @@
 #include <system_error>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
+
 namespace quorate {
 namespace {
 
@@ -45,7 +47,11 @@ Result<bool> TextFile::fill() {
   std::array<char, kReadBytes> bytes;
   while (state_ && !has_ended_ && text_.size() == before) {
     if (is_cancelled_ != nullptr) {
-      if (*is_cancelled_) return cannot_read(name_, EINTR);
+      if (*is_cancelled_) {
+        auto failure = cannot_read(name_, EINTR);
+        failure.error().reason = ErrorReason::cancelled;
+        return failure;
+      }
       // A signal that comes just before a read would not interrupt it.
       pollfd input{.fd = fileno(file_.get()), .events = POLLIN, .revents = 0};
       if (::poll(&input, 1, kCancelCheckMs) <= 0) continue;
