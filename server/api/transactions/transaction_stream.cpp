@@ -197,12 +197,11 @@ void TransactionStream::append_outcomes(std::string& out) {
       append_outcome(out, **pending.outcome, integers_);
       ++applied_;
     } else {
-      std::string members = ",\"line\":";
-      append_json_integer(members, pending.line);
       Error error = pending.outcome->error();
+      error.line = pending.line;
       if (pending.has_key) doubt_if_retryable(error);
       out += "{\"error\":";
-      out += problem_response(error, request_.context.id, members).body;
+      out += problem_response(error, request_.context.id).body;
       out += '}';
     }
     out += '\n';
