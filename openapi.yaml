@@ -595,10 +595,14 @@ paths:
       x-permission: user
       summary: Load rows from NDJSON or CSV
       description: |
-        Each line of the body is a JSON array or object of parameters, as in `params_batch`, and the statement runs
-        once for each. The body can have any length (up to 1 TiB, unless configured otherwise). It is processed as it
+        Each line of the body is a JSON array or object: a row for `table`, or the parameters with which `sql` runs
+        once. The body can have any length (up to 1 TiB, unless configured otherwise). It is processed as it
         arrives: every `rows_per_transaction` lines form a transaction, or fewer once their parameters reach 4 MiB.
         Transactions are committed one after the other. Empty lines are ignored.
+
+        A nested value in an object becomes JSON text. A missing key gives its column the default, with `table` or with
+        `INSERT ... VALUES (:a, :b)`; any other statement needs the same keys in all lines. `table` also takes a
+        result as POST /v1/query streams it.
 
         The response is NDJSON in chunks. It starts once the first transaction is
         committed, and has one line per transaction with the number of rows committed so far, `{"rows":10000,"index":7}`, and at the end
@@ -613,7 +617,7 @@ paths:
         `sql`, `rows_per_transaction`, `allow_no_rows` and `mode` must be the same.
 
         **All or nothing.** With `rows_per_transaction=all` the whole upload is one transaction, within the limits for
-        one (16 MiB, 1,000,000 rows), and the response to NDJSON is that of POST /v1/transactions.
+        one (16 MiB, 1,000,000 rows), and the response to NDJSON with `sql` is that of POST /v1/transactions.
 
         **Encodings.** A byte order mark and UTF-16 are detected. Name any other encoding than UTF-8 in the
         Content-Type, as in `text/csv; charset=windows-1252`.
@@ -621,14 +625,17 @@ paths:
         **CSV.** With `Content-Type: text/csv`, the rows go into `table`, or are the parameters of `sql`, as text. The
         first 4 MiB of the body decide the separator, the header, the decimal mark and the types of a new table.
 
-        - The header names columns in any case, with spaces, hyphens or underscores. Title rows above it and empty
-          rows are skipped. An empty field is NULL, and `""` is an empty text.
+        - A file that can be read in two ways is refused, and the error names the parameter that decides.
+        - The header names columns in any case, with spaces, hyphens or underscores. Repeated names are numbered.
+          Blank lines and evident titles are skipped, but no row that has as many fields as the header.
+        - An empty field is NULL, and `""` is an empty text. BOOLEAN columns take TRUE and FALSE, and BLOB columns
+          base64 and `x'00ff'`.
         - Numeric columns take decimal commas and thousands separators. If the file does not show what `1,234`
           means, an existing column refuses it, and a new one is TEXT.
         - With `create=true`, a column is INTEGER or REAL only if that changes no value, so `007` stays text. A later
           value that would change is an error, which `types` avoids.
-        - The response is always NDJSON. Its last line also has `ignored`, the rows that a constraint or trigger left
-          out, and `notes`, sentences that say what was skipped or converted.
+        - The response is always NDJSON, as for any `table`. Its last line also has `ignored`, the rows that a
+          constraint or trigger left out, and `notes`, sentences that say what was skipped or converted.
         - If an import with `create=true` and without an `Idempotency-Key` fails, its table is dropped. Otherwise the
           committed rows remain: send the corrected file with the same key, or with `skip_rows`.
         - `preview=true` changes nothing, and returns how the body would be read. The first 5 MiB of a file are enough
@@ -636,7 +643,7 @@ paths:
       parameters:
         - name: sql
           in: query
-          description: One statement that reads or changes rows, with placeholders. Required for NDJSON.
+          description: One statement that reads or changes rows, with placeholders. Required without `table`.
           schema:
             type: string
             minLength: 1
@@ -644,7 +651,7 @@ paths:
           example: INSERT INTO account (id, owner, balance, version) VALUES (?, ?, ?, 1)
         - name: table
           in: query
-          description: CSV only. The table that takes the rows, instead of `sql`. A preview without either shows a new table.
+          description: The table that takes the rows, instead of `sql`. A CSV preview without either shows a new table.
           schema:
             type: string
             minLength: 1
@@ -684,9 +691,39 @@ paths:
           in: query
           description: |
             CSV only. The types of a new table's columns in the order of the preview, with commas between them:
-            `INTEGER`, `REAL`, `TEXT`, or nothing for one that is inferred. For example, `,TEXT` makes the second one text.
+            `INTEGER`, `REAL`, `TEXT`, `BLOB`, or nothing for one that is inferred. `,TEXT` makes the second one text.
           schema:
             type: string
+        - name: spaces
+          in: query
+          description: CSV only. Whether spaces after separators are part of the values. Detected by default.
+          schema:
+            type: string
+            enum: [keep, skip]
+        - name: empty_rows
+          in: query
+          description: CSV only. Whether a row that has only separators is a row of NULLs, as it is by default.
+          schema:
+            type: string
+            enum: [keep, skip]
+        - name: repeated_headers
+          in: query
+          description: CSV only. What happens to a row that equals the header. By default, it is an error.
+          schema:
+            type: string
+            enum: [keep, skip]
+        - name: formulas
+          in: query
+          description: CSV only. Whether an apostrophe before a formula is removed. By default, only an export's is.
+          schema:
+            type: string
+            enum: [keep, unescape]
+        - name: blobs
+          in: query
+          description: CSV only. How the values of BLOB columns are written. Detected by default.
+          schema:
+            type: string
+            enum: [base64, hex, text]
         - name: skip_rows
           in: query
           description: CSV only. Leaves out the first rows, such as the `rows` that a failed upload has committed.
@@ -4392,8 +4429,8 @@ components:
       name: formulas
       in: query
       description: |
-        For CSV. With `escape`, a text that a spreadsheet would run as a formula gets an apostrophe in front. By default,
-        values are exact.
+        For CSV. With `escape`, a text that a spreadsheet would run as a formula gets an apostrophe in front, and all
+        values of its row get quotes, by which POST /v1/ingest knows to remove it. By default, values are exact.
       schema:
         type: string
         enum: [keep, escape]
@@ -5205,7 +5242,7 @@ components:
                 description: The name in the file.
               type:
                 type: string
-                description: As an existing table declares it. For a new one, `INTEGER`, `REAL` or `TEXT`.
+                description: As an existing table declares it. For a new one, `INTEGER`, `REAL`, `TEXT` or `BLOB`.
         rows:
           type: array
           description: The first 20 rows. Each value is text or null; numbers have a decimal point and no thousands separators.

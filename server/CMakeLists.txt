@@ -66,6 +66,9 @@ add_library(quorate_server STATIC
   api/ingest/handle_ingest.cpp
   api/ingest/ingest.cpp
   api/ingest/ingest_options.cpp
+  api/ingest/ingest_target.cpp
+  api/ingest/insert_pattern.cpp
+  api/ingest/json_records.cpp
   api/ingest/ndjson_chunks.cpp
   api/ingest/upload_text.cpp
   api/line_reader.cpp
@@ -185,7 +188,10 @@ add_library(quorate_server STATIC
   cluster/shared_witness.cpp
   csv/column_names.cpp
   csv/column_survey.cpp
+  csv/csv_blob.cpp
+  csv/csv_header.cpp
   csv/csv_layout.cpp
+  csv/csv_loader.cpp
   csv/csv_number.cpp
   csv/csv_options.cpp
   csv/csv_plan.cpp
@@ -194,6 +200,8 @@ add_library(quorate_server STATIC
   csv/csv_rows.cpp
   csv/csv_sample.cpp
   csv/csv_survey.cpp
+  csv/csv_writer.cpp
+  csv/formula_escapes.cpp
   history/backward_scan.cpp
   history/change_json.cpp
   history/feed_position.cpp
@@ -330,7 +338,6 @@ add_library(quorate_server STATIC
   shell/csv_import.cpp
   shell/database_dump.cpp
   shell/dump_input.cpp
-  shell/import_batches.cpp
   shell/import_command.cpp
   shell/import_journal.cpp
   shell/import_target.cpp

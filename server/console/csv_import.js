@@ -9,11 +9,13 @@ import { FormDialog, html, plural, ProblemBox, useLoaded, Value } from "./ui.js"
  * @import { Imported } from "./csv_upload.js"
  * @typedef {{columns: {name: string, header: string, type: string}[], rows: (string | null)[][], row_count: number,
  *            complete: boolean, notes: string[], encoding: string, separator: string, header_line: number}} Preview
- * @typedef {{encoding: string, separator: string, decimal: string, header_line: string}} Format Empty: detected.
+ * @typedef {{encoding: string, separator: string, decimal: string, header_line: string, spaces?: string,
+ *            empty_rows?: string, repeated_headers?: string, formulas?: string, blobs?: string}} Format
+ *          Empty: detected.
  * @typedef {{target: HTMLInputElement}} InputChange
  */
 
-const TYPES = ["INTEGER", "REAL", "TEXT"];
+const TYPES = ["INTEGER", "REAL", "TEXT", "BLOB"];
 const ENCODINGS = ["UTF-8", "Windows-1252", "Windows-1250", "Windows-1251", "Windows-1253", "Windows-1254",
                    "Windows-1255", "Windows-1256", "Windows-1257", "ISO-8859-2", "ISO-8859-15", "Macintosh", "KOI8-R",
                    "Shift_JIS", "EUC-JP", "EUC-KR", "GBK", "Big5", "UTF-16LE", "UTF-16BE"];
@@ -21,6 +23,13 @@ const CHOICES = /** @type {const} */ ([
   ["encoding", "Encoding", ENCODINGS],
   ["separator", "Separator", ["comma", "semicolon", "tab", "pipe"]],
   ["decimal", "Decimal mark", ["point", "comma"]],
+]);
+const RARE_CHOICES = /** @type {const} */ ([
+  ["spaces", "Spaces after separators", ["keep", "skip"]],
+  ["empty_rows", "Empty rows", ["keep", "skip"]],
+  ["repeated_headers", "Repeated headers", ["keep", "skip"]],
+  ["formulas", "Formulas", ["keep", "unescape"]],
+  ["blobs", "BLOBs", ["base64", "hex", "text"]],
 ]);
 
 /** @type {(file: File) => string} */
@@ -30,22 +39,29 @@ const tableNameOf = (file) => file.name.replace(/\.\w+$/, "").replace(/[^\p{L}\p
 function FormatFields({ format, preview, onChange }) {
   /** @type {(name: keyof Format) => (event: InputChange) => void} */
   const set = (name) => ({ target }) => onChange({ ...format, [name]: target.value });
+  const found = /** @type {Record<string, unknown> | null} */ (preview);
   /** @type {(name: keyof Format) => string} */
-  const detected = (name) => (preview && !format[name] && name !== "decimal" ? `Detected: ${preview[name]}` : "Detect");
+  const detected = (name) => (found?.[name] !== undefined && !format[name] ? `Detected: ${found[name]}` : "Detect");
+  /** @type {(choice: readonly [keyof Format, string, readonly string[]]) => unknown} */
+  const field = ([name, title, values]) => html`
+    <label>${title}
+      <select value=${format[name] ?? ""} onChange=${set(name)}>
+        <option value="">${detected(name)}</option>
+        ${values.map((value) => html`<option value=${value}>${value}</option>`)}
+      </select>
+    </label>`;
   return html`
     <div class="columns">
-      ${CHOICES.map(([name, title, values]) => html`
-        <label>${title}
-          <select value=${format[name]} onChange=${set(name)}>
-            <option value="">${detected(name)}</option>
-            ${values.map((value) => html`<option value=${value}>${value}</option>`)}
-          </select>
-        </label>`)}
+      ${CHOICES.map(field)}
       <label>Header line <span class="quiet small">0 for none</span>
         <input type="number" min="0" placeholder=${detected("header_line")} value=${format.header_line}
                onInput=${set("header_line")} />
       </label>
-    </div>`;
+    </div>
+    <details>
+      <summary>More options</summary>
+      <div class="columns">${RARE_CHOICES.map(field)}</div>
+    </details>`;
 }
 
 /** @param {{notes: string[]}} properties */

@@ -4,6 +4,7 @@
 #include <wctype.h>
 
 #include <algorithm>
+#include <unordered_set>
 
 #include "core/text/utf8.hpp"
 #include "core/util/ascii.hpp"
@@ -48,6 +49,21 @@ std::optional<std::size_t> ColumnNames::find(std::string_view header) const {
     return found->second;
   const auto found = loose_.find(loose_form(header));
   return found == loose_.end() ? std::nullopt : found->second;
+}
+
+std::vector<std::string> number_repeated_names(const std::vector<std::string>& names) {
+  std::unordered_map<std::string, std::size_t> counts;
+  for (const std::string& name : names) ++counts[to_lower(name)];
+  // Each round that fails uses up one of the names, so this ends.
+  for (std::string infix = "_";; infix += '0') {
+    std::vector<std::string> numbered = names;
+    std::unordered_set<std::string> distinct;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      if (counts[to_lower(names[i])] > 1) numbered[i] += infix + std::to_string(i + 1);
+      distinct.insert(to_lower(numbered[i]));
+    }
+    if (distinct.size() == names.size()) return numbered;
+  }
 }
 
 }  // namespace quorate

@@ -25,4 +25,8 @@ class ColumnNames {
   std::unordered_map<std::string, std::optional<std::size_t>> loose_;
 };
 
+// Appends its position to each name that occurs twice in any case, as the sqlite3 shell does: a, b
+// and a become a_1, b and a_3. Leading zeros keep these apart from the other names.
+std::vector<std::string> number_repeated_names(const std::vector<std::string>& names);
+
 }  // namespace quorate

@@ -41,6 +41,11 @@ void ColumnSurvey::add(std::uint64_t line, std::string_view value) {
   }
   value = trim_blanks(value);
   if (value.empty()) return;
+  // Without a number beside it, it is a word.
+  if (is_csv_infinity(value)) {
+    point.fraction.note(line, value);
+    return comma.fraction.note(line, value);
+  }
   const std::optional<CsvNumber> with_point = read_csv_number(value, '.');
   const std::optional<CsvNumber> with_comma = read_csv_number(value, ',');
   if (!with_point && !with_comma) {

@@ -16,6 +16,13 @@ inline bool is_formula(std::string_view text) {
   return *start == '=' || *start == '@' || !std::all_of(start + 1, text.end(), is_of_number);
 }
 
+// Returns true for a formula after one or more apostrophes. An export adds one to these as well, so
+// that removing one restores every text.
+inline bool is_escaped_formula(std::string_view text) {
+  const std::size_t start = text.find_first_not_of('\'');
+  return start != 0 && start != std::string_view::npos && is_formula(text.substr(start));
+}
+
 // Returns true if the text needs quotes, because a spreadsheet that also splits at semicolons or
 // tabs would find a formula in it.
 inline bool hides_formula(std::string_view text) {

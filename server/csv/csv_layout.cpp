@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/join.hpp>
+#include <ranges>
 #include <set>
 
 #include "core/text/line_ends.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
 #include "server/csv/column_names.hpp"
-#include "server/csv/csv_sample.hpp"
+#include "server/csv/csv_formulas.hpp"
+#include "server/csv/csv_header.hpp"
+#include "server/csv/csv_number.hpp"
 
 namespace quorate {
 namespace {
@@ -23,123 +26,163 @@ std::string_view announced_separator(std::string_view text) {
   return is_one && kSeparators.contains(line.back()) ? line.substr(4) : "";
 }
 
-struct HeaderPlace {
-  const CsvSample* sample;
-  std::size_t index;
-};
-
-// Returns the record that names the most columns and nothing else, with only titles before it.
-std::optional<HeaderPlace> find_known_header(const std::vector<CsvSample>& samples,
-                                             const ColumnNames& names, std::size_t records) {
-  std::optional<HeaderPlace> best;
-  std::size_t most_names = 0;
-  std::uint64_t best_line = 0;
-  for (const CsvSample& sample : samples) {
-    std::size_t most_before = 0;
-    for (std::size_t i = 0; i < std::min(records, sample.records.size()); ++i) {
-      const SampleRecord& record = sample.records[i];
-      const auto is_known = [&names](const std::string& cell) {
-        return is_blank_cell(cell) || names.find(cell);
-      };
-      const bool is_after_titles = most_before < record.filled || record.follows_blank_row;
-      // A single name shows no separator, so the usual one holds.
-      const bool is_better = record.filled > most_names ||
-                             (most_names == 1 && record.cells.size() == 1 &&
-                              sample.syntax.separator == ',' && record.line == best_line);
-      if (is_after_titles && is_better && std::ranges::all_of(record.cells, is_known)) {
-        best = {.sample = &sample, .index = i};
-        most_names = record.filled;
-        best_line = record.line;
-      }
-      most_before = std::max(most_before, record.filled);
-    }
-  }
-  return best;
-}
-
 std::string numbered_name(std::size_t field) {
   return "column_" + std::to_string(field + 1);
 }
 
-Result<void> name_columns(CsvLayout& layout, const CsvOptions& options, const CsvTarget& target,
-                          const ColumnNames& names) {
-  std::set<std::string> taken;
-  for (std::size_t i = 0; i < layout.header.size(); ++i) {
-    const std::string& header = layout.header[i];
-    CsvColumn column{.field = i, .name = std::string(trim_blanks(header)), .header = header};
-    if (is_blank_cell(header) && !layout.is_new_table) continue;
-    if (is_blank_cell(header)) column.name = numbered_name(i);
-    if (!layout.is_new_table) {
-      const std::optional<std::size_t> found = names.find(header);
-      if (!found) {
-        return fail(ErrorCode::malformed_request,
-                    "The table has no column " + shown_cell(header) + ", but " +
-                        boost::join(target.names, ", ") + ". If line " +
-                        std::to_string(layout.header_line) + " is a row and not a header, use " +
-                        (options.is_for_shell ? ".import --no-header." : "header_line=0."));
-      }
-      column.name = target.names[*found];
-      column.type = target.types[*found];
-    }
-    if (!taken.insert(layout.is_new_table ? to_lower(column.name) : column.name).second)
-      return csv_line_error(layout.header_line, " names " + quoted_name(column.name) + " twice.");
-    layout.columns.push_back(std::move(column));
-  }
-  return {};
+std::string_view unescaped_name(std::string_view name) {
+  return is_escaped_formula(name) ? name.substr(1) : name;
 }
 
-void number_columns(CsvLayout& layout, const std::vector<CsvSample>& samples,
-                    const CsvTarget& target) {
-  const auto fits = [&target](const CsvSample& sample) {
-    return !sample.records.empty() && sample.records.front().cells.size() == target.names.size();
-  };
-  const auto found = std::ranges::find_if(samples, fits);
-  const CsvSample& sample = found == samples.end() ? samples.front() : *found;
-  layout.syntax = sample.syntax;
-  for (std::size_t i = 0; i < target.names.size(); ++i)
-    layout.columns.push_back({.field = i, .name = target.names[i], .type = target.types[i]});
-  if (!layout.is_new_table) return;
-  for (std::size_t i = 0; i < sample.records.front().cells.size(); ++i)
-    layout.columns.push_back({.field = i, .name = numbered_name(i)});
+// Returns the name that each field has in a new table.
+std::vector<std::string> new_names(const CsvLayout& layout, const CsvOptions& options) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < layout.header.size(); ++i) {
+    std::string_view name = layout.header[i];
+    if (!layout.is_name_quoted[i] && !options.keeps_text) name = trim_blanks(name);
+    if (options.unescapes_formulas.value_or(true)) name = unescaped_name(name);
+    names.push_back(is_blank_cell(name) ? numbered_name(i) : std::string(name));
+  }
+  return number_repeated_names(names);
+}
+
+std::optional<std::size_t> find_column(const ColumnNames& names, std::string_view header) {
+  const std::optional<std::size_t> found = names.find(header);
+  return found ? found : names.find(unescaped_name(header));
+}
+
+Result<void> match_columns(CsvLayout& layout, const CsvOptions& options, const CsvTarget& target) {
+  const ColumnNames names(target.names);
+  const ColumnNames generated(target.generated);
+  const std::vector<std::string> as_new = new_names(layout, options);
+  std::set<std::size_t> taken;
+  for (std::size_t i = 0; i < layout.header.size(); ++i) {
+    const std::string& header = layout.header[i];
+    const bool is_blank = is_blank_cell(header);
+    std::optional<std::size_t> found = is_blank ? std::nullopt : find_column(names, header);
+    // An earlier import of such a file has numbered this column.
+    if (!found) found = names.find(as_new[i]);
+    if (!found && is_blank) continue;
+    if (std::ranges::count(target.generated, header) != 0 ||
+        (!found && find_column(generated, header))) {
+      layout.generated_fields.push_back(i);
+      continue;
+    }
+    if (!found) {
+      return fail(ErrorCode::malformed_request,
+                  "The table has no column " + shown_cell(header) + ", but " +
+                      boost::join(target.names, ", ") + ". If line " +
+                      std::to_string(layout.header_line) + " is a row and not a header, use " +
+                      (options.is_for_shell ? ".import --no-header." : "header_line=0."));
+    }
+    if (!taken.insert(*found).second) {
+      return csv_line_error(layout.header_line,
+                            " names " + quoted_name(target.names[*found]) + " twice.");
+    }
+    layout.columns.push_back(
+        {.field = i, .name = target.names[*found], .header = header, .type = target.types[*found]});
+  }
+  if (!layout.columns.empty()) return {};
+  return csv_line_error(layout.header_line, " names no column that can be written.");
+}
+
+// Returns true if the spaces after separators are certainly no part of the values.
+Result<bool> are_spaces_padding(HeaderPlace place, const CsvOptions& options,
+                                const CsvTarget& target) {
+  if (options.skips_spaces || place.sample->syntax.skips_spaces) return false;
+  const SampleRecord& first = place.record();
+  const auto records = place.sample->records | std::views::drop(place.index);
+  if (first.used < 2 || std::ranges::count(first.is_quoted, true) != 0 ||
+      !std::ranges::all_of(records, &SampleRecord::is_spaced))
+    return false;
+  // The table shows that its names have no such spaces.
+  if (options.header_line != 0 && !target.names.empty())
+    return std::ranges::count(target.names, first.cells[first.used - 1]) == 0;
+  for (const SampleRecord& record : records | std::views::drop(options.header_line == 0 ? 0 : 1)) {
+    for (std::size_t i = 1; i < record.used; ++i) {
+      const std::string& cell = record.cells[i];
+      if (record.is_quoted[i] || is_blank_cell(cell) || is_csv_number(cell)) continue;
+      return csv_line_error(record.line, ": A space follows every separator, and may be part of " +
+                                             shown_cell(cell) + ". Choose with " +
+                                             options.spelled("spaces", "skip") + " or " +
+                                             options.spelled("spaces", "keep") + ".");
+    }
+  }
+  return false;
+}
+
+Result<HeaderPlace> find_start(const std::vector<CsvSample>& samples, const CsvOptions& options,
+                               const CsvTarget& target) {
+  if (options.header_line == 0) return find_first_row(samples, options, target.names.size());
+  if (target.names.empty()) return find_header(samples, options, {});
+  const ColumnNames names(target.names);
+  const ColumnNames generated(target.generated);
+  return find_header(samples, options, [&](std::string_view name) {
+    return find_column(names, name) || find_column(generated, name);
+  });
+}
+
+Result<CsvLayout> with_columns(CsvLayout layout, HeaderPlace place, const CsvOptions& options,
+                               const CsvTarget& target) {
+  const SampleRecord& first = place.record();
+  layout.syntax = place.sample->syntax;
+  if (options.header_line == 0) {
+    for (std::size_t i = 0; i < target.names.size(); ++i)
+      layout.columns.push_back({.field = i, .name = target.names[i], .type = target.types[i]});
+    for (std::size_t i = 0; layout.is_new_table && i < first.cells.size(); ++i)
+      layout.columns.push_back({.field = i, .name = numbered_name(i)});
+    return layout;
+  }
+  layout.header_line = layout.last_head_line = first.line;
+  layout.header = first.cells;
+  layout.is_name_quoted = first.is_quoted;
+  if (!layout.is_new_table) {
+    if (auto matched = match_columns(layout, options, target); !matched) return fail(matched);
+    return layout;
+  }
+  const std::vector<std::string> names = new_names(layout, options);
+  for (std::size_t i = 0; i < names.size(); ++i)
+    layout.columns.push_back({.field = i, .name = names[i], .header = layout.header[i]});
+  return layout;
 }
 
 }  // namespace
 
+void CsvTarget::add_column(std::string name, std::string type, bool is_generated) {
+  (is_generated ? generated : names).push_back(std::move(name));
+  if (!is_generated) types.push_back(std::move(type));
+}
+
 Result<CsvLayout> find_csv_layout(std::string_view text, bool is_whole, const CsvOptions& options,
                                   const CsvTarget& target) {
-  std::string_view separators = announced_separator(text);
+  const std::uint64_t given = options.header_line.value_or(0);
+  std::string_view separators = given == 1 ? "" : announced_separator(text);
   CsvLayout layout{.syntax = {},
                    .is_new_table = target.names.empty(),
                    .last_head_line = separators.empty() ? 0U : 1U};
   if (options.separator) separators = {&*options.separator, 1};
-  const std::uint64_t given = options.header_line.value_or(0);
   const std::vector<CsvSample> samples =
       sample_csv(text, is_whole, separators.empty() ? kSeparators : separators,
-                 std::max(given, layout.last_head_line + 1));
-  const CsvSample& likely = samples.front();
-  if (likely.records.empty() && likely.error) return fail(*likely.error);
-  if (given != 0 && (likely.records.empty() || likely.records.front().line != given))
+                 options.skips_spaces, std::max(given, layout.last_head_line + 1));
+  const auto no_header = [given] {
     return csv_line_error(given, " is empty, or no row begins there, so it cannot be the header.");
-  if (likely.records.empty()) {
+  };
+  if (std::ranges::all_of(samples, [](const CsvSample& each) { return each.records.empty(); })) {
+    if (samples.front().error) return fail(*samples.front().error);
+    if (given > 1) return no_header();
     if (is_whole) return layout;
     return fail(ErrorCode::limit_exceeded,
                 "No row ends in the first 4 MiB. Is a quote not closed?");
   }
-  if (options.header_line == 0) {
-    number_columns(layout, samples, target);
-    return layout;
-  }
-  const ColumnNames names(target.names);
-  const HeaderPlace place =
-      find_known_header(samples, names, given == 0 ? kMaxTitleRows : 1)
-          .value_or(
-              HeaderPlace{.sample = &likely, .index = given == 0 ? likely.guess_header() : 0});
-  const SampleRecord& header = place.sample->records[place.index];
-  layout.syntax = place.sample->syntax;
-  layout.header_line = layout.last_head_line = header.line;
-  layout.header = header.cells;
-  if (auto named = name_columns(layout, options, target, names); !named) return fail(named);
-  return layout;
+  const Result<HeaderPlace> place = find_start(samples, options, target);
+  if (!place) return fail(place);
+  if (given != 0 && place->record().line != given) return no_header();
+  const Result<bool> has_padding = are_spaces_padding(*place, options, target);
+  if (!has_padding) return fail(has_padding);
+  if (!*has_padding) return with_columns(std::move(layout), *place, options, target);
+  CsvOptions skipping = options;
+  skipping.skips_spaces = true;
+  return find_csv_layout(text, is_whole, skipping, target);
 }
 
 }  // namespace quorate

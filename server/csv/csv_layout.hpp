@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/sql/sql_lexer.hpp"
 #include "server/csv/csv_options.hpp"
 #include "server/csv/csv_reader.hpp"
 
@@ -15,10 +16,16 @@ namespace quorate {
 // So much of the start of a file decides its layout.
 inline constexpr std::size_t kCsvSampleBytes = 4UL * 1024 * 1024;
 
-// The columns of an existing table that can be written. Empty for a new table.
+// The table that a file is loaded into. A new table has no columns.
 struct CsvTarget {
-  std::vector<std::string> names;
-  std::vector<std::string> types;
+  SqlDialect dialect = SqlDialect::sqlite;
+  // Of the columns that can be written.
+  std::vector<std::string> names = {};
+  std::vector<std::string> types = {};
+  // The names of the others.
+  std::vector<std::string> generated = {};
+
+  void add_column(std::string name, std::string type, bool is_generated);
 };
 
 struct CsvColumn {
@@ -39,12 +46,15 @@ struct CsvLayout {
   std::uint64_t last_head_line = 0;
   // All fields of the header.
   std::vector<std::string> header = {};
+  std::vector<bool> is_name_quoted = {};
+  // The fields whose values the table computes itself.
+  std::vector<std::size_t> generated_fields = {};
   // Empty if the file has no rows and no header.
   std::vector<CsvColumn> columns = {};
 };
 
-// `text` is the start of the file, or all of it if `is_whole`. Errors, which name the line:
-// malformed_request, limit_exceeded.
+// `text` is the start of the file, or all of it if `is_whole`. Errors: malformed_request,
+// also if the file can be read in two ways; limit_exceeded.
 Result<CsvLayout> find_csv_layout(std::string_view text, bool is_whole, const CsvOptions& options,
                                   const CsvTarget& target);
 

@@ -26,6 +26,11 @@ std::optional<CsvNumber> read_csv_number(std::string_view text, char decimal_mar
 // Returns true if it is a number with either mark.
 bool is_csv_number(std::string_view text);
 
+// Returns true for an infinity as exports write it.
+inline bool is_csv_infinity(std::string_view text) {
+  return text == "Infinity" || text == "-Infinity";
+}
+
 // Returns true for the usual number: up to 15 digits that do not begin with a needless zero.
 bool is_short_integer(std::string_view text);
 

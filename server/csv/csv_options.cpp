@@ -1,12 +1,29 @@
 #include "server/csv/csv_options.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <ranges>
 
 #include "core/util/ascii.hpp"
 
 namespace quorate {
+namespace {
+
+// An option that is "keep", or else another word.
+struct CsvSwitch {
+  std::string_view name;
+  std::string_view word;
+  std::optional<bool> CsvOptions::* member;
+};
+
+constexpr auto kCsvSwitches =
+    std::to_array<CsvSwitch>({{"spaces", "skip", &CsvOptions::skips_spaces},
+                              {"repeated_headers", "skip", &CsvOptions::skips_repeated_headers},
+                              {"empty_rows", "skip", &CsvOptions::skips_empty_rows},
+                              {"formulas", "unescape", &CsvOptions::unescapes_formulas}});
+
+}  // namespace
 
 std::string_view separator_name(char separator) {
   if (separator == ';') return "semicolon";
@@ -32,12 +49,24 @@ Result<bool> CsvOptions::set(std::string_view name, std::string_view value) {
     decimal_mark = value == "point" ? '.' : ',';
     return true;
   }
+  for (const CsvSwitch& each : kCsvSwitches) {
+    if (name != each.name) continue;
+    if (value != "keep" && value != each.word) return refuse("keep or " + std::string(each.word));
+    this->*each.member = value == each.word;
+    return true;
+  }
+  if (name == "blobs") {
+    if (value != "base64" && value != "hex" && value != "text")
+      return refuse("base64, hex or text");
+    blobs = value == "base64" ? BlobForm::base64 : value == "hex" ? BlobForm::hex : BlobForm::text;
+    return true;
+  }
   if (name == "types") {
     types.clear();
     for (const auto part : std::views::split(value, ',')) {
       const std::string& type = types.emplace_back(to_upper(trim_blanks(std::string_view(part))));
-      if (!type.empty() && type != "INTEGER" && type != "REAL" && type != "TEXT")
-        return refuse("INTEGER, REAL, TEXT or nothing for each column, with commas between them");
+      if (!type.empty() && type != "INTEGER" && type != "REAL" && type != "TEXT" && type != "BLOB")
+        return refuse("INTEGER, REAL, TEXT, BLOB or nothing for each column, with commas between");
     }
     return true;
   }

@@ -1,4 +1,4 @@
-// What the user says about a CSV file. Everything else is detected.
+// What the user says about a CSV file. Everything else is detected, or the file is refused.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +11,29 @@
 
 namespace quorate {
 
+// How the values of a BLOB column are written. With `literal`, only x'00ff' is a BLOB.
+enum class BlobForm : std::uint8_t { literal, base64, hex, text };
+
 struct CsvOptions {
   std::optional<char> separator = {};
   // '.' or ','.
   std::optional<char> decimal_mark = {};
   // 0: there is no header.
   std::optional<std::uint64_t> header_line = {};
-  // For the columns of a new table: INTEGER, REAL, TEXT, or empty to infer it.
+  // For the columns of a new table: INTEGER, REAL, TEXT, BLOB, or empty to infer it.
   std::vector<std::string> types = {};
   // How many rows at the start are left out.
   std::optional<std::uint64_t> skip_rows = {};
+  // Whether spaces after separators are left out, rows that equal the header, and rows that have
+  // only separators.
+  std::optional<bool> skips_spaces = {};
+  std::optional<bool> skips_repeated_headers = {};
+  std::optional<bool> skips_empty_rows = {};
+  // Whether one apostrophe before a formula is removed.
+  std::optional<bool> unescapes_formulas = {};
+  std::optional<BlobForm> blobs = {};
+  // Every field goes to the database as text, whatever its column.
+  bool keeps_text = false;
   // Whether messages name the flags of the shell, or the parameters of the API.
   bool is_for_shell = false;
 

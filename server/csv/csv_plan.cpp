@@ -4,13 +4,13 @@
 
 namespace quorate {
 
-std::string create_table_sql(const CsvPlan& plan, const std::string& table, SqlDialect dialect) {
+std::string create_table_sql(const CsvPlan& plan, const std::string& table) {
   std::string definitions;
   for (const CsvColumn& column : plan.layout.columns) {
     std::string type = column.type;
-    // PostgreSQL's types of these names have 32 bits.
-    if (dialect == SqlDialect::postgres && type != "TEXT")
-      type = type == "REAL" ? "DOUBLE PRECISION" : "BIGINT";
+    // PostgreSQL's INTEGER and REAL have 32 bits.
+    if (plan.dialect == SqlDialect::postgres && type != "TEXT")
+      type = type == "REAL" ? "DOUBLE PRECISION" : type == "BLOB" ? "BYTEA" : "BIGINT";
     definitions += (definitions.empty() ? "" : ", ") + quoted_name(column.name) + " " + type;
   }
   return "CREATE TABLE " + quoted_name(table) + " (" + definitions + ")";

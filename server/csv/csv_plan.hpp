@@ -8,6 +8,7 @@
 
 #include "core/sql/sql_lexer.hpp"
 #include "server/csv/csv_layout.hpp"
+#include "server/csv/formula_escapes.hpp"
 
 namespace quorate {
 
@@ -19,22 +20,29 @@ struct ColumnRule {
     real,
     // The user has declared it numeric. The database gets text, and decides what to store.
     declared_number,
+    // TRUE and FALSE become 1 and 0.
+    boolean,
+    blob,
   };
   Kind kind = Kind::text;
   // nullopt if no value has shown it yet.
   std::optional<char> decimal_mark = {};
+  BlobForm blob_form = BlobForm::literal;
 };
 
 struct CsvPlan {
   CsvOptions options;
   // Each column has its type.
   CsvLayout layout;
+  SqlDialect dialect = SqlDialect::sqlite;
+  // As the rows that were surveyed have left it.
+  FormulaEscapes escapes = {};
   // One for each column.
   std::vector<ColumnRule> rules = {};
   std::vector<std::string> notes = {};
 };
 
-std::string create_table_sql(const CsvPlan& plan, const std::string& table, SqlDialect dialect);
+std::string create_table_sql(const CsvPlan& plan, const std::string& table);
 // Has a placeholder for each column.
 std::string insert_sql(const CsvPlan& plan, const std::string& table);
 

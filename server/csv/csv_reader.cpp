@@ -102,7 +102,9 @@ void CsvReader::undouble_quotes(CsvField& field) {
 }
 
 std::unexpected<Error> csv_line_error(std::uint64_t line, std::string_view text) {
-  return fail(ErrorCode::malformed_request, ("Line " + std::to_string(line)).append(text));
+  return fail(Error{.code = ErrorCode::malformed_request,
+                    .message = ("Line " + std::to_string(line)).append(text),
+                    .line = line});
 }
 
 bool is_blank_cell(std::string_view text) {

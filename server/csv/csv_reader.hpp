@@ -64,7 +64,7 @@ class CsvReader {
   std::uint64_t next_line_ = 1;
 };
 
-// Returns "Line 7" followed by the text, as malformed_request.
+// Returns "Line 7" followed by the text, as malformed_request with Error::line.
 std::unexpected<Error> csv_line_error(std::uint64_t line, std::string_view text);
 
 // Returns true if the text has nothing but spaces.

@@ -19,7 +19,7 @@ struct SkippedRow {
 // The methods are those of CsvReader.
 class CsvRecords {
  public:
-  explicit CsvRecords(CsvLayout layout);
+  CsvRecords(CsvLayout layout, CsvOptions options);
 
   void add(std::string_view text) { reader_.add(text); }
   void end() { reader_.end(); }
@@ -30,9 +30,7 @@ class CsvRecords {
 
   // The first few of them.
   const std::vector<SkippedRow>& skipped() const { return skipped_; }
-  // Appends sentences about all skipped rows.
-  bool has_repeated_header() const { return headers_.count != 0; }
-  // That about repeated headers is the last.
+  // Appends sentences about all skipped rows, with the whole text of titles.
   void append_notes(std::vector<std::string>& notes) const;
 
  private:
@@ -41,19 +39,26 @@ class CsvRecords {
     std::uint64_t first_line = 0;
   };
 
-  bool skip(const CsvRecord& record);
+  // Returns true if the record is no row.
+  Result<bool> skip(const CsvRecord& record);
+  bool count_skipped(Tally& tally, const CsvRecord& record, std::string_view reason);
+  bool repeats_header(const CsvRecord& record) const;
   Result<void> check_width(const CsvRecord& record) const;
 
   CsvLayout layout_;
+  CsvOptions options_;
   CsvReader reader_;
-  // How many fields a record needs, and which of them have a column.
+  // How many fields a record has and needs, and which of them have a column.
+  std::size_t width_;
   std::size_t least_fields_ = 0;
   std::vector<bool> has_column_;
   std::vector<SkippedRow> skipped_;
   Tally titles_;
   Tally empty_rows_;
   Tally headers_;
-  std::string first_title_;
+  // Rows without values that are kept.
+  Tally null_rows_;
+  std::string title_texts_;
 };
 
 }  // namespace quorate

@@ -13,9 +13,9 @@
 namespace quorate {
 
 struct CsvValue {
-  enum class Kind : std::uint8_t { null, text, integer, real };
+  enum class Kind : std::uint8_t { null, text, integer, real, blob };
   Kind kind = Kind::null;
-  // A number is written as in JSON.
+  // A number is written as in JSON, or is an infinity. A BLOB is its bytes.
   std::string_view text = {};
 };
 
@@ -42,14 +42,17 @@ class CsvRows {
   std::vector<std::string> notes() const;
 
  private:
+  Result<CsvValue> to_value(std::size_t column, const CsvField& field);
+  Result<CsvValue> to_blob(std::size_t column, const CsvField& field);
   Result<CsvValue> to_number(std::size_t column, std::string_view field);
   Result<std::optional<CsvNumber>> read_number(std::size_t column, std::string_view text);
 
   CsvPlan plan_;
   CsvRecords records_;
   CsvRow row_;
-  // For each column: the text of its number in this row, and its first value that was no number.
-  std::vector<std::string> numbers_;
+  // For each column: its number or BLOB in this row, and its first value that stays text
+  // although the column is for something else.
+  std::vector<std::string> converted_;
   std::vector<ColumnSurvey::Example> strays_;
 };
 

@@ -17,8 +17,26 @@ bool is_numeric_type(std::string_view declared) {
   const std::string type = to_upper(declared);
   const auto has = [&type](std::string_view part) { return type.contains(part); };
   constexpr std::array kNumeric{"INT", "REAL", "FLOA", "DOUB", "NUM", "DEC"};
-  constexpr std::array kOthers{"POINT", "INTERVAL", "RANGE", "ENUM", "BLOB", "["};
+  constexpr std::array kOthers{"POINT", "INTERVAL", "RANGE", "ENUM", "BLOB", "[", "TEXT", "CHAR"};
   return std::ranges::any_of(kNumeric, has) && std::ranges::none_of(kOthers, has);
+}
+
+bool is_blob_type(std::string_view declared) {
+  return to_upper(declared).contains("BLOB") || equal_ignoring_case(declared, "bytea");
+}
+
+// For a column that is not numeric.
+Result<ColumnRule> plan_declared(const CsvPlan& plan, const CsvColumn& column,
+                                 const BlobSurvey& blobs) {
+  const std::string type = to_upper(column.type);
+  if (type == "BOOL" || type == "BOOLEAN") return ColumnRule{.kind = ColumnRule::Kind::boolean};
+  const bool takes_anything = type.empty() || type == "ANY";
+  if (plan.options.blobs == BlobForm::text || (!takes_anything && !is_blob_type(type)))
+    return ColumnRule{};
+  const Result<BlobForm> form =
+      takes_anything ? BlobForm::literal : blobs.form(plan.options, column);
+  if (!form) return fail(form);
+  return ColumnRule{.kind = ColumnRule::Kind::blob, .blob_form = *form};
 }
 
 // Chooses the column's decimal mark. Returns the error if its numbers have no certain meaning.
@@ -62,9 +80,16 @@ void note_padding(CsvPlan& plan, const std::string& subject, const Example& padd
 
 // Sets the type of the column if it has none, and returns its rule.
 Result<ColumnRule> plan_column(CsvPlan& plan, CsvColumn& column, const ColumnSurvey& survey,
-                               std::optional<char> mark_of_file) {
+                               const BlobSurvey& blobs, std::optional<char> mark_of_file) {
+  if (plan.options.keeps_text) {
+    if (plan.layout.is_new_table && column.type.empty()) column.type = "TEXT";
+    return ColumnRule{};
+  }
+  if (plan.layout.is_new_table && column.type.empty() && blobs.has_only_literals() &&
+      plan.options.blobs != BlobForm::text)
+    column.type = "BLOB";
   const bool is_inferred = plan.layout.is_new_table && column.type.empty();
-  if (!is_inferred && !is_numeric_type(column.type)) return ColumnRule{};
+  if (!is_inferred && !is_numeric_type(column.type)) return plan_declared(plan, column, blobs);
   ColumnRule rule{.kind = ColumnRule::Kind::declared_number};
   const Result<void> certain = choose_mark(plan, column, survey, mark_of_file, rule);
   if (!certain && !is_inferred) return fail(certain);
@@ -102,6 +127,10 @@ void note_layout(CsvPlan& plan) {
     plan.notes.push_back("The separator is a " +
                          std::string(separator_name(layout.syntax.separator)) + ".");
   if (layout.syntax.skips_spaces) plan.notes.emplace_back("Skipped the spaces after separators.");
+  for (const std::size_t field : layout.generated_fields) {
+    plan.notes.push_back("Skipped the values of " + quoted_name(layout.header[field]) +
+                         ", which the table computes itself.");
+  }
   if (layout.is_new_table && !layout.header.empty() && is_csv_number(layout.header.front())) {
     plan.notes.push_back("Line " + std::to_string(layout.header_line) +
                          " is taken for the header. If it is a row, use " +
@@ -111,28 +140,44 @@ void note_layout(CsvPlan& plan) {
 
 }  // namespace
 
-CsvSurvey::CsvSurvey(const CsvLayout& layout, CsvOptions options)
-    : layout_(layout),
-      options_(std::move(options)),
-      records_(layout),
-      columns_(layout.columns.size()) {
-  for (std::size_t i = 0; i < layout.columns.size(); ++i) {
-    if (layout.is_new_table || is_numeric_type(layout.columns[i].type)) surveyed_.push_back(i);
-  }
+Result<void> CsvSurvey::add(std::string_view text) {
+  if (records_) return add_records(text, text.empty());
+  start_ += text;
+  if (!text.empty() && start_.size() <= kCsvSampleBytes) return {};
+  return begin(text.empty());
 }
 
-Result<void> CsvSurvey::add(std::string_view text, bool is_last) {
-  records_.add(text);
-  if (is_last) records_.end();
+Result<void> CsvSurvey::begin(bool is_whole) {
+  Result<CsvLayout> layout = find_csv_layout(start_, is_whole, options_, target_);
+  if (!layout) return fail(layout);
+  layout_ = std::move(*layout);
+  records_.emplace(layout_, options_);
+  escapes_ = FormulaEscapes(layout_, options_);
+  columns_.resize(layout_.columns.size());
+  blobs_.resize(layout_.columns.size());
+  for (std::size_t i = 0; i < layout_.columns.size(); ++i) {
+    const std::string& type = layout_.columns[i].type;
+    if (layout_.is_new_table || is_numeric_type(type)) numeric_columns_.push_back(i);
+    if (layout_.is_new_table || is_blob_type(type)) blob_columns_.push_back(i);
+  }
+  return add_records(std::exchange(start_, {}), is_whole);
+}
+
+Result<void> CsvSurvey::add_records(std::string_view text, bool is_last) {
+  records_->add(text);
+  if (is_last) records_->end();
   while (true) {
-    const Result<const CsvRecord*> record = records_.next();
+    const Result<const CsvRecord*> record = records_->next();
     if (!record) return fail(record);
     if (*record == nullptr) return {};
+    escapes_.add(**record);
     const std::vector<CsvField>& fields = (*record)->fields;
-    for (const std::size_t i : surveyed_) {
-      const std::size_t field = layout_.columns[i].field;
-      if (field < fields.size()) columns_[i].add((*record)->line, fields[field].text);
-    }
+    const auto field_of = [&](std::size_t column) {
+      const std::size_t field = layout_.columns[column].field;
+      return field < fields.size() ? fields[field] : CsvField{};
+    };
+    for (const std::size_t i : numeric_columns_) columns_[i].add((*record)->line, field_of(i).text);
+    for (const std::size_t i : blob_columns_) blobs_[i].add((*record)->line, field_of(i));
   }
 }
 
@@ -145,22 +190,31 @@ std::optional<char> CsvSurvey::mark_of_file() const {
   return marks.size() == 1 ? std::optional(*marks.begin()) : std::nullopt;
 }
 
-Result<CsvPlan> CsvSurvey::plan() const {
-  CsvPlan plan{.options = options_, .layout = layout_};
+Result<CsvPlan> CsvSurvey::plan() {
+  if (auto begun = records_ ? Result<void>() : begin(false); !begun) return fail(begun);
+  if (auto certain = escapes_.check(options_); !certain) return fail(certain);
+  CsvPlan plan{
+      .options = options_, .layout = layout_, .dialect = target_.dialect, .escapes = escapes_};
   plan.layout.columns.clear();
   note_layout(plan);
   const std::optional<char> mark = mark_of_file();
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     CsvColumn column = layout_.columns[i];
-    if (layout_.header_line != 0 && is_blank_cell(column.header)) {
-      if (columns_[i].numbers + columns_[i].texts == 0) continue;
+    if (layout_.is_new_table && layout_.header_line != 0 && is_blank_cell(column.header)) {
+      if (blobs_[i].is_empty() && columns_.size() > 1) continue;
       plan.notes.push_back("Field " + std::to_string(column.field + 1) +
                            " has no name in the header, and becomes " + column.name + ".");
+    } else if (layout_.is_new_table && !column.header.contains(column.name) &&
+               layout_.header_line != 0) {
+      plan.notes.push_back("The name " + shown_cell(column.header) + " is repeated, and becomes " +
+                           quoted_name(column.name) + ".");
     }
     const std::size_t place = plan.layout.columns.size();
     if (layout_.is_new_table && place < options_.types.size()) column.type = options_.types[place];
-    const Result<ColumnRule> rule = plan_column(plan, column, columns_[i], mark);
+    const Result<ColumnRule> rule = plan_column(plan, column, columns_[i], blobs_[i], mark);
     if (!rule) return fail(rule);
+    if (rule->blob_form == BlobForm::base64 && !options_.blobs && !blobs_[i].is_empty())
+      plan.notes.push_back("The column " + quoted_name(column.name) + " is read as base64.");
     plan.rules.push_back(*rule);
     plan.layout.columns.push_back(std::move(column));
   }

@@ -6,9 +6,32 @@
 #include <utility>
 
 #include "server/csv/csv_survey.hpp"
+#include "server/json/json_writer.hpp"
 #include "server/shell/progress.hpp"
 
 namespace quorate {
+namespace {
+
+// JSON makes these bytes up to six times as many, and a server takes 16 MiB in one body.
+constexpr BatchLimits kImportLimits{.rows = 5'000, .bytes = 2UL * 1024 * 1024};
+
+std::string params_batch_of(const ParameterRows& rows) {
+  std::string json;
+  for (ParameterRowsReader reader(rows); reader.next();) {
+    json += json.empty() ? "[" : ",[";
+    for (const ValueView& value : reader.row()) {
+      if (const auto* const text = std::get_if<std::string_view>(&value))
+        append_json_string(json, *text);
+      else
+        append_json_value(json, to_value(value), IntegerStyle::number);
+      json += ',';
+    }
+    json.back() = ']';
+  }
+  return json;
+}
+
+}  // namespace
 
 CsvFile::CsvFile(std::string path, const std::string& encoding,
                  const std::atomic<bool>& is_cancelled)
@@ -32,7 +55,7 @@ Result<CsvFile> CsvFile::open(const std::string& path, const std::string& encodi
 Result<void> CsvFile::copy_pipe() {
   copy_.reset(std::tmpfile());
   while (copy_) {
-    const Result<std::string_view> text = text_->read();
+    const Result<std::string_view> text = read();
     if (!text) return fail(text);
     if (std::fwrite(text->data(), 1, text->size(), copy_.get()) != text->size()) break;
     if (!text->empty()) continue;
@@ -53,39 +76,56 @@ Result<void> CsvFile::rewind() {
   return {};
 }
 
+Result<std::string_view> CsvFile::read() {
+  Result<std::string_view> text = text_->read();
+  if (!text && text.error().reason == ErrorReason::cancelled)
+    text.error().message = "The import was cancelled.";
+  return text;
+}
+
 Result<CsvPlan> CsvFile::plan(const CsvOptions& options, const CsvTarget& target) {
-  std::string start;
-  Result<std::string_view> text;
-  do {
-    text = text_->read();
-    if (!text) return fail(text);
-    start += *text;
-  } while (!text->empty() && start.size() < kCsvSampleBytes);
-  const Result<CsvLayout> layout = find_csv_layout(start, text->empty(), options, target);
-  if (!layout) return fail(layout);
-  CsvSurvey survey(*layout, options);
+  CsvSurvey survey(options, target);
   Progress progress("checking", size_);
-  for (text = start; text; text = text_->read()) {
-    if (auto added = survey.add(*text, text->empty()); !added) return fail(added);
-    if (text->empty()) return survey.plan();
-    progress.show(bytes_read());
-  }
-  return fail(text);
-}
-
-Result<void> CsvFile::start_rows(const CsvPlan& plan) {
-  rows_.emplace(plan);
-  return rewind();
-}
-
-Result<const CsvRow*> CsvFile::next_row() {
   while (true) {
-    Result<const CsvRow*> row = rows_->next();
-    if (!row || *row != nullptr || rows_->is_over()) return row;
-    const Result<std::string_view> text = text_->read();
+    const Result<std::string_view> text = read();
     if (!text) return fail(text);
-    if (text->empty()) rows_->end();
-    rows_->add(*text);
+    if (auto added = survey.add(*text); !added) return fail(added);
+    if (text->empty()) return survey.plan();
+    progress.show(text_->bytes_read());
+  }
+}
+
+Result<void> CsvFile::feed_loader() {
+  const Result<std::string_view> text = read();
+  if (!text) return fail(text);
+  loader_->add(*text);
+  return {};
+}
+
+Result<ImportPrefix> CsvFile::start_rows(const CsvPlan& plan, std::uint64_t skip_rows) {
+  loader_.emplace(plan, CsvLoader::Options{
+                            .limits = kImportLimits, .skip_rows = skip_rows, .has_digest = true});
+  if (auto rewound = rewind(); !rewound) return fail(rewound);
+  while (true) {
+    const Result<bool> skipped = loader_->skip();
+    if (!skipped) return fail(skipped);
+    if (*skipped) return loader_->prefix();
+    if (auto fed = feed_loader(); !fed) return fail(fed);
+  }
+}
+
+Result<ImportBatch> CsvFile::next_batch() {
+  while (true) {
+    Result<std::optional<RowBatch>> batch = loader_->take();
+    if (!batch) return fail(batch);
+    if (*batch || loader_->is_over()) {
+      ImportBatch next{.batch = std::move(*batch).value_or(RowBatch()),
+                       .prefix = loader_->prefix(),
+                       .bytes_read = text_->bytes_read()};
+      next.json = params_batch_of(next.batch.rows);
+      return next;
+    }
+    if (auto fed = feed_loader(); !fed) return fail(fed);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/util/quoting.hpp"
+#include "server/shell/csv_file.hpp"
 #include "server/shell/import_target.hpp"
 #include "server/shell/progress.hpp"
 
@@ -19,18 +20,17 @@ class Importer {
         target_(target),
         journal_(journal),
         insert_(to_text(insert_sql(plan, target.table))),
-        create_(target.is_new() ? to_text(create_table_sql(plan, target.table, session.dialect))
-                                : ""),
+        create_(target.is_new() ? to_text(create_table_sql(plan, target.table)) : ""),
         state_(std::move(state)) {}
 
   const ImportState& state() const { return state_; }
 
   // Reads the next batch while the server commits one.
-  Result<void> send_all(ImportBatches& batches, std::uint64_t file_bytes) {
-    Progress progress("importing", file_bytes);
-    Result<ImportBatch> batch = batches.next();
-    while (batch && (!batch->lines.empty() || !create_.empty())) {
-      auto next = std::async(std::launch::async, &ImportBatches::next, &batches);
+  Result<void> send_all(CsvFile& file) {
+    Progress progress("importing", file.size());
+    Result<ImportBatch> batch = file.next_batch();
+    while (batch && (!batch->batch.lines.empty() || !create_.empty())) {
+      auto next = std::async(std::launch::async, &CsvFile::next_batch, &file);
       if (auto sent = send(*batch); !sent) return sent;
       progress.show(batch->bytes_read, rows_text(state_.inserted));
       batch = next.get();
@@ -64,7 +64,7 @@ class Importer {
 
  private:
   Result<void> send(const ImportBatch& batch) {
-    const std::vector<std::uint64_t>& lines = batch.lines;
+    const std::vector<std::uint64_t>& lines = batch.batch.lines;
     std::string body = R"({"statements":[)";
     if (!create_.empty()) body += R"({"sql":)" + create_ + (lines.empty() ? "}" : "},");
     if (!lines.empty()) {
@@ -83,11 +83,10 @@ class Importer {
     }
     if (lines.empty()) return fail(receipt);
     Error& error = receipt.error();
-    const std::string place =
-        error.params_index.value_or(lines.size()) < lines.size()
-            ? "Line " + std::to_string(lines[*error.params_index])
-            : "Lines " + std::to_string(lines.front()) + " to " + std::to_string(lines.back());
-    error.message = place + ": " + error.message;
+    if (!batch.batch.name_failed_line(error)) {
+      error.message.insert(0, "Lines " + std::to_string(lines.front()) + " to " +
+                                  std::to_string(lines.back()) + ": ");
+    }
     return fail(receipt);
   }
 
@@ -114,10 +113,8 @@ class Importer {
 // A file is recognized by its columns and its first row, so it may be corrected and renamed.
 Result<Digest> identify_import(const ShellSession& session, CsvFile& file, const CsvPlan& plan,
                                const std::string& table) {
-  if (auto started = file.start_rows(plan); !started) return fail(started);
-  const Result<ImportPrefix> first = ImportBatches(file).skip(1);
+  const Result<ImportPrefix> first = file.start_rows(plan, 1);
   if (!first) return fail(first);
-  if (auto started = file.start_rows(plan); !started) return fail(started);
   return chain(digest_of(session.cluster_id + to_lower(insert_sql(plan, table))), first->digest);
 }
 
@@ -130,17 +127,14 @@ Result<Imported> import_planned(ShellSession& session, CsvFile& file, const CsvP
   Result<ImportState> state =
       starting_state(session.server, target, given ? std::nullopt : journal.load());
   if (!state) return fail(state);
-  ImportBatches batches(file);
-  const Result<ImportPrefix> skipped = batches.skip(given.value_or(state->committed.rows));
+  const Result<ImportPrefix> skipped = file.start_rows(plan, given.value_or(state->committed.rows));
   if (!skipped) return fail(skipped);
   if (!given && *skipped != state->committed)
     return cannot_continue(*state, "those rows of the file have changed since");
   state->committed = *skipped;
 
   Importer importer(session, target, plan, journal, *state);
-  if (auto sent = importer.send_all(batches, file.size()); !sent) {
-    if (session.server.is_cancelled && sent.error().message.starts_with("Cannot read"))
-      sent.error().message = "The import was cancelled.";
+  if (auto sent = importer.send_all(file); !sent) {
     importer.clean_up(sent.error());
     return fail(sent);
   }
@@ -162,11 +156,11 @@ Result<Imported> import_planned(ShellSession& session, CsvFile& file, const CsvP
 Result<Imported> import_csv(ShellSession& session, const ImportRequest& request) {
   Result<CsvFile> file = CsvFile::open(request.file, request.encoding, session.server.is_cancelled);
   if (!file) return fail(file);
-  const Result<ImportTarget> target = find_import_target(session.server, request.table);
+  Result<ImportTarget> target = find_import_target(session.server, request.table);
   if (!target) return fail(target);
+  target->columns.dialect = session.dialect;
   Result<CsvPlan> plan = file->plan(request.options, target->columns);
   if (!plan) {
-    if (session.server.is_cancelled) plan.error().message = "The import was cancelled.";
     plan.error().message += " Nothing was imported.";
     return fail(plan);
   }

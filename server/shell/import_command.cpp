@@ -9,7 +9,7 @@ namespace quorate {
 namespace {
 
 constexpr const char* kImportHelp = R"(.import [OPTIONS] FILE TABLE
-Inserts a CSV file, and creates the table if needed. What no option says is detected.
+Inserts a CSV file, and creates the table if needed. What no option says is detected, if it is certain.
   --encoding NAME      Such as windows-1252
   --separator WHICH    comma, semicolon, tab or pipe
   --decimal WHICH      The decimal mark: point or comma
@@ -17,14 +17,32 @@ Inserts a CSV file, and creates the table if needed. What no option says is dete
   --no-header          There is no header; each line has all columns
   --types LIST         For a new table, such as TEXT,,REAL; an empty one is inferred
   --skip-rows N        Leave out the first rows
+  --spaces WHAT        keep or skip the spaces after separators
+  --empty-rows WHAT    keep or skip the rows that have only separators
+  --repeated-headers WHAT
+                       keep or skip the rows that equal the header
+  --formulas WHAT      keep or unescape the apostrophes before formulas
+  --blobs FORM         What BLOB columns have: base64, hex or text
 )";
 
+CsvOptions default_options(const ShellSession& session) {
+  if (!session.imports_plainly) return {.is_for_shell = true};
+  return {.separator = ',',
+          .header_line = 1,
+          .skips_spaces = false,
+          .skips_repeated_headers = false,
+          .skips_empty_rows = false,
+          .unescapes_formulas = false,
+          .keeps_text = true,
+          .is_for_shell = true};
+}
+
 Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
-                                   const std::string& encoding) {
+                                   const ShellSession& session) {
   const auto usage = fail(ErrorCode::malformed_request,
                           "Usage: .import [OPTIONS] FILE TABLE. See .import --help.");
   ImportRequest request{
-      .file = {}, .table = {}, .encoding = encoding, .options = {.is_for_shell = true}};
+      .file = {}, .table = {}, .encoding = session.encoding, .options = default_options(session)};
   std::vector<std::string> names;
   for (auto word = arguments.begin(); word != arguments.end(); ++word) {
     if (!word->starts_with("--")) {
@@ -46,6 +64,8 @@ Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
     }
   }
   if (names.size() != 2) return usage;
+  // These options ask for a conversion.
+  if (request.options.decimal_mark || request.options.blobs) request.options.keeps_text = false;
   request.file = names[0];
   request.table = names[1];
   return request;
@@ -58,7 +78,7 @@ Result<void> run_import(ShellSession& session, const std::vector<std::string>& a
     std::cout << kImportHelp;
     return {};
   }
-  const Result<ImportRequest> request = parse_import(arguments, session.encoding);
+  const Result<ImportRequest> request = parse_import(arguments, session);
   if (!request) return fail(request);
   const Result<Imported> done = import_csv(session, *request);
   if (!done) return fail(done);

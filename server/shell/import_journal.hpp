@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "server/shell/import_batches.hpp"
+#include "server/csv/csv_loader.hpp"
 
 namespace quorate {
 

@@ -17,9 +17,8 @@ Result<ImportTarget> find_import_target(ApiClient& server, const std::string& ta
   }
   if (!answer) return fail(answer);
   for (const JsonTree& column : (*answer)["columns"]) {
-    if (column.value("generated", false)) continue;
-    target.columns.names.push_back(column.value("name", ""));
-    target.columns.types.push_back(column.value("type", ""));
+    target.columns.add_column(column.value("name", ""), column.value("type", ""),
+                              column.value("generated", false));
   }
   target.is_view = answer->value("kind", "") == "view";
   if (target.is_view) return target;

@@ -5,8 +5,6 @@
 #include <set>
 
 #include "core/util/hex.hpp"
-#include "core/util/quoting.hpp"
-#include "server/csv/csv_formulas.hpp"
 #include "server/json/base64.hpp"
 
 namespace quorate {
@@ -58,7 +56,11 @@ std::optional<PrintFormat> parse_print_format(std::string_view name) {
 
 ResultPrinter::ResultPrinter(ShellOutput& output, const PrintOptions& options,
                              const JsonTree& columns)
-    : output_(output), options_(options) {
+    : output_(output),
+      options_(options),
+      csv_({.line_end = "\n",
+            .escapes_formulas = options.escapes_formulas && !output.is_terminal(),
+            .quotes_least = options.quotes_least}) {
   std::size_t widest = 0;
   for (const JsonTree& column : columns) {
     table_.columns.push_back(on_one_line(column.get<std::string>()));
@@ -104,8 +106,8 @@ Result<void> ResultPrinter::finish() {
   if (options_.format == PrintFormat::json) text_ += rows_ == 0 ? "]\n" : "\n]\n";
   output_.write(text_);
   Result<void> ended = output_.end_result();
-  if (ended && formulas_ != 0) {
-    std::cerr << "quorate: " << formulas_ << (formulas_ == 1 ? " text" : " texts")
+  if (const std::size_t formulas = csv_.escaped(); ended && formulas != 0) {
+    std::cerr << "quorate: " << formulas << (formulas == 1 ? " text" : " texts")
               << " that a spreadsheet would run got an apostrophe in front. For exact values, use "
                  "--formulas keep or .formulas keep.\n";
   }
@@ -113,24 +115,15 @@ Result<void> ResultPrinter::finish() {
 }
 
 void ResultPrinter::append_csv_line(const JsonTree& values) {
+  cells_.clear();
   for (const JsonTree& value : values) {
-    if (&value != &values.front()) text_ += ',';
-    // NULL is nothing, and an empty text is "".
+    CsvCell& cell = cells_.emplace_back();
     if (value.is_null()) continue;
-    std::string text = text_of(value, std::string::npos);
-    const bool escapes = options_.escapes_formulas && !output_.is_terminal();
-    if (output_.is_terminal()) text = on_lines(text);
-    if (escapes && value.is_string() && is_formula(text)) {
-      text.insert(0, "'");
-      ++formulas_;
-    }
-    const bool needs_quotes = text.empty() || text.find_first_of("\",\r\n") != std::string::npos;
-    if (needs_quotes || (escapes && hides_formula(text)))
-      append_quoted(text_, text, '"');
-    else
-      text_ += text;
+    cell.kind = value.is_string() ? CsvCell::Kind::text : CsvCell::Kind::other;
+    cell.text = text_of(value, std::string::npos);
+    if (output_.is_terminal()) cell.text = on_lines(cell.text);
   }
-  text_ += '\n';
+  csv_.append_line(text_, cells_);
 }
 
 void ResultPrinter::append_object(const JsonTree& row) {

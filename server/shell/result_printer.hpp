@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "server/csv/csv_writer.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/shell/shell_output.hpp"
 #include "server/shell/text_table.hpp"
@@ -22,6 +23,8 @@ struct PrintOptions {
   PrintFormat format = PrintFormat::table;
   // Whether CSV that goes to a file or a pipe gets an apostrophe before formulas.
   bool escapes_formulas = true;
+  // Whether CSV has only the quotes that RFC 4180 demands.
+  bool quotes_least = false;
 };
 
 // Only a table is held in memory, because its widths depend on all rows.
@@ -50,7 +53,8 @@ class ResultPrinter {
   // Not written yet.
   std::string text_;
   std::size_t rows_ = 0;
-  std::size_t formulas_ = 0;
+  CsvWriter csv_;
+  std::vector<CsvCell> cells_;
 };
 
 // Returns the rows of EXPLAIN QUERY PLAN as a tree.

@@ -21,6 +21,8 @@ struct ShellSession {
   ShellOutput output = {};
   PrintOptions print = {};
   bool has_timer = false;
+  // Whether .import detects and converts nothing, as in release 0.2.
+  bool imports_plainly = false;
   // Asks the user at a terminal, and returns true for yes.
   std::function<bool(const std::string& question)> confirm = {};
 };

@@ -19,15 +19,14 @@ FORMS = {
     "tabs": (CLEAN.replace(",", "\t"), "tab"),
     "pipes": (CLEAN.replace(",", "|"), "pipe"),
     "announced separator": ("sep=;\n" + CLEAN.replace(",", ";"), "semicolon"),
-    "spaces": (CLEAN.replace(",", ", "), "spaces"),
+    "spaces and quotes": (CLEAN.replace(",", ", ").replace("Paris", '"Paris"'), "spaces"),
     "CR": (CLEAN.replace("\n", "\r"), ""),
     "UTF-16": (CLEAN.replace("\n", "\r\n").encode("utf-16"), ""),
     "quotes and a mark": ('\ufeff"id","name","city"\n"1","Zoë","London"\n"2","Grace","Paris"', ""),
-    "empty rows": (CLEAN + ",,\n,,\n\n", "3 empty rows, the first on line 4"),
-    "title": ("Sales report,,\n" + CLEAN, 'title row on line 1: "Sales report"'),
+    "empty rows": (CLEAN + "\n \n\n", "3 empty rows, the first on line 4"),
+    "title": ("Sales report\n" + CLEAN, 'title row on line 1: "Sales report"'),
     "titles": ("Sales, by city\nExported:;today\n\n" + CLEAN.replace(",", ";"), "2 title rows"),
     "empty columns": (CLEAN.replace("\n", ",,\n"), ""),
-    "joined files": (CLEAN.replace("2,", "id,name,city\n2,"), "repeated header on line 3"),
 }
 
 
@@ -115,8 +114,8 @@ def test_a_zero_that_may_be_part_of_a_version_is_named(server, load):
 @pytest.mark.sqlite_only
 def test_text_for_booleans_and_blobs_is_named(server, load):
     server.must_write("CREATE TABLE t (yes BOOLEAN, bytes BLOB, digit BOOLEAN)")
-    said = load("yes,bytes,digit\nTRUE,AP8=,1\n")[1]
-    assert 'BOOLEAN, first "TRUE"' in said and 'BLOB, first "AP8="' in said and "digit" not in said
+    said = load("yes,bytes,digit\nmaybe,hello,1\n")[1]
+    assert 'BOOLEAN, first "maybe"' in said and 'BLOB, first "hello"' in said and "digit" not in said
 
 
 def test_a_header_that_is_repeated_may_be_a_row(server, load):
@@ -173,7 +172,7 @@ def test_headers_and_options(server, load):
 def test_a_bad_file_names_its_cause_and_leaves_nothing(server, load):
     for data, cause in ((CLEAN.encode("cp1252"), "windows-1252"), (CLEAN + "3,a,b,c\n", "Line 4 has 4 fields, not 3"),
                         (CLEAN + '3,"a\nb",c\n4\n', "Line 6 has 1 field"), (CLEAN + '3,"a,b\n', "Line 4 has quotes"),
-                        ("a,A\n1,2\n", "twice"), (b"PK\x03\x04" + bytes(600), "not text")):
+                        (b"PK\x03\x04" + bytes(600), "not text")):
         is_done, said = load(data)
         assert not is_done and cause in said and not has_table(server), said
     assert load(CLEAN.encode("cp1252"), encoding="windows-1252")[0] and server.rows("SELECT * FROM t") == PEOPLE
@@ -187,7 +186,7 @@ def test_records_may_end_anywhere_in_a_chunk(server, load):
 
 
 def test_a_preview_changes_nothing(server):
-    data = "Report;;\nID;Zip;Amount\n1;007;12,50\n;;\n".encode("utf-16")
+    data = "Report\nID;Zip;Amount\n1;007;12,50\n\n".encode("utf-16")
     preview = upload(server, data, table="t", create="true", preview="true").json()
     assert len(preview.pop("notes")) == 5 and not has_table(server)
     assert preview == {
@@ -204,7 +203,7 @@ def test_a_preview_changes_nothing(server):
 def test_what_an_upload_cannot_be(server):
     assert_problem(upload(server, CLEAN, table="t"), 404, "not_found")
     for parameters in ({}, {"table": "t", "sql": "SELECT 1"}, {"preview": "true", "separator": "x"},
-                       {"preview": "true", "types": "BLOB"}, {"preview": "true", "charset": "nothing"}):
+                       {"preview": "true", "types": "DATE"}, {"preview": "true", "charset": "nothing"}):
         assert_problem(upload(server, CLEAN, **parameters), 400, "malformed_request")
     assert upload(server, "a,b\n", table="t", create="true").ok
     assert_problem(upload(server, CLEAN, table="t", create="true"), 422, "sql_error")
@@ -282,5 +281,5 @@ def test_a_result_keeps_formulas_unless_asked(server):
         return server.get("/v1/query", params={"sql": "SELECT '=1+1' AS \"@a\", -5 AS b", **parameters},
                           headers={"Accept": "text/csv"})
 
-    assert export().text == "@a,b\r\n=1+1,-5\r\n" and export(formulas="escape").text == "'@a,b\r\n'=1+1,-5\r\n"
+    assert export().text == "@a,b\r\n=1+1,-5\r\n" and export(formulas="escape").text == '\'@a,b\r\n"\'=1+1","-5"\r\n'
     assert_problem(export(formulas="perhaps"), 400, "malformed_request")

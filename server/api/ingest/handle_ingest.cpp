@@ -4,6 +4,7 @@
 #include "server/api/ingest/csv_upload.hpp"
 #include "server/api/ingest/ingest.hpp"
 #include "server/api/ingest/ingest_handlers.hpp"
+#include "server/api/ingest/ingest_target.hpp"
 #include "server/api/ingest/ndjson_chunks.hpp"
 #include "server/api/services.hpp"
 #include "server/api/transactions/transaction_json.hpp"
@@ -68,7 +69,7 @@ class IngestBody final : public BodyStream {
   Error failure_;
 };
 
-IngestLimits chunk_limits(const IngestOptions& options) {
+BatchLimits chunk_limits(const IngestOptions& options) {
   if (!options.rows_per_transaction) return {};
   return {.rows = *options.rows_per_transaction, .bytes = kIngestChunkBytes};
 }
@@ -97,12 +98,12 @@ HandlerResult finish_ingest(const HttpRequest& request, Ingest& ingest, HttpResp
 
 // With progress, responds once the first transaction is committed or has failed.
 HandlerResult run_ingest(const HttpRequest& request, std::unique_ptr<Ingest> ingest,
-                         SharedSlots::Slot turn, bool is_csv, bool reports_progress,
+                         SharedSlots::Slot turn, bool may_be_empty, bool reports_progress,
                          std::optional<IntegerStyle> receipt_style) {
   const Result<std::optional<WriteReceipt>> first = co_await ingest->step();
   if (!first)
     co_return problem_response(first.error(), request.context.id, ingest->problem_members());
-  if (!*first && !is_csv)
+  if (!*first && !may_be_empty)
     co_return fail(ErrorCode::malformed_request, "The body must contain at least one row.");
   HttpResponse response;
   if (*first) response.index = (*first)->index;
@@ -122,18 +123,22 @@ HandlerResult ingest_csv(const Services& services, const HttpRequest& request,
                          SharedSlots::Slot turn) {
   const Result<CsvStart> start = co_await read_csv_start(*text);
   if (!start) co_return fail(start);
-  const Result<CsvPlan> plan = co_await plan_csv_upload(services, request, options, *start);
+  Result<CsvTarget> target = co_await find_csv_target(services, request, options);
+  if (!target) co_return fail(target);
+  const Result<CsvPlan> plan = plan_csv_upload(*start, options.csv, std::move(*target));
   if (!plan) co_return fail(plan);
   if (options.is_preview) {
     Result<std::string> preview = preview_csv_upload(*plan, *start, text->encoding());
     if (!preview) co_return fail(preview);
     co_return HttpResponse{.body = std::move(*preview)};
   }
-  auto reader = std::make_unique<CsvChunks>(std::move(text), *start, *plan, chunk_limits(options),
-                                            services.limits.parameter_rows);
-  if (!options.table.empty()) options.statement.sql = insert_sql(*plan, options.table);
-  std::string create =
-      options.creates_table ? create_table_sql(*plan, options.table, services.dialect) : "";
+  const CsvLoader::Options loading{.limits = chunk_limits(options),
+                                   .most_rows = services.limits.parameter_rows,
+                                   .skip_rows = options.csv.skip_rows.value_or(0)};
+  auto reader = std::make_unique<CsvChunks>(
+      std::move(text), *start, CsvLoader(*plan, loading),
+      options.table.empty() ? options.statement.sql : insert_sql(*plan, options.table));
+  std::string create = options.creates_table ? create_table_sql(*plan, options.table) : "";
   const bool reports_progress = options.reports_progress;
   auto ingest = std::make_unique<Ingest>(services, request, std::move(options), std::move(key),
                                          std::move(reader), std::move(create));
@@ -163,16 +168,22 @@ HandlerResult post_ingest(const Services& services, const HttpRequest& request) 
     co_return co_await ingest_csv(services, request, std::move(*options), std::move(*key),
                                   std::move(*text), std::move(turn));
   }
-  const ParameterRowsLimits row_limits{.rows = services.limits.parameter_rows,
-                                       .values_per_row = services.limits.parameters_per_statement};
-  auto reader = std::make_unique<NdjsonChunks>(std::move(*text), chunk_limits(*options),
-                                               services.json_limits, row_limits);
+  Result<RecordTarget> target = co_await find_record_target(services, request, *options);
+  if (!target) co_return fail(target);
+  const NdjsonChunks::Limits limits{
+      .chunk = chunk_limits(*options),
+      .json = services.json_limits,
+      .rows = {.rows = services.limits.parameter_rows,
+               .values_per_row = services.limits.parameters_per_statement},
+      .statements = services.limits.statements_per_transaction};
+  auto reader = std::make_unique<NdjsonChunks>(std::move(*text), std::move(*target), limits);
+  const bool has_table = !options->table.empty();
   std::optional<IntegerStyle> receipt_style;
-  if (!options->rows_per_transaction) receipt_style = *integers;
+  if (!options->rows_per_transaction && !has_table) receipt_style = *integers;
   const bool reports_progress = options->reports_progress;
   auto ingest = std::make_unique<Ingest>(services, request, std::move(*options), std::move(*key),
                                          std::move(reader), "");
-  co_return co_await run_ingest(request, std::move(ingest), std::move(turn), false,
+  co_return co_await run_ingest(request, std::move(ingest), std::move(turn), has_table,
                                 reports_progress, receipt_style);
 }
 

@@ -63,10 +63,9 @@ boost::asio::awaitable<Result<std::optional<WriteReceipt>>> Ingest::step() {
 boost::asio::awaitable<Result<std::optional<WriteReceipt>>> Ingest::commit_next() {
   while (!look()) co_await read();
   if (failure_) {
-    failed_line_ = failure_->line;
-    Error error = failure_->error;
+    Error error = *failure_;
     // The upload was cut off, but may have got further before.
-    if (!failure_->line) error.outcome = outcome_unseen(request_);
+    if (!error.line) error.outcome = outcome_unseen(request_);
     co_return fail(std::move(error));
   }
   // A header alone makes a table.
@@ -101,8 +100,7 @@ boost::asio::awaitable<Result<WriteReceipt>> Ingest::decide(IngestChunk chunk) {
     permitted.error().outcome = outcome_unseen(request_);
     co_return fail(permitted);
   }
-  const std::size_t rows = chunk.rows.count();
-  Transaction transaction = transaction_of(std::move(chunk.rows));
+  Transaction transaction = transaction_of(chunk);
   const Deadline deadline = deadline_after(options_.timeout);
   auto start = [this, &transaction, deadline](Database::Callback<WriteReceipt> done) {
     services_.database.write(std::move(transaction),
@@ -115,24 +113,42 @@ boost::asio::awaitable<Result<WriteReceipt>> Ingest::decide(IngestChunk chunk) {
   while (!look() && !write.is_done() && reader_->is_ready()) co_await read();
   Result<WriteReceipt> receipt = co_await write.wait();
   if (!receipt) {
-    Error& error = receipt.error();
-    if (rows != 0) failed_line_ = chunk.lines[std::min(error.params_index.value_or(0), rows - 1)];
-    if (options_.is_csv && error.params_index && failed_line_)
-      error.message = "Line " + std::to_string(*failed_line_) + ": " + error.message;
+    name_failed_line(chunk, receipt.error());
     co_return fail(receipt);
   }
+  count_committed(chunk, receipt->result);
   if (!std::exchange(create_table_, {}).empty()) must_undo_ = key_.empty();
-  if (const auto& results = receipt->result.statements; !options_.table.empty() && !results.empty())
-    ignored_ += rows - std::min<std::uint64_t>(rows, results.back().rows_affected);
-  rows_ += rows;
-  ++transactions_;
   co_return std::move(*receipt);
 }
 
-Transaction Ingest::transaction_of(ParameterRows rows) const {
+void Ingest::name_failed_line(const IngestChunk& chunk, Error& error) const {
+  const std::size_t first = create_table_.empty() ? 0 : 1;
+  const std::size_t place = std::max(error.statement.value_or(0), first) - first;
+  if (place >= chunk.size()) return;
+  const RowBatch& batch = chunk[place].batch;
+  // No single row is at fault, so the message names none.
+  if (!batch.name_failed_line(error)) error.line = batch.lines.front();
+}
+
+void Ingest::count_committed(const IngestChunk& chunk, const TransactionResult& result) {
+  const std::size_t first = create_table_.empty() ? 0 : 1;
+  for (std::size_t i = 0; i < chunk.size(); ++i) {
+    const std::uint64_t rows = chunk[i].batch.lines.size();
+    rows_ += rows;
+    if (options_.table.empty() || first + i >= result.statements.size()) continue;
+    ignored_ += rows - std::min<std::uint64_t>(rows, result.statements[first + i].rows_affected);
+  }
+  ++transactions_;
+}
+
+Transaction Ingest::transaction_of(const IngestChunk& chunk) const {
   Transaction transaction{.statements = {}, .mode = options_.mode};
   if (!create_table_.empty()) transaction.statements.push_back({.sql = create_table_});
-  if (!rows.empty()) transaction.statements.emplace_back(options_.statement).rows = std::move(rows);
+  for (const IngestStatement& each : chunk) {
+    transaction.statements.push_back({.sql = each.sql,
+                                      .rows = each.batch.rows,
+                                      .allow_no_rows = options_.statement.allow_no_rows});
+  }
   if (key_.empty()) return transaction;
   give_key(transaction, key_ + "#" + std::to_string(transactions_ + 1), services_.limits);
   return transaction;
@@ -150,10 +166,6 @@ std::string Ingest::end_members() const {
 std::string Ingest::problem_members() const {
   std::string members = ",\"rows\":";
   append_json_integer(members, rows_);
-  if (failed_line_) {
-    members += ",\"line\":";
-    append_json_integer(members, *failed_line_);
-  }
   return members;
 }
 

@@ -46,7 +46,9 @@ class Ingest {
   bool look();
   boost::asio::awaitable<void> read();
   boost::asio::awaitable<Result<WriteReceipt>> decide(IngestChunk chunk);
-  Transaction transaction_of(ParameterRows rows) const;
+  Transaction transaction_of(const IngestChunk& chunk) const;
+  void name_failed_line(const IngestChunk& chunk, Error& error) const;
+  void count_committed(const IngestChunk& chunk, const TransactionResult& result);
 
   const Services& services_;
   const HttpRequest& request_;
@@ -58,8 +60,7 @@ class Ingest {
   // The next chunk, if it has been read.
   std::optional<IngestChunk> chunk_;
   // Why there is no next chunk.
-  std::optional<IngestFailure> failure_;
-  std::optional<std::uint64_t> failed_line_;
+  std::optional<Error> failure_;
   std::uint64_t rows_ = 0;
   std::uint64_t ignored_ = 0;
   std::uint64_t transactions_ = 0;

@@ -19,7 +19,7 @@ Result<std::optional<std::size_t>> decode_rows(const JsonPointer& place, JsonVal
   return static_cast<std::size_t>(*rows);
 }
 
-Result<IngestOptions> with_csv_options(const HttpRequest& request, IngestOptions options) {
+Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOptions options) {
   for (const QueryParameter& parameter : request.query) {
     if (auto set = options.csv.set(parameter.name, parameter.value); !set) return fail(set);
   }
@@ -30,8 +30,9 @@ Result<IngestOptions> with_csv_options(const HttpRequest& request, IngestOptions
     return fail(ErrorCode::malformed_request, "With sql, leave out table, create and types.");
   if (!has_sql && options.table.empty() && !options.is_preview) {
     return fail(ErrorCode::malformed_request,
-                "CSV needs the query parameter table, or sql: a statement with placeholders.");
+                "The query parameter table is needed, or sql: a statement with placeholders.");
   }
+  options.csv.keeps_text = has_sql;
   return options;
 }
 
@@ -41,12 +42,29 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
                                     const CoreLimits& limits) {
   const bool is_csv = names_media_type("text/csv", request.headers.find("Content-Type"));
   const Result<void> known =
-      is_csv ? check_query_parameters(
-                   request, {"sql", "rows_per_transaction", "allow_no_rows", "mode", "timeout_ms",
-                             "integers", "table", "create", "preview", "separator", "decimal",
-                             "header_line", "types", "skip_rows", "progress"})
-             : check_query_parameters(request, {"sql", "rows_per_transaction", "allow_no_rows",
-                                                "mode", "timeout_ms", "integers", "progress"});
+      is_csv
+          ? check_query_parameters(request, {"sql",
+                                             "rows_per_transaction",
+                                             "allow_no_rows",
+                                             "mode",
+                                             "timeout_ms",
+                                             "integers",
+                                             "table",
+                                             "create",
+                                             "preview",
+                                             "separator",
+                                             "decimal",
+                                             "header_line",
+                                             "types",
+                                             "skip_rows",
+                                             "progress",
+                                             "spaces",
+                                             "repeated_headers",
+                                             "empty_rows",
+                                             "formulas",
+                                             "blobs"})
+          : check_query_parameters(request, {"sql", "rows_per_transaction", "allow_no_rows", "mode",
+                                             "timeout_ms", "integers", "progress", "table"});
   if (!known) return fail(known);
   Result<JsonValue> given = query_parameters_as_json(request.query, json_limits);
   if (!given) return fail(given);
@@ -73,11 +91,7 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
       store(expect_flag(field, member.value), options.is_preview, error);
     if (error) return fail(std::move(*error));
   }
-  if (is_csv) return with_csv_options(request, std::move(options));
-  if (options.statement.sql.empty())
-    return fail(ErrorCode::malformed_request,
-                "The query parameter sql is needed: a statement with placeholders.");
-  return options;
+  return with_target_options(request, std::move(options));
 }
 
 }  // namespace quorate

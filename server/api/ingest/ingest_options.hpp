@@ -24,10 +24,11 @@ struct IngestOptions {
   std::optional<std::size_t> rows_per_transaction = kIngestRows;
   bool reports_progress = true;
 
-  // The rest is for CSV.
-  bool is_csv = false;
   // Empty if the statement is given.
   std::string table = {};
+
+  // The rest is for CSV.
+  bool is_csv = false;
   bool creates_table = false;
   bool is_preview = false;
   CsvOptions csv = {};

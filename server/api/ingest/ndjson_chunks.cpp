@@ -3,53 +3,95 @@
 #include <utility>
 
 namespace quorate {
-namespace {
 
-std::unexpected<IngestFailure> refuse_line(std::uint64_t line, std::string_view text,
-                                           ErrorCode code) {
-  std::string message = "Line " + std::to_string(line);
-  message.append(text.starts_with('/') ? ", " : "").append(text);
-  return std::unexpected(
-      IngestFailure{.error = {.code = code, .message = std::move(message)}, .line = line});
+NdjsonChunks::NdjsonChunks(std::unique_ptr<UploadText> text, RecordTarget target,
+                           const Limits& limits)
+    : text_(std::move(text)),
+      input_(*text_),
+      limits_(limits),
+      sql_(target.sql),
+      builder_(limits.rows),
+      records_(std::move(target)) {
+  // A number within nested JSON is stored as it is written.
+  limits_.json.keeps_digits = true;
 }
 
-}  // namespace
+bool NdjsonChunks::is_full() const {
+  const bool is_one_transaction = limits_.chunk.rows == BatchLimits().rows;
+  return rows() >= limits_.chunk.rows ||
+         builder_.size_bytes() + records_.size_bytes() >= limits_.chunk.bytes ||
+         (!is_one_transaction && records_.statements() >= limits_.statements);
+}
 
-std::expected<std::optional<IngestChunk>, IngestFailure> NdjsonChunks::take() {
-  const auto is_full = [&] {
-    return lines_.size() >= limits_.rows || builder_.size_bytes() >= limits_.bytes;
-  };
+Result<std::optional<IngestChunk>> NdjsonChunks::take() {
   while (!is_full()) {
-    const Result<std::optional<std::string_view>> line = input_.take();
-    if (!line)
-      return std::unexpected(IngestFailure{.error = line.error(), .line = input_.number() + 1});
+    Result<std::optional<std::string_view>> line = input_.take();
+    if (!line) {
+      name_line(line.error(), input_.number() + 1);
+      return fail(line);
+    }
     if (!*line) break;
-    const auto done = take_line(**line);
-    if (!done) return std::unexpected(done.error());
+    const std::size_t start = (*line)->find_first_not_of(" \t\r");
+    if (start == std::string_view::npos) continue;
+    if (!has_parameter_lists_) has_parameter_lists_ = !sql_.empty() && (**line)[start] != '{';
+    const Result<void> added = *has_parameter_lists_ ? add_parameters(**line) : add_record(**line);
+    if (!added) return fail(added);
   }
-  if (lines_.empty() || (!is_full() && !input_.is_over())) return std::nullopt;
-  return IngestChunk{.rows = builder_.take(), .lines = std::exchange(lines_, {})};
+  if (Result<void> ended = input_.is_over() ? records_.check_end() : Result<void>(); !ended) {
+    name_line(ended.error(), input_.number());
+    return fail(ended);
+  }
+  if (rows() == 0 || (!is_full() && !input_.is_over())) return std::nullopt;
+  if (lines_.empty()) return records_.take();
+  return IngestChunk{
+      {.sql = sql_, .batch = {.rows = builder_.take(), .lines = std::exchange(lines_, {})}}};
 }
 
-std::expected<void, IngestFailure> NdjsonChunks::take_line(std::string_view line) {
-  if (line.find_first_not_of(" \t\r") == std::string_view::npos) return {};
-  const Result<void> read = read_json_row(line, json_limits_, builder_);
-  if (!read) return refuse_line(input_.number(), ": " + read.error().message, read.error().code);
-  if (builder_.failure())
-    return refuse_line(input_.number(), builder_.failure()->text, builder_.failure()->code);
+Result<void> NdjsonChunks::add_parameters(std::string_view line) {
+  if (Result<void> read = read_json_row(line, limits_.json, builder_); !read) {
+    name_line(read.error(), input_.number());
+    return read;
+  }
+  if (const std::optional<JsonRowFailure>& failure = builder_.failure()) {
+    auto error = csv_line_error(input_.number(),
+                                (failure->text.starts_with('/') ? ", " : "") + failure->text);
+    error.error().code = failure->code;
+    return error;
+  }
   lines_.push_back(input_.number());
   return {};
 }
 
-boost::asio::awaitable<std::expected<void, IngestFailure>> NdjsonChunks::read() {
-  const Result<std::size_t> bytes = co_await input_.read();
-  if (bytes) co_return std::expected<void, IngestFailure>();
-  IngestFailure failure{.error = bytes.error()};
-  if (text_->is_invalid()) {
-    failure.error.message += " As it is, the line is not valid JSON.";
-    failure.line = input_.number() + 1;
+Result<void> NdjsonChunks::add_record(std::string_view line) {
+  Result<JsonValue> value = read_json(line, limits_.json);
+  Result<void> added = value ? records_.add(*value, input_.number()) : fail(value);
+  if (added && rows() > limits_.rows.rows) {
+    added = fail(ErrorCode::limit_exceeded,
+                 "A transaction takes at most " + std::to_string(limits_.rows.rows) + " rows.");
   }
-  co_return std::unexpected(std::move(failure));
+  if (added && records_.statements() > limits_.statements) {
+    added = fail(ErrorCode::limit_exceeded,
+                 "The keys change more than " + std::to_string(limits_.statements) +
+                     " times in one transaction. Give rows_per_transaction a number.");
+  }
+  if (!added) name_line(added.error(), input_.number());
+  return added;
+}
+
+boost::asio::awaitable<Result<void>> NdjsonChunks::read() {
+  const Result<std::size_t> bytes = co_await input_.read();
+  if (bytes) co_return Result<void>();
+  Error error = bytes.error();
+  // The decoder's message has the line already.
+  if (text_->is_invalid()) {
+    error.message += " As it is, the line is not valid JSON.";
+    error.line = input_.number() + 1;
+  }
+  co_return fail(std::move(error));
+}
+
+std::optional<std::vector<std::string>> NdjsonChunks::notes() const {
+  return sql_.empty() ? std::optional(records_.notes()) : std::nullopt;
 }
 
 }  // namespace quorate

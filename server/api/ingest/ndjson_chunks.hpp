@@ -1,9 +1,10 @@
-// Reads an upload whose lines are rows of parameters in JSON.
+// Reads an upload whose lines are JSON.
 #pragma once
 
 #include <memory>
 
 #include "server/api/ingest/ingest_reader.hpp"
+#include "server/api/ingest/json_records.hpp"
 #include "server/api/ingest/upload_text.hpp"
 #include "server/api/line_reader.hpp"
 #include "server/json/json_reader.hpp"
@@ -13,29 +14,38 @@ namespace quorate {
 
 class NdjsonChunks final : public IngestReader {
  public:
-  NdjsonChunks(std::unique_ptr<UploadText> text, IngestLimits limits, const JsonLimits& json_limits,
-               const ParameterRowsLimits& row_limits)
-      : text_(std::move(text)),
-        input_(*text_),
-        limits_(limits),
-        json_limits_(json_limits),
-        builder_(row_limits) {}
+  struct Limits {
+    BatchLimits chunk;
+    JsonLimits json;
+    // What no transaction may exceed.
+    ParameterRowsLimits rows;
+    std::size_t statements = 0;
+  };
 
-  std::expected<std::optional<IngestChunk>, IngestFailure> take() override;
-  bool is_over() const override { return input_.is_over() && lines_.empty(); }
+  NdjsonChunks(std::unique_ptr<UploadText> text, RecordTarget target, const Limits& limits);
+
+  Result<std::optional<IngestChunk>> take() override;
+  bool is_over() const override { return input_.is_over() && rows() == 0; }
   bool is_ready() override { return input_.is_ready(); }
-  boost::asio::awaitable<std::expected<void, IngestFailure>> read() override;
+  boost::asio::awaitable<Result<void>> read() override;
+  std::optional<std::vector<std::string>> notes() const override;
 
  private:
-  std::expected<void, IngestFailure> take_line(std::string_view line);
+  std::size_t rows() const { return lines_.size() + records_.rows(); }
+  bool is_full() const;
+  Result<void> add_parameters(std::string_view line);
+  Result<void> add_record(std::string_view line);
 
   const std::unique_ptr<UploadText> text_;
   LineReader input_;
-  const IngestLimits limits_;
-  const JsonLimits json_limits_;
+  Limits limits_;
+  const std::string sql_;
+  // Arrays for a statement go to the builder, which needs no tree. The first line decides.
+  std::optional<bool> has_parameter_lists_;
   ParameterRowsBuilder builder_;
   // Line numbers of the rows in the builder.
   std::vector<std::uint64_t> lines_;
+  JsonRecords records_;
 };
 
 }  // namespace quorate

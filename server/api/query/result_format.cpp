@@ -3,8 +3,7 @@
 #include <cmath>
 
 #include "core/text/utf8.hpp"
-#include "core/util/quoting.hpp"
-#include "server/csv/csv_formulas.hpp"
+#include "server/csv/csv_writer.hpp"
 #include "server/json/base64.hpp"
 
 namespace quorate {
@@ -54,69 +53,50 @@ class NdjsonFormat : public ResultFormat {
   const IntegerStyle integers_;
 };
 
-void append_csv_text(std::string& out, std::string_view text) {
-  if (!text.empty() && text.find_first_of(",\"\r\n") == std::string_view::npos) {
-    out += text;
-    return;
+void set_csv_cell(CsvCell& cell, const Value& value) {
+  cell.kind = std::holds_alternative<Null>(value) ? CsvCell::Kind::null : CsvCell::Kind::other;
+  cell.text.clear();
+  const auto* const real = std::get_if<double>(&value);
+  if (const auto* text = std::get_if<std::string>(&value)) {
+    if (!is_utf8(*text)) return append_base64(cell.text, *text);
+    cell.kind = CsvCell::Kind::text;
+    cell.text = *text;
+  } else if (const auto* blob = std::get_if<Blob>(&value)) {
+    append_base64(cell.text, blob->bytes);
+  } else if (real != nullptr && std::isinf(*real)) {
+    cell.text = *real > 0 ? "Infinity" : "-Infinity";
+  } else if (cell.kind != CsvCell::Kind::null) {
+    append_json_value(cell.text, value, IntegerStyle::number);
   }
-  append_quoted(out, text, '"');
 }
 
 class CsvFormat : public ResultFormat {
  public:
-  explicit CsvFormat(bool escapes_formulas) : escapes_formulas_(escapes_formulas) {}
+  explicit CsvFormat(bool escapes_formulas) : writer_({.escapes_formulas = escapes_formulas}) {}
 
   std::string_view content_type() const override {
     return "text/csv; charset=utf-8; header=present";
   }
 
   void begin(std::string& out, const ResultHead& head, const std::string&) override {
-    for (std::size_t i = 0; i < head.columns.size(); ++i) {
-      if (i != 0) out += ',';
-      append_value(out, head.columns[i]);
-    }
-    out += "\r\n";
+    row(out, Row(head.columns.begin(), head.columns.end()));
   }
 
   void row(std::string& out, const Row& row) override {
-    for (std::size_t i = 0; i < row.size(); ++i) {
-      if (i != 0) out += ',';
-      append_value(out, row[i]);
-    }
-    out += "\r\n";
+    cells_.resize(row.size());
+    for (std::size_t i = 0; i < row.size(); ++i) set_csv_cell(cells_[i], row[i]);
+    writer_.append_line(out, cells_);
   }
 
   void end(std::string&, std::uint64_t, bool) override {}
   void failure(std::string&, const std::string&) override {}
 
  private:
-  void append_value(std::string& out, const Value& value) const {
-    const auto* const text = escapes_formulas_ ? std::get_if<std::string>(&value) : nullptr;
-    if (text == nullptr || !is_utf8(*text)) return append_csv_value(out, value);
-    const std::string shown = (is_formula(*text) ? "'" : "") + *text;
-    if (hides_formula(shown)) return append_quoted(out, shown, '"');
-    append_csv_text(out, shown);
-  }
-
-  const bool escapes_formulas_;
+  CsvWriter writer_;
+  std::vector<CsvCell> cells_;
 };
 
 }  // namespace
-
-void append_csv_value(std::string& out, const Value& value) {
-  if (std::holds_alternative<Null>(value)) return;
-  if (const auto* text = std::get_if<std::string>(&value)) {
-    return is_utf8(*text) ? append_csv_text(out, *text) : append_base64(out, *text);
-  }
-  if (const auto* blob = std::get_if<Blob>(&value)) {
-    return blob->bytes.empty() ? append_csv_text(out, "") : append_base64(out, blob->bytes);
-  }
-  if (const auto* real = std::get_if<double>(&value); real != nullptr && std::isinf(*real)) {
-    out += *real > 0 ? "Infinity" : "-Infinity";
-    return;
-  }
-  append_json_value(out, value, IntegerStyle::number);
-}
 
 std::unique_ptr<ResultFormat> make_ndjson(RowShape shape, const ResultHead& head,
                                           IntegerStyle integers) {

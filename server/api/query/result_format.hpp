@@ -32,7 +32,4 @@ std::unique_ptr<ResultFormat> make_ndjson(RowShape shape, const ResultHead& head
 // marks the end. With `escapes_formulas`, text that a spreadsheet would run gets an apostrophe.
 std::unique_ptr<ResultFormat> make_csv(bool escapes_formulas = false);
 
-// Appends a value as a CSV field.
-void append_csv_value(std::string& out, const Value& value);
-
 }  // namespace quorate

@@ -1,0 +1,205 @@
+#include "server/api/ingest/json_records.hpp"
+
+#include <algorithm>
+#include <boost/algorithm/string/join.hpp>
+#include <set>
+#include <utility>
+
+#include "core/util/quoting.hpp"
+#include "server/json/json_writer.hpp"
+#include "server/json/parameters_json.hpp"
+
+namespace quorate {
+namespace {
+
+std::unexpected<Error> refuse_record(std::string message) {
+  return fail(ErrorCode::malformed_request, std::move(message));
+}
+
+bool has_exactly(const JsonValue::Object& object, std::initializer_list<std::string_view> keys) {
+  return object.size() == keys.size() &&
+         std::ranges::all_of(object, [keys](const JsonMember& member) {
+           return std::ranges::count(keys, member.name) != 0;
+         });
+}
+
+// Whether it stands for one value, as {"base64":"AP8="} does.
+bool is_tagged_value(JsonValue::Object& object) {
+  if (!has_exactly(object, {"base64"}) && !has_exactly(object, {"base64", "text"}) &&
+      !has_exactly(object, {"integer"}) && !has_exactly(object, {"real"}))
+    return false;
+  return std::ranges::all_of(object, [](JsonMember& member) {
+    return member.name == "text" ? member.value.as<bool>() != nullptr
+                                 : member.value.as<std::string>() != nullptr;
+  });
+}
+
+bool is_nested(JsonValue& value) {
+  auto* const object = value.as<JsonValue::Object>();
+  return object != nullptr ? !is_tagged_value(*object) : value.as<JsonValue::Array>() != nullptr;
+}
+
+}  // namespace
+
+JsonRecords::JsonRecords(RecordTarget target)
+    : target_(std::move(target)),
+      columns_(target_.columns.names),
+      generated_(target_.columns.generated) {}
+
+Result<void> JsonRecords::add(JsonValue& value, std::uint64_t line) {
+  const bool has_table = !target_.table.empty();
+  if (auto* const object = value.as<JsonValue::Object>())
+    return has_table && take_frame(*object) ? Result<void>() : add_object(*object, line);
+  if (!has_table) return refuse_record("The line must be an object, as the first is.");
+  if (auto* const array = value.as<JsonValue::Array>()) return add_array(*array, line);
+  return refuse_record("The line must be an array or an object.");
+}
+
+bool JsonRecords::take_frame(JsonValue::Object& object) {
+  const auto member = [&object](std::string_view name) -> JsonValue& {
+    return std::ranges::find(object, name, &JsonMember::name)->value;
+  };
+  // No row of a result has a boolean or an array.
+  if (result_columns_) {
+    if (!has_exactly(object, {"end", "rows", "truncated"}) || member("end").as<bool>() == nullptr)
+      return false;
+    result_columns_.reset();
+    return true;
+  }
+  if (!has_exactly(object, {"columns", "types", "node", "index"})) return false;
+  auto* const names = member("columns").as<JsonValue::Array>();
+  const auto is_text = [](JsonValue& name) { return name.as<std::string>() != nullptr; };
+  if (names == nullptr || !std::ranges::all_of(*names, is_text)) return false;
+  result_columns_.emplace();
+  for (JsonValue& name : *names) result_columns_->push_back(*name.as<std::string>());
+  return true;
+}
+
+Result<void> JsonRecords::check_end() const {
+  if (!result_columns_) return {};
+  return refuse_record(
+      "The result of a query lacks its last line, {\"end\":true,...}, so it was cut off. To load "
+      "it anyway, remove its first line.");
+}
+
+Result<void> JsonRecords::add_array(JsonValue::Array& array, std::uint64_t line) {
+  const std::vector<std::string>& keys = result_columns_ ? *result_columns_ : target_.columns.names;
+  if (array.size() != keys.size()) {
+    return refuse_record("The array has " + std::to_string(array.size()) + " values, not one for " +
+                         "each of " + boost::join(keys, ", ") + ". Send one row a line.");
+  }
+  if (!has_keys_ || keys != keys_) {
+    if (auto used = use_keys(keys); !used) return used;
+  }
+  for (std::size_t i = 0; i < array.size(); ++i) values_[i] = &array[i];
+  return write_row(line);
+}
+
+Result<void> JsonRecords::add_object(JsonValue::Object& object, std::uint64_t line) {
+  bool is_alike = has_keys_ && object.size() == keys_.size();
+  for (std::size_t i = 0; is_alike && i < object.size(); ++i) {
+    if (object[i].name == keys_[i]) {
+      values_[i] = &object[i].value;
+    } else if (const auto found = places_.find(object[i].name); found != places_.end()) {
+      values_[found->second] = &object[i].value;
+    } else {
+      is_alike = false;
+    }
+  }
+  if (is_alike) return write_row(line);
+  if (has_keys_ && target_.table.empty() && !target_.pattern) {
+    return refuse_record("The line has other keys than the first, which has " +
+                         boost::join(keys_, ", ") + ". For defaults, use table instead of sql.");
+  }
+  std::vector<std::string> keys;
+  for (const JsonMember& member : object) keys.push_back(member.name);
+  if (auto used = use_keys(std::move(keys)); !used) return used;
+  for (std::size_t i = 0; i < object.size(); ++i) values_[i] = &object[i].value;
+  return write_row(line);
+}
+
+Result<void> JsonRecords::use_keys(std::vector<std::string> keys) {
+  if (keys.size() > kMaxParametersPerRow)
+    return fail(ErrorCode::limit_exceeded, "The line has more values than a statement can have.");
+  close_statement();
+  has_keys_ = true;
+  keys_ = std::move(keys);
+  places_.clear();
+  for (std::size_t i = 0; i < keys_.size(); ++i) places_.emplace(keys_[i], i);
+  values_.resize(keys_.size());
+  is_written_.assign(keys_.size(), true);
+  if (!target_.table.empty()) return plan_insert();
+  sql_ = target_.pattern ? target_.pattern->with_only(keys_) : target_.sql;
+  return {};
+}
+
+Result<void> JsonRecords::plan_insert() {
+  std::vector<std::string> names;
+  std::set<std::size_t> taken;
+  for (std::size_t i = 0; i < keys_.size(); ++i) {
+    const std::optional<std::size_t> column = columns_.find(keys_[i]);
+    if (std::ranges::count(target_.columns.generated, keys_[i]) != 0 ||
+        (!column && generated_.find(keys_[i]))) {
+      is_written_[i] = false;
+      if (skipped_column_.empty()) skipped_column_ = keys_[i];
+      continue;
+    }
+    if (!column) {
+      return refuse_record("The table has no column " + shown_cell(keys_[i]) + ", but " +
+                           boost::join(target_.columns.names, ", ") + ".");
+    }
+    const std::string& name = names.emplace_back(quoted_name(target_.columns.names[*column]));
+    if (!taken.insert(*column).second) return refuse_record("Two keys name " + name + ".");
+  }
+  const std::vector<std::string> places(names.size(), "?");
+  sql_ = "INSERT INTO " + quoted_name(target_.table);
+  sql_ += names.empty()
+              ? " DEFAULT VALUES"
+              : " (" + boost::join(names, ", ") + ") VALUES (" + boost::join(places, ", ") + ")";
+  return {};
+}
+
+Result<void> JsonRecords::write_row(std::uint64_t line) {
+  if (writer_.count() == 0) {
+    chunk_.push_back({.sql = sql_});
+    closed_bytes_ += sql_.size();
+  }
+  const JsonPointer root;
+  for (std::size_t i = 0; i < keys_.size(); ++i) {
+    if (!is_written_[i]) continue;
+    if (is_nested(*values_[i])) {
+      std::string text;
+      append_json(text, *values_[i]);
+      writer_.put_text(text);
+      continue;
+    }
+    const Result<Value> value = decode_value(root.at(keys_[i]), *values_[i]);
+    if (!value) return fail(value);
+    writer_.put(*value);
+  }
+  writer_.end_row();
+  chunk_.back().batch.lines.push_back(line);
+  ++rows_;
+  return {};
+}
+
+void JsonRecords::close_statement() {
+  if (writer_.count() == 0) return;
+  closed_bytes_ += writer_.size_bytes();
+  const auto width = static_cast<std::size_t>(std::ranges::count(is_written_, true));
+  chunk_.back().batch.rows =
+      writer_.take(width, target_.table.empty() ? keys_ : ParameterRows::Names());
+}
+
+IngestChunk JsonRecords::take() {
+  close_statement();
+  rows_ = closed_bytes_ = 0;
+  return std::exchange(chunk_, {});
+}
+
+std::vector<std::string> JsonRecords::notes() const {
+  if (skipped_column_.empty()) return {};
+  return {"Skipped the values of generated columns, such as " + quoted_name(skipped_column_) + "."};
+}
+
+}  // namespace quorate
