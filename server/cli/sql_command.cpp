@@ -21,7 +21,8 @@ namespace {
 struct SqlFlags : ServerFlags {
   std::string sql;
   std::string format = "table";
-  std::string formulas = "escape";
+  // Empty unless it is given.
+  std::string formulas;
   std::string encoding;
 };
 
@@ -81,7 +82,18 @@ int run_script(SqlShell& shell, const std::string& sql) {
   return report_failure("The result cannot be written.");
 }
 
+// Returns true if the environment asks for CSV as release 0.2 wrote and read it.
+Result<bool> wants_plain_csv() {
+  const char* const release = std::getenv("QUORATE_COMPAT");
+  if (release == nullptr || *release == '\0') return false;
+  if (std::string_view(release) == "0.2") return true;
+  return fail(ErrorCode::malformed_request, "QUORATE_COMPAT must be 0.2 or empty.");
+}
+
 int run_sql(SqlFlags& flags) {
+  const Result<bool> is_plain = wants_plain_csv();
+  if (!is_plain) return report_failure(is_plain.error().message);
+  if (flags.formulas.empty()) flags.formulas = *is_plain ? "keep" : "escape";
   // For the width of characters.
   std::setlocale(LC_CTYPE, "C.UTF-8");
   const Result<JsonTree> cluster = flags.server.learn_nodes();
@@ -95,7 +107,9 @@ int run_sql(SqlFlags& flags) {
       .cluster_id = to_text(cluster->value("cluster_id", JsonTree(flags.server.url()))),
       .encoding = flags.encoding,
       .print = {.format = *parse_print_format(flags.format),
-                .escapes_formulas = flags.formulas == "escape"}};
+                .escapes_formulas = flags.formulas == "escape",
+                .quotes_least = *is_plain},
+      .imports_plainly = *is_plain};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
@@ -127,9 +141,9 @@ void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
   command
       .add_option("--formulas", flags->formulas,
                   "In CSV, put an apostrophe before text that a spreadsheet would run (escape), or "
-                  "keep exact values (keep).")
+                  "keep exact values (keep, the default with QUORATE_COMPAT=0.2).")
       ->type_name("WHAT")
-      ->default_str(flags->formulas)
+      ->default_str("escape")
       ->check(CLI::IsMember({"escape", "keep"}));
   command
       .add_option("--encoding", flags->encoding,
