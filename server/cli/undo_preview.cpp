@@ -45,6 +45,9 @@ std::string values_preview(const JsonTree& change) {
 
 void print_first_rows(TextTable table, std::uint64_t total, std::ostream& out) {
   table.rows.resize(std::min(table.rows.size(), kPreviewRows));
+  for (std::vector<TextCell>& row : table.rows) {
+    for (TextCell& cell : row) cell.text = on_one_line(cell.text);
+  }
   if (!table.rows.empty()) out << draw(table, terminal_width());
   if (total > table.rows.size()) out << "... and " << total - table.rows.size() << " more\n";
 }
