@@ -28,7 +28,11 @@ void WritePipeline::submit(Submission&& submission) {
   const bool is_step = submission.transaction.turn != 0;
   const bool may_go_behind =
       submission.kind == EntryKind::batch && submission.place.follows == 0 && !is_step;
-  submission.runs_alone |= is_step || is_maintenance(submission.transaction);
+  // An undo reads the stored history, which lacks the transactions that are not applied yet.
+  const std::vector<Statement>& statements = submission.transaction.statements;
+  const bool is_undo = submission.transaction.is_command && !statements.empty() &&
+                       statements.front().sql == kUndoCommand;
+  submission.runs_alone |= is_step || is_undo || is_maintenance(submission.transaction);
   if (may_go_behind && submission.next_run_limit_us == 0) {
     submission.next_run_limit_us = runner_.next_run_limit_us(submission, now);
   }
