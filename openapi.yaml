@@ -2503,7 +2503,8 @@ paths:
       summary: Reverse changes that were read from a backup
       description: |
         What `quorate undo --from` sends for tables without a history. The body has the changes to reverse, as blocks of the
-        history, each after its length in four bytes, little-endian. The rest is as for `POST /v1/undo`.
+        history, each after its length in four bytes, little-endian. An update that changes nothing shows a parent as it was
+        before, to be compared with the row that has its key now. The rest is as for `POST /v1/undo`.
       parameters:
         - name: dry_run
           in: query
@@ -2513,6 +2514,11 @@ paths:
         - name: skip_conflicts
           in: query
           description: Leave the rows that have changed since as they are, and restore the others.
+          schema:
+            type: boolean
+        - name: trust_keys
+          in: query
+          description: Where it is uncertain which row a reference meant, take the row that has the key.
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -6121,6 +6127,9 @@ components:
         skip_conflicts:
           type: boolean
           description: Leave the rows that have changed since as they are, and restore the others.
+        trust_keys:
+          type: boolean
+          description: Where it is uncertain which row a reference meant, take the row that has the key.
         timeout_ms:
           $ref: '#/components/schemas/Timeout'
     UndoneTransaction:
@@ -6158,8 +6167,8 @@ components:
         reason:
           type: string
           description: |
-            Why not, for programs: `changed`, `gone`, `key_taken`, `unique_taken`, `parent_missing`, `referenced` or
-            `constraint`.
+            Why not, for programs: `changed`, `gone`, `key_taken`, `unique_taken`, `parent_missing`, `parent_replaced`,
+            `referenced`, `uncertain` or `constraint`.
         detail:
           type: string
           description: Why not, for humans.
@@ -6206,7 +6215,21 @@ components:
           type: array
           items:
             type: string
-          description: Tables without a history that the transaction also changed. They stay as they are.
+          description: |
+            Tables without a history that the transaction also changed, and the virtual tables among `stale_tables`. They
+            stay as they are.
+        stale_tables:
+          type: array
+          items:
+            type: string
+          description: Tables that triggers feed from the changed ones, and that the undo may leave out of date.
+        unverified_tables:
+          type: array
+          items:
+            type: string
+          description: |
+            Tables whose rows the undo has told by their keys alone. If a key was reused, a reference may mean another
+            row now.
     WebhookRequest:
       type: object
       description: Where to post which changes.

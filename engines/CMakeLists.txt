@@ -123,12 +123,21 @@ add_library(quorate_engines STATIC
   sqlite/statement/statement_cache.cpp
   sqlite/statement/statement_program.cpp
   sqlite/undo/foreign_key.cpp
+  sqlite/undo/fed_tables.cpp
+  sqlite/undo/holder_search.cpp
+  sqlite/undo/identity_check.cpp
+  sqlite/undo/key_holders.cpp
   sqlite/undo/later_events.cpp
   sqlite/undo/net_changes.cpp
+  sqlite/undo/parent_witnesses.cpp
   sqlite/undo/reference_check.cpp
+  sqlite/undo/reference_reader.cpp
+  sqlite/undo/replaced_rows.cpp
   sqlite/undo/reversal.cpp
   sqlite/undo/row_difference.cpp
+  sqlite/undo/row_lineage.cpp
   sqlite/undo/table_match.cpp
+  sqlite/undo/table_state.cpp
   sqlite/undo/undo_writer.cpp
   sqlite/undo/text_indexes.cpp
   sqlite/undo/undo_report.cpp

@@ -8,6 +8,9 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kReportColumn = "undo_report";
+// These two lists travel as conflicts without a key, which nodes of release 0.3 pass over.
+constexpr std::string_view kStaleTable = "stale_table";
+constexpr std::string_view kUnverifiedTable = "unverified_table";
 
 Statement statement_with_bytes(std::string_view name, std::string bytes) {
   Statement statement{.sql = std::string(name), .parameters = {}};
@@ -37,14 +40,21 @@ Statement undo_statement(const UndoCommand& command) {
       out.put(table.was_gone);
     }
   }
-  return statement_with_bytes(kUndoCommand, out.take());
+  Statement statement = statement_with_bytes(kUndoCommand, out.take());
+  // A leader of release 0.3 refuses a second argument, and runs every undo without one.
+  if (command.options.trusts_keys) statement.parameters.positional.emplace_back(std::int64_t{1});
+  return statement;
 }
 
 std::optional<UndoCommand> undo_command_in(const Statement& statement) {
-  const Blob* const argument = only_blob_of(statement.parameters.positional);
+  const std::vector<Value>& arguments = statement.parameters.positional;
+  if (arguments.empty() || arguments.size() > 2) return std::nullopt;
+  const Blob* const argument = std::get_if<Blob>(&arguments.front());
   if (argument == nullptr) return std::nullopt;
   Decoder in(argument->bytes);
-  UndoCommand command{.options = {.is_dry_run = in.get_bool(), .skips_conflicts = in.get_bool()}};
+  UndoCommand command{.options = {.is_dry_run = in.get_bool(),
+                                  .skips_conflicts = in.get_bool(),
+                                  .trusts_keys = arguments.size() == 2}};
   if (!in.at_end()) {
     command.target = {.transaction_id = in.get_string(),
                       .place = {.index = in.get<std::uint64_t>(), .part = in.get<std::uint32_t>()},
@@ -82,8 +92,13 @@ StatementResult to_result(const UndoReport& report) {
     for (const std::uint64_t rows : {table.inserted, table.updated, table.deleted}) out.put(rows);
   }
   out.put(std::string_view(report.changes));
-  out.put(static_cast<std::uint32_t>(report.conflicts.size()));
-  for (const UndoReport::Conflict& conflict : report.conflicts) {
+  std::vector<UndoReport::Conflict> conflicts = report.conflicts;
+  for (const std::string& table : report.stale_tables)
+    conflicts.push_back({.reason = std::string(kStaleTable), .detail = table, .key = {}});
+  for (const std::string& table : report.unverified_tables)
+    conflicts.push_back({.reason = std::string(kUnverifiedTable), .detail = table, .key = {}});
+  out.put(static_cast<std::uint32_t>(conflicts.size()));
+  for (const UndoReport::Conflict& conflict : conflicts) {
     out.put(std::string_view(conflict.reason));
     out.put(std::string_view(conflict.detail));
     out.put(std::string_view(conflict.key));
@@ -111,9 +126,13 @@ std::optional<UndoReport> undo_report_in(const TransactionResult& result) {
              .deleted = in.get<std::uint64_t>()};
   }
   report.changes = in.get_string();
-  report.conflicts.resize(in.get_count(1));
-  for (UndoReport::Conflict& conflict : report.conflicts)
-    conflict = {.reason = in.get_string(), .detail = in.get_string(), .key = in.get_string()};
+  for (std::size_t left = in.get_count(1); left != 0; --left) {
+    UndoReport::Conflict conflict{
+        .reason = in.get_string(), .detail = in.get_string(), .key = in.get_string()};
+    if (conflict.reason == kStaleTable) report.stale_tables.push_back(conflict.detail);
+    if (conflict.reason == kUnverifiedTable) report.unverified_tables.push_back(conflict.detail);
+    if (!conflict.key.empty()) report.conflicts.push_back(std::move(conflict));
+  }
   report.conflicts_total = in.get<std::uint64_t>();
   if (in.failed() || !in.at_end()) return std::nullopt;
   return report;

@@ -29,6 +29,8 @@ struct UndoOptions {
   // The transaction must then be one that is only tried: see is_only_tried().
   bool is_dry_run = false;
   bool skips_conflicts = false;
+  // Where it is uncertain which row a reference meant, it is the one that has the key.
+  bool trusts_keys = false;
 };
 
 // What a search of the history has found.
@@ -88,6 +90,10 @@ struct UndoReport {
   std::string changes = {};
   std::vector<Conflict> conflicts = {};
   std::uint64_t conflicts_total = 0;
+  // Tables that triggers feed from the changed ones, and that the undo does not put right.
+  std::vector<std::string> stale_tables = {};
+  // Tables whose rows the undo has told by their keys alone.
+  std::vector<std::string> unverified_tables = {};
 
   std::uint64_t changes_total() const;
 };

@@ -70,7 +70,8 @@ Result<std::vector<std::string>> choose_tables(const LoggedEntry& entry,
   }
   for (const std::string& table : wanted) {
     if (!has_changed(entry, table))
-      return fail(ErrorCode::not_found, "This entry changed no rows of " + table + ".");
+      return fail(ErrorCode::not_found,
+                  "This entry changed no rows of " + on_one_line(table) + ".");
   }
   std::vector<std::string> tables = entry.tables;
   std::erase_if(tables, [&wanted](const std::string& table) {
@@ -95,13 +96,14 @@ Result<void> restore_state(const OpenBackup& backup, Index index,
 }
 
 Result<BackupDifference> compare_states(const std::filesystem::path& directory,
-                                        const std::vector<std::string>& tables) {
+                                        const std::vector<std::string>& tables,
+                                        const DeletedRows& deleted) {
   const std::filesystem::path file = directory / "difference";
   std::ofstream out(file, std::ios::binary);
   Progress progress("comparing", 0);
   std::uint64_t bytes = 0;
   Result<RowDifference> difference =
-      find_row_difference(directory / "before.db", directory / "after.db", tables,
+      find_row_difference(directory / "before.db", directory / "after.db", tables, deleted,
                           [&](const std::string& block) -> Result<void> {
                             progress.show(bytes += block.size(), "bytes differ");
                             if (out << framed_block(block) << std::flush) return {};
@@ -111,7 +113,7 @@ Result<BackupDifference> compare_states(const std::filesystem::path& directory,
   if (!difference->redefined_tables.empty()) {
     return fail(ErrorCode::precondition_failed,
                 "This entry created, altered or dropped the table " +
-                    difference->redefined_tables.front() +
+                    on_one_line(difference->redefined_tables.front()) +
                     ". `quorate restore` gives the database as it was before.");
   }
   return BackupDifference{.file = file, .left_out = std::move(difference->other_tables)};
@@ -150,7 +152,7 @@ Result<BackupDifference> write_backup_difference(const BackupPlace& place,
   Result<void> restored = restore_state(*backup, entry->first - 1, scratch.path() / "before.db");
   if (restored) restored = restore_state(*backup, entry->index, scratch.path() / "after.db");
   if (!restored) return fail(restored);
-  return compare_states(scratch.path(), *chosen);
+  return compare_states(scratch.path(), *chosen, entry->deleted);
 }
 
 }  // namespace quorate

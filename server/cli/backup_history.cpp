@@ -79,6 +79,7 @@ void take_summary(const BatchSummary& summary, const std::string& table, LoggedE
   entry.has_definitions = !summary.definitions.empty();
   for (const auto& [name, rows] : summary.tables) {
     if (rows.inserted + rows.changed + rows.deleted != 0) entry.tables.push_back(name);
+    entry.deleted[name] = rows.deleted;
   }
 }
 

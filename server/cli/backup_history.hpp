@@ -1,6 +1,7 @@
 // What a backup knows about every change, to find the moment before a mistake.
 #pragma once
 
+#include <map>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -20,6 +21,8 @@ struct LoggedEntry {
   // Those whose rows it has changed.
   std::vector<std::string> tables = {};
   bool has_definitions = false;
+  // How many rows it has deleted from each table.
+  std::map<std::string, std::uint64_t> deleted = {};
 };
 
 // Returns the one with the moment's index, or those within the second of its time.

@@ -18,6 +18,7 @@ struct UndoFlags : ServerFlags {
   std::string target;
   bool is_dry_run = false;
   bool skips_conflicts = false;
+  bool trusts_keys = false;
   BackupPlace backup;
   std::vector<std::string> tables;
   std::string directory = temporary_directory();
@@ -25,9 +26,12 @@ struct UndoFlags : ServerFlags {
 
 Result<JsonTree> undo_from_history(UndoFlags& flags) {
   flags.server.options.time = kUndoPatience;
-  return flags.server.send_once("/v1/undo", {{"transaction_id", flags.target},
-                                             {"dry_run", flags.is_dry_run},
-                                             {"skip_conflicts", flags.skips_conflicts}});
+  JsonTree body{{"transaction_id", flags.target},
+                {"dry_run", flags.is_dry_run},
+                {"skip_conflicts", flags.skips_conflicts}};
+  // Servers of release 0.3 refuse the field.
+  if (flags.trusts_keys) body["trust_keys"] = true;
+  return flags.server.send_once("/v1/undo", body);
 }
 
 Result<JsonTree> undo_from_backup(UndoFlags& flags) {
@@ -43,7 +47,8 @@ Result<JsonTree> undo_from_backup(UndoFlags& flags) {
   flags.server.options.time = kUndoPatience;
   Result<JsonTree> report =
       flags.server.send_file("/v1/undo/rows?dry_run=" + JsonTree(flags.is_dry_run).dump() +
-                                 "&skip_conflicts=" + JsonTree(flags.skips_conflicts).dump(),
+                                 "&skip_conflicts=" + JsonTree(flags.skips_conflicts).dump() +
+                                 (flags.trusts_keys ? "&trust_keys=true" : ""),
                              difference->file);
   if (report) (*report)["unrecorded_tables"] = difference->left_out;
   return report;
@@ -53,6 +58,15 @@ void print_undo_outcome(const JsonTree& report, const UndoFlags& flags) {
   for (const JsonTree& table : report.at("unrecorded_tables")) {
     std::cout << "The changes to " << on_one_line(table.get<std::string>()) << " stay: it "
               << (flags.backup.from.empty() ? "has no history" : "is a virtual table") << ".\n";
+  }
+  for (const JsonTree& table : report.value("stale_tables", JsonTree::array())) {
+    std::cout << "Check " << on_one_line(table.get<std::string>())
+              << ": triggers write to it, and an undo fires none. It may be out of date.\n";
+  }
+  for (const JsonTree& table : report.value("unverified_tables", JsonTree::array())) {
+    std::cout
+        << "Check the references between " << on_one_line(table.get<std::string>())
+        << " and the restored rows: it is not known whether a key has passed to another row.\n";
   }
   if (const JsonTree& conflicts = report.at("conflicts_total"); conflicts != 0) {
     std::cout << "Rows in conflict: " << conflicts << ". "
@@ -78,7 +92,9 @@ int run_undo_command(UndoFlags& flags) {
     const JsonTree& problem = flags.server.last_problem();
     print_undo_conflicts(problem, std::cout);
     const bool has_conflicts = problem.contains("conflicts") && problem["conflicts_total"] != 0;
-    if (!has_conflicts) return report_failure(on_lines(report.error().message));
+    // Only the command's own messages have several lines. A server's may quote a name that has.
+    const auto escaped = problem.contains("code") ? on_one_line : on_lines;
+    if (!has_conflicts) return report_failure(escaped(report.error().message));
     return report_failure("Rows in conflict: " + to_text(problem["conflicts_total"]) +
                           ". Nothing was changed. To undo the others, add --skip-conflicts.");
   }
@@ -144,6 +160,9 @@ void add_undo_command(CLI::App& app, std::function<int()>& chosen) {
   command.add_flag("--dry-run", flags->is_dry_run, "Show the rows and conflicts; change nothing.");
   command.add_flag("--skip-conflicts", flags->skips_conflicts,
                    "Leave the rows that are in conflict as they are, and restore the others.");
+  command.add_flag(
+      "--trust-keys", flags->trusts_keys,
+      "Where it is uncertain which row a reference meant, take the row that has the key.");
   add_undo_backup_options(command, *flags);
 }
 

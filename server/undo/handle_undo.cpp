@@ -46,11 +46,13 @@ Result<UndoBody> decode_undo(const Services& services, const HttpRequest& reques
       store(expect_boolean(place, value), body.undo.options.is_dry_run, error);
     } else if (name == "skip_conflicts") {
       store(expect_boolean(place, value), body.undo.options.skips_conflicts, error);
+    } else if (name == "trust_keys") {
+      store(expect_boolean(place, value), body.undo.options.trusts_keys, error);
     } else if (name == "timeout_ms") {
       store(expect_timeout(place, value, services.limits), body.timeout, error);
     } else {
-      return unknown_field(root, name,
-                           "transaction_id, index, dry_run, skip_conflicts, timeout_ms");
+      return unknown_field(
+          root, name, "transaction_id, index, dry_run, skip_conflicts, trust_keys, timeout_ms");
     }
   }
   if (error) return fail(std::move(*error));

@@ -15,7 +15,8 @@ namespace quorate {
 namespace {
 
 Result<UndoRequest> decode_undo_parameters(const HttpRequest& request) {
-  if (auto known = check_query_parameters(request, {"dry_run", "skip_conflicts", "integers"});
+  if (auto known =
+          check_query_parameters(request, {"dry_run", "skip_conflicts", "trust_keys", "integers"});
       !known)
     return fail(known);
   const Result<IntegerStyle> integers = integer_style(request);
@@ -25,7 +26,9 @@ Result<UndoRequest> decode_undo_parameters(const HttpRequest& request) {
     if (name == "integers") continue;
     if (value != "true" && value != "false")
       return fail(ErrorCode::malformed_request, "?" + name + " must be true or false.");
-    (name == "dry_run" ? undo.options.is_dry_run : undo.options.skips_conflicts) = value == "true";
+    if (name == "dry_run") undo.options.is_dry_run = value == "true";
+    if (name == "skip_conflicts") undo.options.skips_conflicts = value == "true";
+    if (name == "trust_keys") undo.options.trusts_keys = value == "true";
   }
   return undo;
 }
@@ -53,7 +56,8 @@ IdempotencyKey key_of_upload(const Services& services, std::optional<std::string
                              const ScriptFile& file, const UndoOptions& options) {
   return {.key = key ? std::move(*key)
                      : "undo-" + to_string(Digest{.high = random_number(), .low = random_number()}),
-          .request = chain(file.digest(), Digest{.low = options.skips_conflicts ? 2U : 1U}),
+          .request = chain(file.digest(), Digest{.high = options.trusts_keys ? 1U : 0U,
+                                                 .low = options.skips_conflicts ? 2U : 1U}),
           .keep_us = std::chrono::microseconds(services.limits.key_retention).count()};
 }
 

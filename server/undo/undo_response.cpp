@@ -80,6 +80,8 @@ HttpResponse undo_response(const UndoRequest& undo, const WriteReceipt& receipt,
   append_undo_changes(out, report, undo.integers);
   append_conflicts(out, report, undo.integers);
   append_json_strings(out += R"(,"unrecorded_tables":)", report.unrecorded_tables);
+  append_json_strings(out += R"(,"stale_tables":)", report.stale_tables);
+  append_json_strings(out += R"(,"unverified_tables":)", report.unverified_tables);
   out += '}';
   return response;
 }
@@ -122,7 +124,7 @@ HandlerResult answer_undo(UndoRequest undo, UndoAttempt attempt, std::string req
     Result<WriteReceipt> receipt = co_await attempt(undo.options);
     const bool has_conflicts = !receipt && receipt.error().code == ErrorCode::version_conflict;
     if (has_conflicts) {
-      const UndoOptions dry_run{.is_dry_run = true};
+      const UndoOptions dry_run{.is_dry_run = true, .trusts_keys = undo.options.trusts_keys};
       receipt = co_await attempt(dry_run);
     }
     if (!receipt && receipt.error().code == ErrorCode::precondition_failed)

@@ -76,16 +76,19 @@ std::map<int, ForeignKey> declared_keys(SQLite::Database& database, const std::s
 
 }  // namespace
 
+std::string ForeignKey::matches() const {
+  std::string terms = "1";
+  for (const Part& part : parts)
+    terms += " AND p." + quoted_name(part.parent) + " = +t." + quoted_name(part.child);
+  return terms;
+}
+
 std::string ForeignKey::dangles() const {
   std::string has_values = "1";
-  std::string matches = "1";
-  for (const Part& part : parts) {
-    has_values += " AND t." + quoted_name(part.child) + " IS NOT NULL";
-    matches += " AND p." + quoted_name(part.parent) + " = +t." + quoted_name(part.child);
-  }
+  for (const Part& part : parts) has_values += " AND t." + quoted_name(part.child) + " IS NOT NULL";
   if (parts.front().parent.empty()) return has_values;
   return has_values + " AND NOT EXISTS (SELECT 1 FROM main." + quoted_name(parent) +
-         " AS p WHERE " + matches + ")";
+         " AS p WHERE " + matches() + ")";
 }
 
 std::vector<ForeignKey> list_foreign_keys(SQLite::Database& database) {

@@ -26,6 +26,8 @@ struct ForeignKey {
   // The child's columns convert values as the parent's do, so a parent's value finds its children.
   bool has_same_affinities = true;
 
+  // Returns the condition that the row `t` of the child refers to the row `p` of the parent.
+  std::string matches() const;
   // Returns the condition that the row `t` of the child refers to a row that does not exist.
   std::string dangles() const;
 };

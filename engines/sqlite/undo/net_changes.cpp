@@ -1,47 +1,32 @@
 #include "engines/sqlite/undo/net_changes.hpp"
 
+#include <algorithm>
 #include <bit>
 
 namespace quorate {
 namespace {
 
 // `key` is the row's last one, and NULL once another row has moved there. A row that did not exist
-// is an empty BLOB. Nothing is ever committed, and the file has no name.
+// is an empty BLOB.
 constexpr const char* kScratchSchema = R"(
-PRAGMA journal_mode = OFF; PRAGMA secure_delete = OFF; PRAGMA cache_size = -16384; BEGIN;
-CREATE TABLE changes (id INTEGER PRIMARY KEY, tbl, key, before, after, UNIQUE (tbl, key));
+CREATE TABLE changes (id INTEGER PRIMARY KEY, tbl, key, before, after, is_replaced DEFAULT 0,
+                      UNIQUE (tbl, key));
+CREATE TABLE witnesses (tbl, image);
 CREATE TABLE conflicts (id INTEGER PRIMARY KEY, reason, detail);
 CREATE TABLE aside (id INTEGER PRIMARY KEY, kept))";
 
-const std::string kChangeColumns = "SELECT c.id, c.tbl, c.before, c.after, ";
+const std::string kChangeColumns = "SELECT c.id, c.tbl, c.before, c.after, c.is_replaced, ";
 const std::string kIsToBeUndone =
     "c.before <> c.after AND NOT EXISTS (SELECT 1 FROM conflicts WHERE id = c.id)";
 
-SQLite::Database open_scratch(RequestGuard& guard) {
+SQLite::Database open_guarded_scratch(RequestGuard& guard) {
   constexpr int kInstructionsBetweenLooks = 1'000;
-  SQLite::Database scratch("", SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX);
-  scratch.exec(kScratchSchema);
+  SQLite::Database scratch = open_scratch(kScratchSchema);
   const auto is_over = [](void* context) {
     return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
   };
   sqlite3_progress_handler(scratch.getHandle(), kInstructionsBetweenLooks, is_over, &guard);
   return scratch;
-}
-
-// Integers are written so that they sort, because most statements change rows in their order.
-std::string key_bytes(const HistoryTable& table, const RowImage& row) {
-  std::string key;
-  for (const std::size_t place : key_of(table, row)) {
-    const auto* const integer = std::get_if<std::int64_t>(&row[place]);
-    if (integer == nullptr) {
-      put_view(key, row[place]);
-      continue;
-    }
-    const std::int64_t swapped = std::byteswap(*integer);
-    key += static_cast<char>(value_bytes::Tag::integer);
-    key.append(reinterpret_cast<const char*>(&swapped), sizeof(swapped));
-  }
-  return key;
 }
 
 std::string pass_sql(NetChanges::Rows rows) {
@@ -60,15 +45,45 @@ std::string pass_sql(NetChanges::Rows rows) {
 
 }  // namespace
 
+// Integers are written so that they sort, because most statements change rows in their order.
+std::string key_bytes(const HistoryTable& table, const RowImage& row) {
+  std::string key;
+  for (const std::size_t place : key_of(table, row)) {
+    const auto* const integer = std::get_if<std::int64_t>(&row[place]);
+    if (integer == nullptr) {
+      put_view(key, row[place]);
+      continue;
+    }
+    const std::int64_t swapped = std::byteswap(*integer);
+    key += static_cast<char>(value_bytes::Tag::integer);
+    key.append(reinterpret_cast<const char*>(&swapped), sizeof(swapped));
+  }
+  return key;
+}
+
+SQLite::Database open_scratch(const char* schema) {
+  SQLite::Database scratch("", SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX);
+  scratch.exec(
+      "PRAGMA journal_mode = OFF; PRAGMA secure_delete = OFF; PRAGMA cache_size = -16384; BEGIN");
+  scratch.exec(schema);
+  return scratch;
+}
+
 NetChanges::NetChanges(RequestGuard& guard)
-    : scratch_(open_scratch(guard)),
+    : scratch_(open_guarded_scratch(guard)),
       add_(scratch_.getHandle(),
            "INSERT OR FAIL INTO changes (tbl, key, before, after) VALUES (?, ?, ?, ?) "
-           "ON CONFLICT (tbl, key) DO UPDATE SET after = excluded.after"),
+           "ON CONFLICT (tbl, key) DO UPDATE SET after = excluded.after, "
+           "is_replaced = is_replaced OR length(after) = 0"),
       free_key_(scratch_.getHandle(), "UPDATE changes SET key = NULL WHERE tbl = ? AND key = ?"),
       move_key_(scratch_.getHandle(), "UPDATE changes SET key = ?3 WHERE tbl = ?1 AND key = ?2"),
       one_row_(scratch_.getHandle(),
                kChangeColumns + "NULL FROM changes c WHERE c.id = ? AND " + kIsToBeUndone),
+      is_undone_(scratch_.getHandle(), "SELECT 1 FROM changes c WHERE id = ? AND " + kIsToBeUndone),
+      undone_at_(scratch_.getHandle(),
+                 "SELECT id FROM changes c WHERE tbl = ? AND key = ? AND length(after) > 0 AND " +
+                     kIsToBeUndone),
+      add_witness_(scratch_.getHandle(), "INSERT INTO witnesses VALUES (?, ?)"),
       add_conflict_(scratch_.getHandle(), "INSERT OR IGNORE INTO conflicts VALUES (?, ?, ?)"),
       set_aside_(scratch_.getHandle(), "INSERT INTO aside VALUES (?, ?)"),
       take_back_(scratch_.getHandle(), "DELETE FROM aside WHERE id = ?") {}
@@ -85,7 +100,32 @@ Result<std::size_t> NetChanges::number_of(const std::shared_ptr<const HistoryTab
   return last_number_ = found->second;
 }
 
+void NetChanges::add_witness(const HistoryBlockReader& reader) {
+  const auto place = std::ranges::find(witness_tables_, *reader.table(),
+                                       [](auto& each) -> auto& { return *each; }) -
+                     witness_tables_.begin();
+  if (place == std::ssize(witness_tables_)) witness_tables_.push_back(reader.table());
+  add_witness_.bind(1, std::int64_t{place});
+  add_witness_.bind(2, BlobView{reader.before_bytes()});
+  add_witness_.run();
+}
+
+void NetChanges::for_each_witness(
+    const std::function<void(const std::shared_ptr<const HistoryTable>&, const RowImage&)>& visit) {
+  RowImage row;
+  for (RawStatement pass(scratch_.getHandle(), "SELECT tbl, image FROM witnesses"); pass.step();) {
+    const auto& table =
+        witness_tables_[static_cast<std::size_t>(sqlite3_column_int64(pass.handle(), 0))];
+    decode_image(pass.bytes(1), table->columns.size(), row);
+    visit(table, row);
+  }
+}
+
 Result<void> NetChanges::add(HistoryBlockReader& reader) {
+  if (reader.before_bytes() == reader.after_bytes()) {
+    add_witness(reader);
+    return {};
+  }
   const Result<std::size_t> number = number_of(reader.table());
   if (!number) return fail(number);
   const HistoryTable& table = *reader.table();
@@ -111,7 +151,9 @@ void NetChanges::read(const RawStatement& row, NetChange& change) const {
   change.table = static_cast<std::size_t>(sqlite3_column_int64(row.handle(), 1));
   change.before_bytes = row.bytes(2);
   change.after_bytes = row.bytes(3);
-  change.kept = row.bytes(4);
+  change.is_replaced = sqlite3_column_int(row.handle(), 4) != 0 && !change.before_bytes.empty() &&
+                       !change.after_bytes.empty();
+  change.kept = row.bytes(5);
   const std::size_t columns = tables_[change.table]->columns.size();
   decode_image(change.before_bytes, change.before_bytes.empty() ? 0 : columns, change.before);
   decode_image(change.after_bytes, change.after_bytes.empty() ? 0 : columns, change.after);
@@ -134,6 +176,22 @@ void NetChanges::for_row(std::int64_t id, const Visitor& visit) {
   one_row_.reset();
 }
 
+bool NetChanges::is_undone(std::int64_t id) {
+  is_undone_.bind(1, id);
+  const bool is_found = is_undone_.step();
+  is_undone_.reset();
+  return is_found;
+}
+
+std::optional<std::int64_t> NetChanges::undone_at(std::size_t table, std::string_view key) {
+  undone_at_.bind(1, static_cast<std::int64_t>(table));
+  undone_at_.bind(2, BlobView{key});
+  std::optional<std::int64_t> id;
+  if (undone_at_.step()) id = sqlite3_column_int64(undone_at_.handle(), 0);
+  undone_at_.reset();
+  return id;
+}
+
 void NetChanges::add_conflict(std::int64_t id, const RowConflict& conflict) {
   // Only the first ones are ever shown.
   constexpr std::uint64_t kWithText = 1'000;
@@ -154,7 +212,7 @@ void NetChanges::for_first_conflicts(
                         std::to_string(most));
   for (NetChange change; pass.step();) {
     read(pass, change);
-    visit(change, {.reason = std::string(pass.bytes(5)), .detail = std::string(pass.bytes(6))});
+    visit(change, {.reason = std::string(pass.bytes(6)), .detail = std::string(pass.bytes(7))});
   }
 }
 

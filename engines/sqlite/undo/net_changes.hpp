@@ -1,5 +1,6 @@
 // The net effect of any number of changes on each row, in a temporary database of its own. A row
-// is followed through changes of its key. One that takes the key of a deleted row continues it.
+// is followed through changes of its key. One that is inserted with the key of a deleted row
+// continues it, as its replacement.
 //
 // Threads: one at a time. Everything here may throw SQLite::Exception.
 #pragma once
@@ -10,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +35,8 @@ struct NetChange {
   // The same in the format of value_bytes.
   std::string_view before_bytes;
   std::string_view after_bytes;
+  // Neither is empty, but the row was deleted, and another one inserted with its key.
+  bool is_replaced = false;
   // What the row was set aside with; see NetChanges::set_aside().
   std::string_view kept;
 };
@@ -43,6 +47,13 @@ struct RowConflict {
   std::string detail;
 };
 
+// Returns the key of a row, as NetChanges knows it.
+std::string key_bytes(const HistoryTable& table, const RowImage& row);
+
+// Opens a temporary database with these tables. Nothing is ever committed, and its file has no
+// name.
+SQLite::Database open_scratch(const char* schema);
+
 class NetChanges {
  public:
   // Which rows a pass reads, by what was done to them.
@@ -52,7 +63,8 @@ class NetChanges {
   // The guard can interrupt everything here. It must outlive the changes.
   explicit NetChanges(RequestGuard& guard);
 
-  // Adds the reader's current row. Error: malformed_request, if its table had another layout in an
+  // Adds the reader's current row. An update that changes nothing is a witness: it shows a row as
+  // it was before the changes. Error: malformed_request, if its table had another layout in an
   // earlier one.
   Result<void> add(HistoryBlockReader& reader);
   const std::vector<std::shared_ptr<const HistoryTable>>& tables() const { return tables_; }
@@ -61,6 +73,12 @@ class NetChanges {
   void for_each(Rows rows, bool is_backwards, const Visitor& visit);
   // The same for one row.
   void for_row(std::int64_t id, const Visitor& visit);
+  // Whether a pass would read this row.
+  bool is_undone(std::int64_t id);
+  // Returns the id of the row that the changes have left with this key, if a pass would read it.
+  std::optional<std::int64_t> undone_at(std::size_t table, std::string_view key);
+  void for_each_witness(const std::function<void(const std::shared_ptr<const HistoryTable>&,
+                                                 const RowImage&)>& visit);
 
   // May be called during a pass.
   void add_conflict(std::int64_t id, const RowConflict& conflict);
@@ -78,6 +96,7 @@ class NetChanges {
 
  private:
   Result<std::size_t> number_of(const std::shared_ptr<const HistoryTable>& table);
+  void add_witness(const HistoryBlockReader& reader);
   void read(const RawStatement& row, NetChange& change) const;
 
   SQLite::Database scratch_;
@@ -85,11 +104,16 @@ class NetChanges {
   RawStatement free_key_;
   RawStatement move_key_;
   RawStatement one_row_;
+  RawStatement is_undone_;
+  RawStatement undone_at_;
+  RawStatement add_witness_;
   RawStatement add_conflict_;
   RawStatement set_aside_;
   RawStatement take_back_;
   std::vector<std::shared_ptr<const HistoryTable>> tables_;
   std::map<std::string, std::size_t, std::less<>> numbers_;
+  // The tables of the witnesses. They need not be as they were.
+  std::vector<std::shared_ptr<const HistoryTable>> witness_tables_;
   // Of the last row that was added.
   std::shared_ptr<const HistoryTable> last_table_;
   std::size_t last_number_ = 0;

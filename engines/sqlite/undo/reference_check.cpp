@@ -62,8 +62,13 @@ void pass_values(const RawStatement& from, RawStatement& to, std::size_t count) 
 }  // namespace
 
 ReferenceCheck::ReferenceCheck(SQLite::Database& database, NetChanges& changes,
-                               std::span<UndoWriter> writers, const SharedValue<Rights>& rights)
-    : database_(database), changes_(changes), writers_(writers), outgoing_(writers.size()) {
+                               std::span<UndoWriter> writers, IdentityCheck& identities,
+                               const SharedValue<Rights>& rights)
+    : database_(database),
+      changes_(changes),
+      writers_(writers),
+      identities_(identities),
+      outgoing_(writers.size()) {
   const auto shown = [&rights](const std::string& table) {
     return !rights || rights->on(table) >= Access::read ? table : "another table";
   };
@@ -130,7 +135,9 @@ void ReferenceCheck::find_conflicts(bool is_backwards, const OnConflict& on_conf
       dangles.reset();
       return on_conflict(change, outgoing.conflict);
     }
+    if (const auto conflict = identities_.check_parents(change)) on_conflict(change, *conflict);
   };
+  identities_.reset_unverified();
   if (std::ranges::any_of(outgoing_, [](const auto& keys) { return !keys.empty(); }))
     changes_.for_each(NetChanges::Rows::all, is_backwards, check_parents);
   for (Incoming& incoming : incoming_) {
@@ -139,6 +146,7 @@ void ReferenceCheck::find_conflicts(bool is_backwards, const OnConflict& on_conf
     if (incoming.needs_scan) scan_children(incoming);
     report_referenced(on_conflict);
   }
+  identities_.check_children(is_backwards, on_conflict);
 }
 
 // A row that stays may refer to others that the reversal has removed.

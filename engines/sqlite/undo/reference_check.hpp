@@ -1,6 +1,7 @@
-// Finds the rows whose reversal has broken a foreign key. References that led nowhere before do not
-// count. The work depends on the reversed rows, and not on the size of the database, except that a
-// table is scanned if it refers to a removed key and has no index for that.
+// Finds the rows whose reversal has broken a foreign key, or, with an IdentityCheck, made it
+// lead to another row. References that led nowhere before do not count. The work depends on the
+// reversed rows, and not on the size of the database, except that a table is scanned if it refers
+// to a removed key and has no index for that.
 //
 // Threads: the connection's. Everything here may throw SQLite::Exception and ThrownError.
 #pragma once
@@ -8,7 +9,6 @@
 #include <SQLiteCpp/Database.h>
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -17,6 +17,7 @@
 #include "core/data/rights.hpp"
 #include "core/util/shared_value.hpp"
 #include "engines/sqlite/undo/foreign_key.hpp"
+#include "engines/sqlite/undo/identity_check.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
 #include "engines/sqlite/undo/undo_writer.hpp"
 
@@ -24,13 +25,12 @@ namespace quorate {
 
 class ReferenceCheck {
  public:
-  // May write to the database. The check goes on with what it has written.
-  using OnConflict = std::function<void(const NetChange&, const RowConflict&)>;
+  using OnConflict = IdentityCheck::OnConflict;
 
   // There is a writer for each table of `changes`. All must outlive the check. Conflicts name only
   // the tables that `rights` allow to read.
   ReferenceCheck(SQLite::Database& database, NetChanges& changes, std::span<UndoWriter> writers,
-                 const SharedValue<Rights>& rights);
+                 IdentityCheck& identities, const SharedValue<Rights>& rights);
 
   // Must be called for each row that exists, before anything is reversed.
   void note_present(const NetChange& change);
@@ -77,6 +77,7 @@ class ReferenceCheck {
   SQLite::Database& database_;
   NetChanges& changes_;
   std::span<UndoWriter> writers_;
+  IdentityCheck& identities_;
   std::vector<Incoming> incoming_;
   // For each table.
   std::vector<std::vector<Outgoing>> outgoing_;

@@ -45,7 +45,8 @@ class Reversal {
       : changes_(changes),
         context_(context),
         writers_(std::move(writers)),
-        references_(context.connection.database(), changes, writers_, context.rights) {}
+        references_(context.connection.database(), changes, writers_, context.identities,
+                    context.rights) {}
 
   void run() {
     each(Rows::not_deleted, false, &Reversal::check_present);
@@ -96,8 +97,16 @@ class Reversal {
     });
   }
 
+  // It is deleted and the former row inserted, so that the history tells them apart for later
+  // undos.
+  bool is_other_parent(const NetChange& change) const {
+    return change.is_replaced && context_.identities.is_parent(change.table);
+  }
+
   void check_present(const NetChange& change, UndoWriter& table) {
-    const std::optional<RowConflict> conflict = table.compare(change.after, change.before.empty());
+    std::optional<RowConflict> conflict =
+        table.compare(change.after, change.before.empty() || is_other_parent(change));
+    if (!conflict) conflict = context_.identities.check_present(change);
     conflict ? add_conflict(change, *conflict) : references_.note_present(change);
   }
 
@@ -105,9 +114,11 @@ class Reversal {
 
   // Rows that have swapped unique values can only go back once all of them are out of the way.
   void update(const NetChange& change, UndoWriter& table) {
-    const auto refusal = table.update(change.after, change.before);
-    if (!refusal) return;
-    if (!refusal->is_taken()) return refuse(change, table, *refusal);
+    if (!is_other_parent(change)) {
+      const auto refusal = table.update(change.after, change.before);
+      if (!refusal) return;
+      if (!refusal->is_taken()) return refuse(change, table, *refusal);
+    }
     changes_.set_aside(change.id, table.added_values(change.after));
     table.remove(change.after);
   }

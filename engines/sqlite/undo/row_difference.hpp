@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,10 +26,15 @@ struct RowDifference {
 
 using BlockSink = std::function<Result<void>(std::string block)>;
 
-// Compares the named tables. Errors: those of the sink, io_error, corrupt.
+// How many rows of each table were deleted between the two states.
+using DeletedRows = std::map<std::string, std::uint64_t>;
+
+// Compares the named tables. A parent that another row may have replaced is deleted and inserted.
+// The blocks also have the witnesses of parent_witnesses.hpp. Errors: those of the sink, io_error,
+// corrupt.
 Result<RowDifference> find_row_difference(const std::filesystem::path& before,
                                           const std::filesystem::path& after,
                                           const std::vector<std::string>& tables,
-                                          const BlockSink& take);
+                                          const DeletedRows& deleted, const BlockSink& take);
 
 }  // namespace quorate

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/undo/undo_runner.hpp"
@@ -24,6 +25,25 @@ void for_each_block(const UndoContext& context, HistoryPlace from, std::uint64_t
     }
     has_more = page.has_more;
   }
+}
+
+// Passes on the kind and the reader of each record, from the transaction's commit to the newest
+// one.
+template <typename Visit>
+void for_each_later_record(const UndoContext& context, const UndoTarget& target,
+                           const Visit& visit) {
+  using Kind = HistoryBlockReader::Record;
+  bool is_later = false;
+  const auto read_block = [&](const HistoryBlock& block) {
+    HistoryBlockReader reader(block.bytes);
+    for (Kind kind = reader.next(); kind != Kind::end && kind != Kind::malformed;
+         kind = reader.next()) {
+      is_later |= kind == Kind::commit && reader.transaction().id == target.transaction_id;
+      if (is_later) visit(kind, reader);
+    }
+    return true;
+  };
+  for_each_block(context, target.place, std::numeric_limits<std::uint64_t>::max(), read_block);
 }
 
 }  // namespace quorate

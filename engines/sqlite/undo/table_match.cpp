@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/ascii.hpp"
+#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
 
@@ -18,6 +20,12 @@ std::unexpected<Error> redefined(const std::string& table, const std::string& ho
 
 bool is_written(const HistoryColumn& column) {
   return !column.is_generated && !column.is_row_id;
+}
+
+// Columns may have taken all names of the row id.
+bool is_reachable(const HistoryColumn& column) {
+  const std::string& name = column.name;
+  return !column.is_row_id || name == "rowid" || name == "_rowid_" || name == "oid";
 }
 
 // Returns the number of columns if there is no such column.
@@ -96,11 +104,29 @@ Result<TableMatch> match_table(SQLite::Database& database,
   const HistoryColumn& last = now->columns.back();
   if (last.is_row_id != match.recorded->columns.back().is_row_id)
     return redefined(match.name, "it has another primary key");
-  if (last.is_row_id && (last.name == "rowid" || last.name == "_rowid_" || last.name == "oid"))
-    match.row_id = last.name;
+  if (last.is_row_id && is_reachable(last)) match.row_id = last.name;
   find_key_collations(database, match);
   find_defaults(database, match);
   return match;
+}
+
+// A default that is a bare word stands for text, which an expression would take for a column.
+std::string default_expression(const std::string& default_sql) {
+  SqlLexer lexer(default_sql);
+  const SqlToken first = lexer.next();
+  const bool is_name = first.kind == SqlToken::Kind::quoted_name ||
+                       (first.kind == SqlToken::Kind::word && !first.is("NULL") &&
+                        !first.is("TRUE") && !first.is("FALSE"));
+  return is_name && !lexer.next() ? quoted_text(unquoted(first.text)) : "(" + default_sql + "\n)";
+}
+
+std::string recorded_columns(const HistoryTable& table, const std::string& alias) {
+  std::string list;
+  for (const HistoryColumn& column : table.columns) {
+    list += list.empty() ? "" : ", ";
+    list += is_reachable(column) ? alias + "." + quoted_name(column.name) : "NULL";
+  }
+  return list;
 }
 
 }  // namespace quorate

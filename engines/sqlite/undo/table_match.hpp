@@ -27,7 +27,7 @@ struct TableMatch {
   };
   struct Added {
     std::string name;
-    // An SQL expression.
+    // As the definition has it.
     std::string default_sql;
   };
 
@@ -43,5 +43,11 @@ struct TableMatch {
 // Error: precondition_failed. Throws SQLite::Exception.
 Result<TableMatch> match_table(SQLite::Database& database,
                                std::shared_ptr<const HistoryTable> recorded);
+
+// Returns an SQL expression for a column's default, which is given as its definition has it.
+std::string default_expression(const std::string& default_sql);
+
+// Returns the list for a SELECT that reads rows of the table `alias` as they are recorded.
+std::string recorded_columns(const HistoryTable& table, const std::string& alias);
 
 }  // namespace quorate

@@ -4,6 +4,9 @@
 #include <utility>
 
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/schema/table_list.hpp"
+#include "engines/sqlite/undo/fed_tables.hpp"
+#include "engines/sqlite/undo/identity_check.hpp"
 #include "engines/sqlite/undo/later_events.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
 #include "engines/sqlite/undo/reversal.hpp"
@@ -102,18 +105,37 @@ Result<void> check_undoable(const UndoTarget& target, const Recorded& recorded,
   return check_later_events(target, changes.tables(), context);
 }
 
-void rebuild_text_indexes(const UndoOptions& options, const UndoContext& context,
-                          UndoReport& report) {
+// Returns their names.
+TableNames rebuild_text_indexes(const UndoOptions& options, const UndoContext& context,
+                                const UndoReport& report) {
   SQLite::Database& database = context.connection.database();
   TableNames changed;
   for (const UndoReport::Table& table : report.tables) changed.insert(table.name);
-  const TableNames indexes = text_indexes_over(database, changed);
+  TableNames indexes = text_indexes_over(database, changed);
   for (const std::string& index : indexes) {
     if (!options.is_dry_run) rebuild_text_index(database, index);
   }
-  std::erase_if(report.unrecorded_tables, [&](const std::string& table) {
-    return indexes.contains(table) || access_to(context, table) == Access::none;
-  });
+  return indexes;
+}
+
+// `put_right` are the transaction's tables, and the rebuilt indexes.
+void name_tables_left(const TableNames& put_right, const UndoContext& context, UndoReport& report) {
+  SQLite::Database& database = context.connection.database();
+  const TableNames fed = tables_fed_by(database, report.tables);
+  std::vector<std::string>& unrecorded = report.unrecorded_tables;
+  for (const ListedTable& table :
+       fed.empty() ? std::vector<ListedTable>() : list_tables(database.getHandle())) {
+    if (!fed.contains(table.name) || table.type == "view") continue;
+    report.stale_tables.push_back(table.name);
+    if (table.type == "virtual" && std::ranges::count(unrecorded, table.name) == 0)
+      unrecorded.push_back(table.name);
+  }
+  for (std::vector<std::string>* names : {&unrecorded, &report.stale_tables})
+    std::erase_if(*names, [&](const std::string& table) { return put_right.contains(table); });
+  for (auto* names : {&unrecorded, &report.stale_tables, &report.unverified_tables}) {
+    std::erase_if(*names, [&](auto& table) { return access_to(context, table) == Access::none; });
+    std::ranges::sort(*names);
+  }
 }
 
 }  // namespace
@@ -144,13 +166,18 @@ Result<UndoReport> run_undo(const UndoCommand& command, const UndoContext& conte
   if (done && command.target) done = check_undoable(*command.target, recorded, *changes, context);
   if (!done) return fail(done);
   const UndoOptions& options = command.options;
+  IdentityCheck identities(*changes, command, context);
   done = reverse_changes(*changes, {.connection = context.connection,
                                     .batch = context.batch,
                                     .rights = context.rights,
+                                    .identities = identities,
                                     .needs_all = !options.is_dry_run && !options.skips_conflicts});
   if (!done) return fail(done);
   describe_reversal(*changes, recorded.report);
-  rebuild_text_indexes(options, context, recorded.report);
+  recorded.report.unverified_tables = {identities.unverified().begin(),
+                                       identities.unverified().end()};
+  tables.merge(rebuild_text_indexes(options, context, recorded.report));
+  name_tables_left(tables, context, recorded.report);
   return std::move(recorded.report);
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
@@ -18,8 +17,7 @@ void append_item_to(std::string& list, const std::string& item, const char* sepa
   list.append(list.empty() ? "" : separator).append(item);
 }
 
-// The columns, the added columns, and for each of those whether it has its default. A default that
-// is a bare word stands for text, which an expression would take for a column.
+// The columns, the added columns, and for each of those whether it has its default.
 std::string selected_columns(const TableMatch& match) {
   std::string list;
   for (const TableMatch::Column& column : match.columns)
@@ -27,16 +25,19 @@ std::string selected_columns(const TableMatch& match) {
   for (const TableMatch::Added& column : match.added)
     append_item_to(list, quoted_name(column.name));
   for (const TableMatch::Added& column : match.added) {
-    SqlLexer lexer(column.default_sql);
-    const SqlToken first = lexer.next();
-    const bool is_name = first.kind == SqlToken::Kind::quoted_name ||
-                         (first.kind == SqlToken::Kind::word && !first.is("NULL") &&
-                          !first.is("TRUE") && !first.is("FALSE"));
-    const std::string value =
-        is_name && !lexer.next() ? quoted_text(unquoted(first.text)) : column.default_sql;
-    append_item_to(list, quoted_name(column.name) + " IS (" + value + "\n) COLLATE BINARY");
+    append_item_to(list, quoted_name(column.name) + " IS " +
+                             default_expression(column.default_sql) + " COLLATE BINARY");
   }
   return list;
+}
+
+// The expression of an index, a check or a generated column may fail for a row's values. SQLite
+// computes all of them before it writes anything.
+bool is_about_the_row(int code) {
+  constexpr int kClassMask = 0xff;
+  const int kind = code & kClassMask;
+  return kind == SQLITE_CONSTRAINT || kind == SQLITE_ERROR || kind == SQLITE_TOOBIG ||
+         kind == SQLITE_MISMATCH;
 }
 
 }  // namespace
@@ -164,10 +165,8 @@ void UndoWriter::bind_columns(RawStatement& statement, const RowImage& row) cons
 }
 
 std::optional<UndoWriter::Refusal> UndoWriter::write(RawStatement& statement) {
-  constexpr int kClassMask = 0xff;
   const int code = sqlite3_step(statement.handle());
-  if (code != SQLITE_DONE && (code & kClassMask) != SQLITE_CONSTRAINT)
-    throw SQLite::Exception(database_, code);
+  if (code != SQLITE_DONE && !is_about_the_row(code)) throw SQLite::Exception(database_, code);
   std::optional<Refusal> refusal;
   if (code != SQLITE_DONE) refusal = {.code = code, .message = sqlite3_errmsg(database_)};
   statement.reset();

@@ -27,7 +27,7 @@ class UndoWriter {
  public:
   // Why a row was not written; nothing has changed then.
   struct Refusal {
-    // SQLite's extended result code, of the class SQLITE_CONSTRAINT.
+    // SQLite's extended result code: of a constraint, or of an expression that has failed.
     int code = 0;
     std::string message;
 

@@ -1,0 +1,48 @@
+// Finds the parents that changed rows had in the earlier of two states. An undo compares them with
+// the rows that have their keys now: see NetChanges::add().
+//
+// Everything here may throw SQLite::Exception and ThrownError.
+#pragma once
+
+#include <SQLiteCpp/Database.h>
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "engines/sqlite/undo/foreign_key.hpp"
+#include "engines/sqlite/undo/table_state.hpp"
+#include "engines/sqlite/undo/text_indexes.hpp"
+
+namespace quorate {
+
+class ParentWitnesses {
+ public:
+  using Visitor = std::function<void(const HistoryTable&, std::string_view row)>;
+
+  // `child` is a table of `before`. `compared` names the tables whose differences are undone. The
+  // databases and `child` must outlive this object.
+  ParentWitnesses(SQLite::Database& before, SQLite::Database& after, TableState& child,
+                  const std::vector<ForeignKey>& keys, const TableNames& compared);
+
+  // Passes on the parents of this row of the child, each only once. Leaves out those that are among
+  // the differences.
+  void for_each_new(const RowImage& row, const Visitor& visit);
+
+ private:
+  struct Parent {
+    std::shared_ptr<const HistoryTable> layout;
+    RowStatement of_child;
+    // Set if the table is compared.
+    std::optional<TableState> later = {};
+  };
+
+  TableState& child_;
+  std::vector<Parent> parents_;
+  SQLite::Database scratch_;
+  RawStatement add_seen_;
+};
+
+}  // namespace quorate

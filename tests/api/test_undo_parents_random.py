@@ -1,0 +1,193 @@
+"""Random schemas with foreign keys, and transactions that reuse keys. Each row has a tag that no other row ever gets,
+so the test knows which row is which. QUORATE_UNDO_PARENT_SEEDS sets the number of schemas."""
+
+import contextlib
+import dataclasses
+import itertools
+import json
+import os
+import random
+import sqlite3
+from typing import Any
+
+import pytest
+
+from conftest import Server
+from undoing import drop_all, must_undo, record_all, undo, write
+
+SEEDS = range(int(os.environ.get("QUORATE_UNDO_PARENT_SEEDS", "10")))
+ROUNDS = 80
+# How a table begins and ends, the columns that others refer to, and their few values.
+KINDS = [
+    ("a INTEGER PRIMARY KEY, b", ")", "a", "1234"),
+    ("a TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, b", ")", "a", ["'x'", "'X'", "'y'", "'Y'", "'1'", "'2'"]),
+    ("a INT, b TEXT", ", PRIMARY KEY (b, a)) WITHOUT ROWID", "ba", "12"),
+    ("a INTEGER PRIMARY KEY, b REAL UNIQUE", ")", "b", "1234"),
+    ("a UNIQUE, b", ")", "a", ["1", "1.0", "'1'", "2", "3"]),
+]
+ACTIONS = ["CASCADE", "CASCADE", "SET NULL", "SET DEFAULT", "NO ACTION"]
+
+
+@dataclasses.dataclass
+class Table:
+    name: str
+    key: str
+    values: Any
+    sql: str = ""
+    columns: list[str] = dataclasses.field(default_factory=lambda: ["tag", "a", "b", "note"])
+    references: list[tuple[list[str], "Table"]] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    table: str
+    # As SQL literals.
+    values: tuple[str, ...]
+    # For each foreign key: its values, and the tag of the parent.
+    references: tuple[str, ...]
+    parents: tuple[int | None, ...]
+
+
+State = dict[int, Row]
+
+
+def random_schema(chance: random.Random) -> list[Table]:
+    tables: list[Table] = []
+    for number in range(chance.randint(2, 3)):
+        head, tail, key, values = chance.choice(KINDS)
+        table = Table(f"t{number}", key, values)
+        tables.append(table)
+        columns, keys = "", ""
+        for place in range(chance.randint(min(number, 1), 2)):
+            parent = chance.choice(tables)
+            names = [f"r{place}{column}" for column in parent.key]
+            table.references.append((names, parent))
+            table.columns += names
+            columns += "".join(f", {name} {chance.choice(['', '', 'TEXT', 'INT'])}" for name in names)
+            keys += (f", FOREIGN KEY ({', '.join(names)}) REFERENCES {parent.name} ({', '.join(parent.key)}) ON DELETE "
+                     f"{chance.choice(ACTIONS)} ON UPDATE {chance.choice(ACTIONS)} DEFERRABLE INITIALLY DEFERRED")
+        table.sql = f"CREATE TABLE {table.name} (tag, {head}, note{columns}{keys}{tail}"
+        if "PRIMARY" not in head + tail:
+            table.columns.append("rowid")
+    return tables
+
+
+def random_statements(chance: random.Random, tables: list[Table], tag: int) -> list[str]:
+    table = chance.choice(tables)
+    one, other, key = chance.choice(table.values), chance.choice(table.values), chance.choice(table.key)
+    links = {name: f"(SELECT {column} FROM {parent.name} ORDER BY tag * {mix} % 7, tag LIMIT 1)"
+             for names, parent in table.references for mix in [chance.randint(1, 6)]
+             for name, column in zip(names, parent.key, strict=True)}
+    row = {"tag": str(tag), "a": one, "b": other, **links}
+    into = f"INTO {table.name} ({', '.join(row)}) VALUES ({', '.join(row.values())})"
+    update, where = f"UPDATE OR IGNORE {table.name} SET", f"WHERE {key} = {one}"
+    moves = ", ".join(f"{name} = {value}" for name, value in links.items()) or "note = 0"
+    return chance.choice([
+        [f"INSERT OR IGNORE {into}"], [f"INSERT OR IGNORE {into}"], [f"REPLACE {into}"], [f"REPLACE {into}"],
+        [f"DELETE FROM {table.name} {where}"], [f"{update} note = {tag} {where}"], [f"{update} {moves} {where}"],
+        [f"{update} {key} = {other} {where}"],
+        [f"{update} {key} = {new} WHERE {key} = {old}" for old, new in ((one, 99), (other, one), (99, other))]])
+
+
+def state_sql(tables: list[Table]) -> str:
+    selects = []
+    for table in tables:
+        values = ", ".join(f"quote({column})" for column in table.columns)
+        references = ", ".join(" || ',' || ".join(f"quote({name})" for name in names) for names, _ in table.references)
+        parents = ", ".join(
+            f"(SELECT p.tag FROM {parent.name} p WHERE " +
+            " AND ".join(f"p.{column} = +t.{name}" for name, column in zip(names, parent.key, strict=True)) + ")"
+            for names, parent in table.references)
+        selects.append(f"SELECT tag, '{table.name}', '' || json_array(json_array({values}), json_array({references}), "
+                       f"json_array({parents})) FROM {table.name} t")
+    return " UNION ALL ".join(selects)
+
+
+def to_state(rows: Any) -> State:
+    return {tag: Row(table, *map(tuple, json.loads(lists))) for tag, table, lists in rows}
+
+
+def values_in(state: State, tag: int) -> tuple[str, ...] | None:
+    return state[tag].values if tag in state else None
+
+
+def wrong_parents(before: State, after: State, now: State, undone: State) -> list[tuple[int, int]]:
+    """A restored row must have the parent that it had before, and any other row the one that it has now. If neither the
+    transaction nor the undo wrote a reference, the undo reverses only what the transaction did to its meaning."""
+    wrong = []
+    for tag, row in undone.items():
+        for place, parent in enumerate(row.parents):
+            if all(tag in each and each[tag].references[place] == row.references[place]
+                   for each in (before, after, now)):
+                was, became = before[tag].parents[place], after[tag].parents[place]
+                is_untouched = row.values == values_in(now, tag)
+                allowed = {was, now[tag].parents[place]} if is_untouched or was == became else {was}
+            else:
+                allowed = {(now if row.values == values_in(now, tag) else before)[tag].parents[place]}
+            if parent not in allowed:
+                wrong.append((tag, place))
+    return wrong
+
+
+def expected_undo(tables: list[Table], before: State, after: State, now: State) -> State | None:
+    """Returns the state after an undo, as SQLite here finds it, or None if there may be a conflict."""
+    changed = {tag for tag in before | after if values_in(before, tag) != values_in(after, tag)}
+    if any(after.get(tag) != now.get(tag) for tag in changed):
+        return None
+    rows = {tag: row for tag, row in now.items() if tag not in changed} | {
+        tag: row for tag, row in before.items() if tag in changed}
+    with contextlib.closing(sqlite3.connect(":memory:")) as local:
+        local.executescript(";".join(table.sql for table in tables))
+        columns = {table.name: ", ".join(table.columns) for table in tables}
+        try:
+            for row in rows.values():
+                local.execute(f"INSERT INTO {row.table} ({columns[row.table]}) VALUES ({', '.join(row.values)})")
+        except sqlite3.IntegrityError:
+            return None
+        undone = to_state(local.execute(state_sql(tables)))
+    return undone if all(undone[tag].parents == row.parents for tag, row in rows.items()) else None
+
+
+def undo_and_check(server: Server, tables: list[Table], step: tuple[str, State, State], now: State,
+                   skips: bool) -> tuple[str | None, State]:
+    transaction, before, after = step
+    response = undo(server, transaction, skip_conflicts=skips)
+    assert response.status_code in ({200} if skips else {200, 409}), response.text
+    report, undone = response.json(), to_state(server.rows(state_sql(tables)))
+    context = ([table.sql for table in tables], before, after, now, undone, report)
+    assert wrong_parents(before, after, now, undone) == [], context
+    assert all(values_in(undone, tag) in (values_in(now, tag), values_in(before, tag)) for tag in now | undone), context
+    assert response.ok or undone == now
+    if (expected := expected_undo(tables, before, after, now)) is not None:
+        assert report["conflicts"] == [] and undone == expected, context
+    return report.get("transaction_id"), undone
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_every_row_keeps_its_parent(server: Server, seed: int) -> None:
+    chance, tags = random.Random(seed), itertools.count(1)
+    tables = random_schema(chance)
+    drop_all(record_all(server))
+    write(server, *(table.sql for table in tables))
+    steps: list[tuple[str, State, State]] = []
+    now: State = {}
+    for _ in range(ROUNDS):
+        if len(steps) > 3 and chance.random() < 0.4:
+            transaction, state = undo_and_check(server, tables, chance.choice(steps[-6:]), now, chance.random() < 0.6)
+        else:
+            sql = [each for _ in range(chance.randint(1, 3)) for each in random_statements(chance, tables, next(tags))]
+            response = server.write(*({"sql": each, "allow_no_rows": True} for each in sql))
+            assert response.status_code in (200, 422), response.text
+            transaction, state = response.json().get("transaction_id"), to_state(server.rows(state_sql(tables)))
+        if state != now:
+            assert transaction
+            steps.append((transaction, now, state))
+            now = state
+        # SQLite only counts violations, so it lets some transactions leave an orphan. No undo brings that back.
+        if any(parent is None and "NULL" not in reference
+               for row in now.values() for reference, parent in zip(row.references, row.parents, strict=True)):
+            break
+    assert steps
+    for transaction, before, _ in reversed(steps):
+        must_undo(server, transaction)
+        assert to_state(server.rows(state_sql(tables))) == before
