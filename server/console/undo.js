@@ -1,4 +1,5 @@
 // Undoes a transaction, after showing what that would do.
+import { useState } from "./preact_hooks.js";
 import { Problem, request, write } from "./api.js";
 import { Changes, Counts, keyText, Origin, Unrecorded } from "./changes.js";
 import { FormDialog, html, Loading, plural, ProblemBox, useLoaded } from "./ui.js";
@@ -7,7 +8,8 @@ import { FormDialog, html, Loading, plural, ProblemBox, useLoaded } from "./ui.j
  * @import { Change, Entry, TableCounts } from "./changes.js"
  * @import { Row } from "./schema.js"
  * @typedef {{tables: TableCounts[], changes: Change[], changes_total: number, unrecorded_tables: string[],
- *            conflicts: {table: string, key: Row, detail: string}[], conflicts_total: number}} Undo
+ *            stale_tables?: string[], unverified_tables?: string[],
+ *            conflicts: {table: string, key: Row, reason: string, detail: string}[], conflicts_total: number}} Undo
  */
 
 const MAX_UNDO_TIME_MS = 120_000;
@@ -24,9 +26,18 @@ const Conflicts = ({ undo: { conflicts, conflicts_total } }) => conflicts_total 
   </div>`;
 
 /** @param {{undo: Undo}} properties */
+const Warnings = ({ undo: { stale_tables = [], unverified_tables = [] } }) => html`
+  ${stale_tables.length > 0 && html`<div class="message is-warning">
+    An undo fires no triggers, so these tables may be out of date afterwards: ${stale_tables.join(", ")}.</div>`}
+  ${unverified_tables.length > 0 && html`<div class="message is-warning">
+    It is not known whether a key has passed to another row. Check the references between the restored rows and
+    these tables: ${unverified_tables.join(", ")}.</div>`}`;
+
+/** @param {{undo: Undo}} properties */
 const Preview = ({ undo }) => html`
   <${Conflicts} undo=${undo} />
   <${Unrecorded} tables=${undo.unrecorded_tables}>They stay as they are.<//>
+  <${Warnings} undo=${undo} />
   ${undo.changes_total === 0 ? html`<p>Nothing is left to restore.</p>` : html`
     <p>Nothing has been changed yet. The undo is a new transaction, with these changes:</p>
     <${Counts} tables=${undo.tables} />
@@ -34,11 +45,16 @@ const Preview = ({ undo }) => html`
 
 /** @param {{entry: Entry, onUndone: (undo: Undo) => void, onClose: () => void}} properties */
 export function UndoDialog({ entry, onUndone, onClose }) {
-  const target = { transaction_id: entry.transaction_id, index: entry.index, timeout_ms: MAX_UNDO_TIME_MS };
+  const [trustsKeys, setTrustsKeys] = useState(false);
+  const target = {
+    transaction_id: entry.transaction_id, index: entry.index, timeout_ms: MAX_UNDO_TIME_MS,
+    ...(trustsKeys && { trust_keys: true }),
+  };
   const { value, problem, isLoading, reload } = useLoaded((/** @type {AbortSignal} */ signal) => {
     const options = { json: { ...target, dry_run: true, skip_conflicts: true }, headers: {}, signal };
     return request("POST", "/v1/undo", options);
-  }, []);
+  }, [trustsKeys]);
+  const isUncertain = value?.conflicts.some((/** @type {{reason: string}} */ { reason }) => reason === "uncertain");
   const hasConflicts = value?.conflicts_total > 0;
   /** @param {AbortSignal} signal */
   const undo = async (signal) => {
@@ -61,5 +77,11 @@ export function UndoDialog({ entry, onUndone, onClose }) {
       <${Origin} entry=${entry} />
       ${problem ? html`<${ProblemBox} problem=${problem} onRetry=${problem.retryable ? reload : null} />`
         : value ? html`<${Preview} undo=${value} />` : html`<${Loading} what="the preview" />`}
+      ${(isUncertain || trustsKeys) && html`
+        <fieldset class="checks" aria-label="References">
+          <label>
+            <input type="checkbox" checked=${trustsKeys} onChange=${() => setTrustsKeys(!trustsKeys)} /> No key was reused
+          </label>
+        </fieldset>`}
     <//>`;
 }

@@ -160,13 +160,16 @@ class Client:
         return self._follow(Feed(request, take), silence_s)
 
     def undo(self, transaction_id: str, *, index: int | None = None, dry_run: bool = False,
-             skip_conflicts: bool = False, key: str | None = None) -> Undo:
+             skip_conflicts: bool = False, trust_keys: bool = False, key: str | None = None) -> Undo:
         """Puts the rows that a transaction changed back as they were, in a new transaction, which takes effect once.
 
         Raises UndoConflict if some of them have changed again; with `skip_conflicts`, it restores the others. A
         `dry_run` changes nothing, and tells what would happen. With the transaction's `index`, no search is needed.
+        With `trust_keys`, a reference whose row is uncertain means the row that has the key.
         """
         body = {"transaction_id": transaction_id, "dry_run": dry_run, "skip_conflicts": skip_conflicts}
+        if trust_keys:
+            body["trust_keys"] = True
         request = Call("/v1/undo", body if index is None else {**body, "index": index}, json.loads)
         return to_undo(self._call(request, Deadline(self._timeout_s)) if dry_run else self._write_once(request, key))
 

@@ -72,6 +72,8 @@ class Undo:
     tables             for each `table`, the number of rows `inserted`, `updated` and `deleted`
     conflicts          `table`, `key`, `reason` and `detail` of each row that cannot be put back
     unrecorded_tables  tables without a history that the transaction also changed. They stay as they are
+    stale_tables       tables that triggers feed from the changed ones, and that may be out of date now
+    unverified_tables  tables whose rows were told by their keys alone, which may have been reused
     """
 
     transaction_id: str | None
@@ -84,6 +86,8 @@ class Undo:
     conflicts: list[dict[str, Any]]
     conflicts_total: int
     unrecorded_tables: list[str]
+    stale_tables: list[str] = dataclasses.field(default_factory=list)
+    unverified_tables: list[str] = dataclasses.field(default_factory=list)
 
 
 def changes_path(tables: list[str] | None, conditions: list[str], after: str | int | None, rows: bool) -> str:

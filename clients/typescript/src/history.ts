@@ -81,6 +81,8 @@ export interface UndoOptions {
   dry_run?: boolean;
   /** Leaves the rows that have changed since as they are, and restores the others. */
   skip_conflicts?: boolean;
+  /** Where it is uncertain which row a reference meant, takes the row that has the key. */
+  trust_keys?: boolean;
   /** Makes all calls with this key take effect once together, for as long as the server keeps it. */
   key?: string;
 }
@@ -107,6 +109,10 @@ export interface Undo {
   conflicts_total: number;
   /** Tables without a history that the transaction also changed. They stay as they are. */
   unrecorded_tables: string[];
+  /** Tables that triggers feed from the changed ones, and that may be out of date now. */
+  stale_tables?: string[];
+  /** Tables whose rows were told by their keys alone, which may have been reused. */
+  unverified_tables?: string[];
 }
 
 /** An event as it is parsed, before its rows have their values. */
