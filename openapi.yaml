@@ -423,7 +423,9 @@ paths:
                     key: 5f2a8c1e-transfer
                     state: aborted
                     code: version_conflict
-                    detail: 'The statement matched no row: the row it looks for has changed.'
+                    detail: >-
+                      The statement matched no row: the row it looks for has changed or does not exist. If that is no
+                      error, set allow_no_rows.
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':

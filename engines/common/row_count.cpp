@@ -13,7 +13,8 @@ Result<void> check_row_count(const Statement& statement, bool looks_for_rows, st
   }
   if (rows != 0 || !looks_for_rows || statement.allow_no_rows) return {};
   return fail(ErrorCode::version_conflict,
-              "The statement matched no row: the row it looks for has changed.");
+              "The statement matched no row: the row it looks for has changed or does not exist. "
+              "If that is no error, set allow_no_rows.");
 }
 
 }  // namespace quorate

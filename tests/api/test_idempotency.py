@@ -78,7 +78,8 @@ def test_one_that_failed_leaves_its_key_free(server, key):
     state = look_up(server, key)
     assert server.ENGINE != "sqlite" or state.json() == {
         "key": key, "state": "aborted", "code": "version_conflict",
-        "detail": "The statement matched no row: the row it looks for has changed."}
+        "detail": "The statement matched no row: the row it looks for has changed or does not exist. "
+                  "If that is no error, set allow_no_rows."}
     server.must_write(("INSERT INTO once (note) VALUES (?)", [key]))
     assert send(server, key, body).status_code == 200
     assert send(server, key, body).status_code == 200, "now it is the outcome of the one that succeeded"
