@@ -456,6 +456,8 @@ paths:
         are checked at the end, as tools need it that rebuild tables. Temporary tables, savepoints and other PRAGMAs last
         until the end of the script. An UPDATE or DELETE may match no row. An error names the line, and nothing is changed.
         A dump of the sqlite3 shell loads with its full-text and R-Tree tables, and its foreign keys are not checked.
+        So do those of Python's `iterdump()` and DB Browser for SQLite, but their foreign keys must hold at the end, unless
+        `PRAGMA foreign_keys=OFF;` is put before them.
 
         A byte order mark and UTF-16 are detected. Name any other encoding than UTF-8 in the Content-Type, as in
         `application/sql; charset=windows-1252`.

@@ -312,7 +312,10 @@ add_library(quorate_server STATIC
   rows/row_version.cpp
   rows/table_json.cpp
   rows/value_list.cpp
-  scripts/dump_form.cpp
+  scripts/carriage_returns.cpp
+  scripts/dump_contents.cpp
+  scripts/dump_survey.cpp
+  scripts/dumped_statement.cpp
   scripts/handle_script.cpp
   scripts/joined_inserts.cpp
   scripts/long_script.cpp

@@ -47,8 +47,11 @@ bool is_problem(const JsonTree& json) {
 std::unexpected<Error> failure_by(const JsonTree& problem) {
   std::string detail = problem["detail"];
   if (!detail.ends_with('.')) detail += '.';
-  return upload_failure(std::move(detail),
-                        problem.contains("outcome") && problem["outcome"] == "unknown");
+  std::unexpected<Error> failure = upload_failure(
+      std::move(detail), problem.contains("outcome") && problem["outcome"] == "unknown");
+  if (problem.contains("line") && problem["line"].is_number_unsigned())
+    failure.error().line = problem["line"].get<std::size_t>();
+  return failure;
 }
 
 }  // namespace

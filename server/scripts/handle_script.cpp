@@ -10,6 +10,7 @@
 #include "server/api/services.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/json/request_fields.hpp"
+#include "server/scripts/dump_survey.hpp"
 #include "server/scripts/long_script.hpp"
 #include "server/scripts/script_handlers.hpp"
 
@@ -67,7 +68,8 @@ HandlerResult post_script(const Services& services, const HttpRequest& request) 
   if (start.empty())
     co_return fail(ErrorCode::malformed_request, "The script has no statement to run.");
   const bool may_fit = text->is_over() && !options->reports_progress;
-  ScriptReader reader(services.dialect, ScriptReader::Results::wanted);
+  const DumpPlan plan = may_fit ? DumpSurvey(services.dialect).finish(start) : DumpPlan{};
+  ScriptReader reader(services.dialect, ScriptReader::Results::wanted, plan);
   if (auto whole = may_fit ? reader.finish(start) : Result<void>(); !whole) co_return fail(whole);
   ScriptPart script = reader.take();
   if (!may_fit || script.statements.size() > kMaxStatements) {
@@ -78,7 +80,7 @@ HandlerResult post_script(const Services& services, const HttpRequest& request) 
 
   Transaction transaction{.statements = std::move(script.statements),
                           .checks_references_at_end = reader.checks_references_at_end(),
-                          .keeps_orphans = reader.keeps_orphans(),
+                          .keeps_orphans = plan.keeps_orphans,
                           .mode = options->mode};
   if (options->is_dry_run) {
     transaction.statements.back().repetition =
@@ -92,6 +94,7 @@ HandlerResult post_script(const Services& services, const HttpRequest& request) 
       {.deadline = deadline_after(options->timeout), .context = request.context});
   if (!receipt) {
     script.name_line(receipt.error());
+    plan.explain(receipt.error());
     co_return fail(receipt);
   }
   std::vector<StatementResult>& results = receipt->result.statements;

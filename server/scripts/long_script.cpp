@@ -8,6 +8,7 @@
 #include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/http/problem.hpp"
+#include "server/scripts/dump_survey.hpp"
 
 namespace quorate {
 namespace {
@@ -60,10 +61,12 @@ std::filesystem::path script_directory(const Services& services) {
 }
 
 boost::asio::awaitable<Result<ScriptFile>> receive_script(const Services& services,
-                                                          std::string piece, ScriptText& text) {
+                                                          std::string piece, ScriptText& text,
+                                                          DumpSurvey& survey) {
   Result<ScriptFile> file = ScriptFile::create(script_directory(services));
   while (file) {
     if (auto written = file->append(piece); !written) co_return fail(written);
+    survey.add(piece);
     if (text.is_over()) break;
     piece.clear();
     const Result<void> more = co_await text.read(piece);
@@ -89,10 +92,11 @@ HandlerResult load_script(const Services& services, const HttpRequest& request,
   SharedSlots::Slot slot =
       services.ingests.take(client_name(request), services.http_limits.ingests);
   if (!slot) co_return fail(too_many_scripts());
-  Result<ScriptFile> file = co_await receive_script(services, std::move(start), text);
+  DumpSurvey survey(services.dialect);
+  Result<ScriptFile> file = co_await receive_script(services, std::move(start), text, survey);
   if (!file) co_return fail(file);
-  auto load = std::make_unique<ScriptLoad>(services, request.context, std::move(*file), options,
-                                           std::move(*key));
+  auto load = std::make_unique<ScriptLoad>(services, request.context, std::move(*file),
+                                           survey.finish(), options, std::move(*key));
   // A failure of the first part still has its own status.
   Result<std::optional<WriteReceipt>> done = co_await load->advance();
   if (done && options.reports_progress) {

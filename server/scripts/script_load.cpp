@@ -6,6 +6,7 @@
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/scripts/dump_survey.hpp"
 #include "server/scripts/tried_step.hpp"
 
 namespace quorate {
@@ -14,8 +15,6 @@ namespace {
 using boost::asio::awaitable;
 
 constexpr std::size_t kPartBytes = 2UL * 1024 * 1024;
-// The longest value in hexadecimal digits, and the rest of its row.
-constexpr std::size_t kLongestStatementBytes = 136UL * 1024 * 1024;
 constexpr int kMostAttempts = 3;
 // One step may build an index of the whole script's rows.
 constexpr std::chrono::minutes kLongestStep{30};
@@ -35,10 +34,11 @@ bool has_lost_turn(const Error& error) {
 }  // namespace
 
 ScriptLoad::ScriptLoad(const Services& services, RequestContext context, ScriptFile file,
-                       ScriptOptions options, std::optional<std::string> key)
+                       DumpPlan plan, ScriptOptions options, std::optional<std::string> key)
     : services_(services),
       context_(std::move(context)),
       file_(std::move(file)),
+      plan_(std::move(plan)),
       options_(options),
       key_{
           .key = key ? std::move(*key)
@@ -54,7 +54,7 @@ ScriptLoad::~ScriptLoad() {
 
 void ScriptLoad::begin_again() {
   ++attempts_;
-  reader_.emplace(services_.dialect, ScriptReader::Results::unwanted);
+  reader_.emplace(services_.dialect, ScriptReader::Results::unwanted, plan_);
   offset_ = 0;
   is_read_ = false;
   turn_ = random_number() | 1U;
@@ -76,6 +76,7 @@ awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::advance() {
              .message = "The script was interrupted " + std::to_string(kMostAttempts) +
                         " times, by a change of leader or by others who waited to write."};
   }
+  plan_.explain(error);
   // They count within a part.
   error.statement.reset();
   error.params_index.reset();
@@ -103,7 +104,7 @@ awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::run_next() {
   if (is_read_ && options_.is_dry_run) co_return opening_;
   if (is_read_) {
     Transaction commit = new_step({{.sql = "SELECT 1 AS " + std::string(kLoaded)}});
-    commit.keeps_orphans = reader_->keeps_orphans();
+    commit.keeps_orphans = plan_.keeps_orphans;
     commit.key = key_;
     const WriteOptions options{.deadline = deadline_after(kLongestStep), .context = context_};
     co_return co_await write_transaction(services_, std::move(commit), options);
@@ -114,6 +115,7 @@ awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::run_next() {
   if (!progress_) {
     Transaction opening = new_step({{.sql = "SELECT 1"}});
     opening.checks_references_at_end = reader_->checks_references_at_end();
+    opening.keeps_orphans = plan_.keeps_orphans;
     if (!options_.is_dry_run) opening.key = key_;
     progress_.emplace();
     Result<WriteReceipt> opened =

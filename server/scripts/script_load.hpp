@@ -28,7 +28,7 @@ struct ScriptOptions {
 class ScriptLoad {
  public:
   // `services` must outlive it. Without a key, it makes one up.
-  ScriptLoad(const Services& services, RequestContext context, ScriptFile file,
+  ScriptLoad(const Services& services, RequestContext context, ScriptFile file, DumpPlan plan,
              ScriptOptions options, std::optional<std::string> key);
   // Gives up its turn, if it has one.
   ~ScriptLoad();
@@ -52,6 +52,7 @@ class ScriptLoad {
   const Services& services_;
   const RequestContext context_;
   const ScriptFile file_;
+  const DumpPlan plan_;
   const ScriptOptions options_;
   const IdempotencyKey key_;
   int attempts_ = 0;

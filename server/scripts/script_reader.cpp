@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "server/scripts/carriage_returns.hpp"
+
 namespace quorate {
 namespace {
 
@@ -30,18 +32,6 @@ std::optional<bool> wanted_references(const SqlScan& scan, SqlDialect dialect) {
   return std::nullopt;
 }
 
-// SQLite does not take CR for the end of a comment. In quotes, it stays.
-std::string with_cr_as_lf(std::string_view text) {
-  std::string result;
-  while (!text.empty()) {
-    const std::string_view token = text.starts_with("--") ? text.substr(0, text.find('\r'))
-                                                          : SqlLexer(text).next_or_gap().text;
-    result += token == "\r" ? "\n" : token;
-    text.remove_prefix(token.size());
-  }
-  return result;
-}
-
 std::size_t line_feeds_in(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count(text, '\n'));
 }
@@ -54,6 +44,7 @@ std::size_t ScriptReader::read_statements(std::string_view text, bool is_last) {
   const auto pass = [&](std::size_t bytes) {
     line_ += line_feeds_in(text.substr(at, bytes));
     at += bytes;
+    offset_ += bytes;
   };
   while (true) {
     pass(std::min(text.find_first_not_of(" \t\r\n", at), text.size()) - at);
@@ -74,8 +65,7 @@ std::size_t ScriptReader::read_statements(std::string_view text, bool is_last) {
 
 void ScriptReader::add(const SqlScan& scan, std::string_view statement) {
   const bool is_sqlite = dialect_ == SqlDialect::sqlite;
-  const std::string table = is_sqlite ? dumped_table_of(statement) : "";
-  if (is_sqlite) form_.note(scan, table);
+  const DumpedStatement dumped = is_sqlite ? dumped_statement_of(statement) : DumpedStatement{};
   if (const std::optional<bool> wanted = wanted_references(scan, dialect_)) {
     // PostgreSQL cannot switch them within a transaction.
     checks_references_at_end_ |= !is_sqlite && !*wanted;
@@ -84,29 +74,40 @@ void ScriptReader::add(const SqlScan& scan, std::string_view statement) {
   }
   if (begins_or_ends(scan)) return;
   switch_references();
-  if (is_sqlite && takes_over(scan, statement, table)) return;
+  if (is_sqlite && takes_over(scan, statement, dumped)) return;
   needs_company_ = !std::exchange(has_added_, true) &&
                    (scan.verb == "SAVEPOINT" || (scan.verb == "PRAGMA" && scan.words.size() > 2));
-  const bool is_joined = joins_ && !table.starts_with("sqlite_") && rows_.begin(statement);
+  const bool is_joined = joins_ && !dumped.table.starts_with("sqlite_") && rows_.begin(statement);
   if (is_joined) return part_.note_line(line_);
-  const bool is_dumped_row = form_.is_dump() && scan.verb == "INSERT";
+  const bool is_dumped_row = is_in_dump() && scan.verb == "INSERT";
   part_.add(is_dumped_row ? with_infinity_as_number(statement) : std::string(statement), line_);
 }
 
-// Handles what a dump says about SQLite's own tables. Returns false if it is to run as it is.
+// Handles what a dump says about SQLite's own tables, and what it says too early. Returns false if
+// the statement is to run as it is.
 bool ScriptReader::takes_over(const SqlScan& scan, std::string_view statement,
-                              const std::string& table) {
+                              const DumpedStatement& dumped) {
+  const std::string& table = dumped.table;
   if (scan.verb == "PRAGMA" && scan.words.size() > 2 && scan.words[1] == "WRITABLE_SCHEMA") {
-    add_virtual_tables();
+    add_waiting(virtual_tables_);
     return true;
   }
   if (scan.verb == "INSERT" && (table == "sqlite_schema" || table == "sqlite_master")) {
-    virtual_tables_.emplace_back(statement, line_);
-    virtual_bytes_ += statement.size();
-    if (virtual_bytes_ > kMostWaitingBytes) add_virtual_tables();
+    postpone(virtual_tables_, std::string(statement));
     return true;
   }
-  if (!form_.is_dump()) return false;
+  if (!is_in_dump() || dumped.kind == DumpedStatement::Kind::drop_other) return false;
+  if (dumped.is_attached()) {
+    const bool is_early = plan_.late_tables.contains(table);
+    if (is_early) postpone(early_objects_, std::string(statement));
+    return is_early;
+  }
+  if (plan_.derived_tables.contains(table)) {
+    // CREATE VIRTUAL TABLE would also create and fill the shadow tables.
+    const bool creates = dumped.kind == DumpedStatement::Kind::virtual_table;
+    if (creates) postpone(virtual_tables_, as_schema_insert(statement, dumped));
+    return creates || dumped.kind == DumpedStatement::Kind::insert;
+  }
   if (table == "sqlite_sequence" && scan.verb != "INSERT") {
     // SQLite creates it with the first AUTOINCREMENT table, which may be long gone.
     part_.add_own("CREATE TABLE \"before sqlite_sequence\" (a INTEGER PRIMARY KEY AUTOINCREMENT)",
@@ -135,22 +136,29 @@ void ScriptReader::end_rows() {
   if (!rows_.empty()) part_.statements.push_back(rows_.take());
 }
 
-void ScriptReader::add_virtual_tables() {
-  has_added_ |= !virtual_tables_.empty();
-  for (auto& [sql, line] : std::exchange(virtual_tables_, {})) part_.add(std::move(sql), line);
-  virtual_bytes_ = 0;
+void ScriptReader::postpone(Waiting& waiting, std::string statement) {
+  waiting.bytes += statement.size();
+  waiting.statements.emplace_back(std::move(statement), line_);
+  if (waiting.bytes > kMostWaitingBytes) add_waiting(waiting);
+}
+
+void ScriptReader::add_waiting(Waiting& waiting) {
+  has_added_ |= !waiting.statements.empty();
+  for (auto& [sql, line] : waiting.statements) part_.add(std::move(sql), line);
+  waiting = {};
 }
 
 Result<void> ScriptReader::finish(std::string_view text) {
-  const bool has_cr_lines =
-      dialect_ == SqlDialect::sqlite && text.contains('\r') && text.find('\n') >= text.size() - 1;
-  has_cr_lines ? read_statements(with_cr_as_lf(text), true) : read_statements(text, true);
-  if (form_.lacks_commit()) {
+  const std::optional<std::string> mended =
+      dialect_ == SqlDialect::sqlite ? with_lines_ended_by_lf(text) : std::nullopt;
+  read_statements(mended ? *mended : text, true);
+  if (plan_.lacks_commit) {
     return fail(ErrorCode::malformed_request, "The dump ends in line " + std::to_string(line_) +
                                                   " without its COMMIT, so it is incomplete.");
   }
   end_rows();
-  add_virtual_tables();
+  add_waiting(virtual_tables_);
+  add_waiting(early_objects_);
   if (needs_company_) part_.add_own("SELECT 1", line_);
   return {};
 }

@@ -1,11 +1,13 @@
-// A dump is not run statement by statement: the shell recognizes its first lines, and sends it
-// whole.
+// A dump is not run statement by statement. The shell recognizes one of the sqlite3 shell by its
+// first lines, and sends it as it reads it. Any other one begins like an ordinary transaction, so
+// it is known only at its COMMIT.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "core/sql/sql_lexer.hpp"
 #include "core/text/text_file.hpp"
 #include "server/client/api_client.hpp"
 
@@ -18,5 +20,9 @@ DumpStart dump_start_of(std::string_view lines);
 
 // Runs these first lines and the rest of the file as one transaction, with a progress bar.
 Result<void> load_dump(ApiClient& server, std::string_view start, TextFile& rest);
+
+// Whether this transaction is a dump that may take longer than one request.
+bool is_long_dump(std::string_view script, SqlDialect dialect);
+Result<void> load_dump(ApiClient& server, std::string_view script);
 
 }  // namespace quorate

@@ -35,12 +35,13 @@ bool SqlShell::take_line(std::string_view line, std::string_view end) {
                        "--encoding windows-1252."));
   }
   text_ += line;
+  // Only a semicolon ends a statement, so long ones are not read again with each line.
+  const bool may_end = line.contains(';') && has_new_semicolon();
   if (end == "\r")
     append_carriage_return();
   else
     text_ += end.empty() || *has_cr_lf_ ? "\n" : end;
-  // Only a semicolon ends a statement, so long ones are not read again with each line.
-  while (line.contains(';')) {
+  while (may_end && !text_.empty()) {
     const SqlScan scan = scan_sql(text_, session_.dialect);
     if (!scan.is_ended) break;
     const std::string text = text_.substr(0, scan.end);
@@ -54,6 +55,21 @@ bool SqlShell::take_line(std::string_view line, std::string_view end) {
   const bool is_in_script = is_in_transaction() && !is_interactive_;
   if (trimmed(text_).empty() && !is_in_script) cancel();
   return true;
+}
+
+// One INSERT may have many lines with semicolons in their texts.
+bool SqlShell::has_new_semicolon() {
+  // The lexer knows PostgreSQL's quotes only once they have ended.
+  if (session_.dialect != SqlDialect::sqlite) return true;
+  SqlLexer lexer(std::string_view(text_).substr(token_begin_));
+  bool has_one = false;
+  SqlToken last;
+  while (const SqlToken token = lexer.next_or_gap()) {
+    has_one |= token.is(";");
+    last = token;
+  }
+  token_begin_ = text_.size() - last.text.size();
+  return has_one;
 }
 
 // In quotes it is data. Elsewhere it becomes a line feed, because only that ends a comment.

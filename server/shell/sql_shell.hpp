@@ -41,6 +41,7 @@ class SqlShell {
   bool has_ended() const { return has_ended_; }
 
  private:
+  bool has_new_semicolon();
   void append_carriage_return();
 
   ShellSession& session_;

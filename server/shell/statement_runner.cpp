@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/util/error_reason.hpp"
+#include "server/shell/dump_input.hpp"
 #include "server/shell/missing_where.hpp"
 #include "server/shell/query_printing.hpp"
 #include "server/shell/terminal.hpp"
@@ -26,7 +27,9 @@ Result<void> StatementRunner::run(const std::string& text, const SqlScan& scan, 
   if (transaction_ && is_interactive_) return run_in_transaction(sql, scan);
   if (transaction_) return add_to_script(text, scan, line);
   if (is_one_of(first, {"BEGIN", "START"})) {
-    transaction_ = {.first_line = line};
+    // The server tells a dump by these words.
+    const bool is_spelled_out = scan.words == std::vector<std::string>{"BEGIN", "TRANSACTION"};
+    transaction_ = {.script = is_spelled_out ? "BEGIN TRANSACTION;" : "", .first_line = line};
     return {};
   }
   if (is_one_of(first, {"COMMIT", "END", "ROLLBACK"}))
@@ -69,7 +72,12 @@ Result<void> StatementRunner::add_to_script(const std::string& text, const SqlSc
   transaction_->script += text;
   if (!is_commit(scan)) return {};
   const Transaction ended = *std::exchange(transaction_, std::nullopt);
-  Result<JsonTree> answer = session_.server.send_script("/v1/scripts", ended.script);
+  Result<JsonTree> answer = JsonTree{{"results", JsonTree::array()}};
+  if (!is_long_dump(ended.script, session_.dialect)) {
+    answer = session_.server.send_script("/v1/scripts", ended.script);
+  } else if (auto loaded = load_dump(session_.server, ended.script); !loaded) {
+    answer = fail(loaded);
+  }
   // The server counts the lines from BEGIN.
   if (const auto failed = answer ? std::nullopt : take_line(answer.error()))
     line = ended.first_line + *failed - 1;
