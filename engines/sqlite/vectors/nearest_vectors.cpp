@@ -6,6 +6,7 @@
 #include <cmath>
 #include <limits>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -59,8 +60,13 @@ class NearestRows final : public FunctionRows {
       : database_(database), guard_(guard), rights_(rights) {}
 
   void begin(std::span<const OwnedValue> arguments) override {
-    nearest_.clear();
     passed_ = 0;
+    // In a LEFT JOIN or a correlated subquery, SQLite begins again for each outer row.
+    std::string asked;
+    for (const OwnedValue& each : arguments) put_view(asked, each ? view_of(each.get()) : Null{});
+    if (asked == answered_) return;
+    answered_.clear();
+    nearest_.clear();
     const std::size_t wanted = wanted_rows(arguments[2].get());
     const VectorIndex index = find_vector_index(database_, arguments[0].get());
     if (const auto permitted = check_rights(rights_, {.reads = {index.table}}); !permitted) {
@@ -72,6 +78,7 @@ class NearestRows final : public FunctionRows {
     std::string buffer;
     const VectorView query = value_or_throw(vector_for_index(arguments[1].get(), shape, buffer));
     if (wanted > 0) scan(index, query, wanted);
+    answered_ = std::move(asked);
   }
   bool next() override { return passed_++ < nearest_.size(); }
   sqlite3_value* column(int) override { return nearest_[passed_ - 1].id.get(); }
@@ -115,6 +122,8 @@ class NearestRows final : public FunctionRows {
   sqlite3* database_;
   RequestGuard& guard_;
   const SharedValue<Rights>& rights_;
+  // The arguments that `nearest_` is the result for, or empty. Lasts for one run of a statement.
+  std::string answered_;
   std::vector<Neighbor> nearest_;
   // How often next() was called.
   std::size_t passed_ = 0;
