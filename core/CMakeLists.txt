@@ -87,6 +87,7 @@ add_library(quorate_core STATIC
   runtime/usable_cores.cpp
   sql/sql_lexer.cpp
   sql/sql_words.cpp
+  sql/table_constraints.cpp
   storage/directory_lock.cpp
   storage/file.cpp
   storage/file_log_store.cpp

@@ -106,8 +106,10 @@ add_library(quorate_engines STATIC
   sqlite/schema/alter_column.cpp
   sqlite/schema/column_storage.cpp
   sqlite/schema/column_text.cpp
+  sqlite/schema/existing_rows.cpp
   sqlite/schema/indexes.cpp
   sqlite/schema/rebuilt_table.cpp
+  sqlite/schema/reference_terms.cpp
   sqlite/schema/references.cpp
   sqlite/schema/dumped_virtual_table.cpp
   sqlite/schema/missing_rows.cpp

@@ -359,6 +359,7 @@ add_library(quorate_server STATIC
   shell/statement_runner.cpp
   shell/terminal.cpp
   shell/text_table.cpp
+  shell/unfit_rows.cpp
   telemetry/logging.cpp
   telemetry/otlp_client.cpp
   telemetry/otlp_json.cpp

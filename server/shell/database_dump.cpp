@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "core/sql/sql_words.hpp"
+#include "core/sql/table_constraints.hpp"
 #include "core/util/quoting.hpp"
 #include "server/shell/sql_literal.hpp"
+#include "server/shell/unfit_rows.hpp"
 
 namespace quorate {
 namespace {
@@ -12,12 +14,18 @@ namespace {
 // SQLite takes 500 terms in one compound SELECT.
 constexpr std::size_t kTermsPerUnion = 400;
 
+// In a join, pragma_table_list would list all tables again for each object.
 constexpr const char* kDumpedObjects = R"(
-  SELECT s.name, s.tbl_name, coalesce(t.type, s.type), s.sql,
-    iif(t.type IN ('table', 'shadow'),
-        (SELECT json_group_array(name) FROM pragma_table_xinfo(s.name) WHERE hidden = 0), '[]')
+  SELECT s.name, s.tbl_name,
+    CASE WHEN s.type <> 'table' THEN s.type WHEN s.rootpage = 0 THEN 'virtual'
+      WHEN s.name IN (SELECT name FROM pragma_table_list WHERE type = 'shadow') THEN 'shadow'
+      ELSE 'table' END,
+    s.sql,
+    iif(s.type = 'table' AND s.rootpage <> 0,
+        (SELECT json_group_array(name) FROM pragma_table_xinfo(s.name) WHERE hidden = 0), '[]'),
+    iif(s.type = 'table' AND s.rootpage <> 0,
+        (SELECT json_group_array(name) FROM pragma_table_xinfo(s.name) WHERE "notnull"), '[]')
   FROM sqlite_schema AS s
-  LEFT JOIN pragma_table_list AS t ON t.schema = 'main' AND t.name = s.name AND s.type = 'table'
   WHERE s.sql IS NOT NULL AND s.name NOT LIKE '\_cluster\_%' ESCAPE '\'
     AND (s.name NOT LIKE 'sqlite\_%' ESCAPE '\' OR s.name = 'sqlite_sequence')
   ORDER BY s.type <> 'table', s.name = 'sqlite_sequence', s.rowid)";
@@ -30,6 +38,11 @@ struct DumpedObject {
   // The columns that hold its rows, and which of those rows belong to the dump.
   std::vector<std::string> columns;
   std::string condition = {};
+  // An ordinary table, whose rows must fit its constraints when they are loaded.
+  bool is_table = false;
+  std::vector<std::string> not_null_columns = {};
+  // What comes after its rows.
+  std::string end = {};
 };
 
 // A statement may end in a comment, which would swallow the semicolon.
@@ -68,7 +81,9 @@ Result<std::vector<DumpedObject>> choose_objects(const JsonTree& schema,
   for (const JsonTree& row : schema) {
     DumpedObject object{.definition = definition_of(row[0], row[2], row[3]),
                         .name = row[0],
-                        .columns = JsonTree::parse(row[4].get<std::string>())};
+                        .columns = JsonTree::parse(row[4].get<std::string>()),
+                        .is_table = row[2] == "table",
+                        .not_null_columns = JsonTree::parse(row[5].get<std::string>())};
     std::string owner = row[1];
     if (row[2] == "shadow") owner.resize(owner.rfind('_'));
     const auto is_owner = [&owner](const std::string& name) {
@@ -86,6 +101,22 @@ Result<std::vector<DumpedObject>> choose_objects(const JsonTree& schema,
     objects.push_back(std::move(object));
   }
   return objects;
+}
+
+// No PRAGMA lifts NOT NULL, so a CHECK takes its place in a column that holds a NULL.
+Result<void> allow_unfit_rows(ApiClient& server, DumpedObject& table) {
+  const Result<UnfitRows> unfit =
+      find_unfit_rows(server, table.name, table.definition, table.not_null_columns);
+  if (!unfit) return fail(unfit);
+  if (!unfit->exist()) return {};
+  const auto holds_null = [&unfit](const std::string& column) {
+    return std::ranges::find(unfit->null_columns, column) != unfit->null_columns.end();
+  };
+  table.definition = with_not_null_as_check(table.definition, holds_null) +
+                     "-- Some of these rows do not fit the table's constraints.\n"
+                     "PRAGMA ignore_check_constraints=ON;\n";
+  table.end = "PRAGMA ignore_check_constraints=OFF;\n";
+  return {};
 }
 
 // Each row begins with the number of its object, and is filled up to the widest table.
@@ -131,15 +162,21 @@ class DumpWriter {
 
   void commit() {
     define(objects_.size());
+    end_rows();
     write(has_virtual_table_ ? "PRAGMA writable_schema=OFF;\nCOMMIT;\n" : "COMMIT;\n");
   }
 
  private:
   void define(std::size_t count) {
     for (; defined_ < count; ++defined_) {
+      end_rows();
       has_virtual_table_ |= objects_.at(defined_).definition.starts_with("PRAGMA");
       write(objects_[defined_].definition);
     }
+  }
+
+  void end_rows() {
+    if (defined_ != 0 && !objects_[defined_ - 1].end.empty()) write(objects_[defined_ - 1].end);
   }
 
   bool write(const std::string& sql) {
@@ -165,8 +202,12 @@ Result<void> dump_database(ShellSession& session, const std::vector<std::string>
     return fail(ErrorCode::not_supported, ".dump is for SQLite. Use pg_dump for PostgreSQL.");
   const Result<JsonTree> schema = read_objects(session.server);
   if (!schema) return fail(schema);
-  const Result<std::vector<DumpedObject>> objects = choose_objects(*schema, tables);
+  Result<std::vector<DumpedObject>> objects = choose_objects(*schema, tables);
   if (!objects) return fail(objects);
+  for (DumpedObject& object : *objects) {
+    if (!object.is_table) continue;
+    if (auto allowed = allow_unfit_rows(session.server, object); !allowed) return allowed;
+  }
   DumpWriter writer(session.output, *objects);
   Result<void> done = session.server.stream_query(
       query_of_rows(*objects),

@@ -106,7 +106,8 @@ def person(server):
 
 
 def test_a_column_gets_a_new_definition(server, person):
-    server.must_write("ALTER TABLE main.`Person` ALTER COLUMN [full, name] "
+    server.must_write("UPDATE person SET \"full, name\" = 'Ann'",
+                      "ALTER TABLE main.`Person` ALTER COLUMN [full, name] "
                       "TO \"full, name\" text NOT NULL DEFAULT 'x' -- c",
                       "INSERT INTO person (age) VALUES (1)",
                       "alter table person alter column AGE to age INT CHECK (person.age < 50);")
@@ -116,7 +117,7 @@ def test_a_column_gets_a_new_definition(server, person):
     server.must_write("INSERT INTO person (age) VALUES (49)")
     assert_problem(server.write("INSERT INTO person (age) VALUES (50)"), 422, "constraint_failed")
     assert_problem(server.write('INSERT INTO person ("full, name") VALUES (NULL)'), 422, "constraint_failed")
-    assert server.rows('SELECT "full, name", twice FROM person') == [[None, 60], ["x", 2], ["x", 98]]
+    assert server.rows('SELECT "full, name", twice FROM person') == [["Ann", 60], ["x", 2], ["x", 98]]
     assert server.verify()["equal"]
 
 

@@ -6,7 +6,7 @@ function(replace_once OLD NEW)
   string(FIND "${TEXT}" "${OLD}" FIRST)
   string(FIND "${TEXT}" "${OLD}" LAST REVERSE)
   if(FIRST EQUAL -1 OR NOT FIRST EQUAL LAST)
-    message(FATAL_ERROR "This SQLite does not have '${OLD}' exactly once. Adapt ${CMAKE_CURRENT_FUNCTION_LIST_FILE}.")
+    message(FATAL_ERROR "This SQLite does not have '${OLD}' exactly once. Adapt the patch that names it.")
   endif()
   string(REPLACE "${OLD}" "${NEW}" TEXT "${TEXT}")
   set(TEXT "${TEXT}" PARENT_SCOPE)
@@ -18,9 +18,14 @@ function(check_after PLACE DB LEAVE)
   set(TEXT "${TEXT}" PARENT_SCOPE)
 endfunction()
 
-# Writes the amalgamation SOURCE with the checks to TARGET, with the same line numbers. Leaves an equal file alone.
+include(${CMAKE_CURRENT_LIST_DIR}/../schema/schema_patches.cmake)
+
+# Writes the amalgamation SOURCE with all patches to TARGET, with the same line numbers. Leaves an equal file alone.
 function(make_interruptible SOURCE TARGET)
   file(READ ${SOURCE} TEXT)
+  distrust_not_null()
+  make_definitions_constant()
+
   set(PLACE "SQLITE_PRIVATE void sqlite3ProgressCheck(Parse *p){")
   replace_once("${PLACE}"
     "static int quorateIsOver(sqlite3 *db){ return db->xProgress && db->xProgress(db->pProgressArg); } ${PLACE}")

@@ -4,11 +4,13 @@
 #include <sqlite3.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/column_storage.hpp"
+#include "engines/sqlite/schema/existing_rows.hpp"
 
 namespace quorate {
 namespace {
@@ -92,6 +94,13 @@ void store_definition(SQLite::Database& database, std::int64_t row, const std::s
       "; SELECT 1 FROM main.sqlite_master LIMIT 1");
 }
 
+// While they are off, the end of the transaction checks them, if anything does.
+bool enforces_foreign_keys(SQLite::Database& database) {
+  int enforces = 0;
+  sqlite3_db_config(database.getHandle(), SQLITE_DBCONFIG_ENABLE_FKEY, -1, &enforces);
+  return enforces != 0;
+}
+
 Result<void> replace_column(Connection& connection, const ColumnChange& change) {
   SQLite::Database& database = connection.database();
   SQLite::Statement stored(database,
@@ -113,15 +122,25 @@ Result<void> replace_column(Connection& connection, const ColumnChange& change) 
   const std::string column = quoted_name(change.column);
   const std::string keep = table + " SET " + column + " = " + column;
   const bool converts = before.conversion != after->conversion;
+  const bool changes_values = converts || before.collation != after->collation;
+  std::optional<TableReferences> references;
+  if (enforces_foreign_keys(database)) references.emplace(database, change.table, changes_values);
   // A row that is older than the column stores no value for it, and reads the default.
   const bool fills = before.default_sql != after->default_sql || (converts && before.default_sql);
   if (fills) store_again(database, "UPDATE OR IGNORE " + keep);
   store_definition(database, row, *new_sql);
-  if (fills || converts || before.collation != after->collation) database.exec("REINDEX " + table);
+  if (fills || changes_values) database.exec("REINDEX " + table);
   // SQLite would convert a value with the next UPDATE of its row, and leave its indexes behind.
   if (converts)
     store_again(database, "UPDATE OR ABORT " + keep + " WHERE typeof(" + column + ") <> 'null'");
-  return {};
+
+  // The expressions are the client's.
+  const RequestGuard::Scope counted(connection.guard());
+  Result<void> fits;
+  if (after->is_not_null) fits = check_no_nulls(database, change.table, change.column);
+  if (fits)
+    fits = check_conditions(database, change.table, changes_values ? *new_sql : change.definition);
+  return fits && references ? references->check_none_broken(database) : fits;
 }
 
 }  // namespace

@@ -1,9 +1,9 @@
 // Runs libSQL's ALTER TABLE t ALTER COLUMN c TO <definition>, by editing the stored definition as
 // https://sqlite.org/lang_altertable.html describes.
 //
-// As in libSQL, new constraints hold for later writes only. Unlike there, the indexes stay sound:
-// values are converted to a new type at once, and rows that are older than the column keep the
-// default that they had.
+// Unlike in libSQL, the rows must fit the new constraints, and the indexes stay sound: values are
+// converted to a new type at once, and rows that are older than the column keep the default that
+// they had.
 #pragma once
 
 #include "engines/sqlite/connection/connection.hpp"
@@ -13,7 +13,7 @@ namespace quorate {
 
 // Must run within a write transaction, and after the change's stand-in has compiled. A failure
 // changes nothing. Errors: sql_error, forbidden_sql, constraint_failed for values that do not fit
-// the new type or collation, and those of the database.
+// the new definition, and those of the database.
 Result<void> alter_column(Connection& connection, const ColumnChange& change);
 
 }  // namespace quorate

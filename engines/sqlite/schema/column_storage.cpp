@@ -59,6 +59,7 @@ ColumnStorage storage_of_column(SQLite::Database& database, const std::string& t
        ++storage.columns) {
     if (!equal_ignoring_case(all.getColumn("name").getText(), column)) continue;
     storage.place = storage.columns;
+    storage.is_not_null = all.getColumn("notnull").getInt() != 0;
     storage.is_generated = all.getColumn("hidden").getInt() != kOrdinaryColumn;
     if (const SQLite::Column value = all.getColumn("dflt_value"); !value.isNull())
       storage.default_sql = value.getString();

@@ -17,6 +17,7 @@ struct ColumnStorage {
   std::string conversion;
   std::string collation;
   std::optional<std::string> default_sql;
+  bool is_not_null = false;
   bool is_generated = false;
   bool is_in_primary_key = false;
   bool counts_up = false;

@@ -12,6 +12,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/client_schema.hpp"
 #include "engines/sqlite/schema/alter_column.hpp"
+#include "engines/sqlite/schema/existing_rows.hpp"
 #include "engines/sqlite/schema/shadow_attachments.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 #include "engines/sqlite/statement/fixed_settings.hpp"
@@ -61,6 +62,13 @@ Error client_error(Connection& connection) {
              .message = "An index does not fit the rows of its table. REINDEX rebuilds it."};
   }
   return error;
+}
+
+// SQLite says only "constraint failed" if ALTER TABLE adds a constraint that a row does not fit.
+Error with_unfit_row(Connection& connection, const char* sql, Error error) {
+  if (error.code != ErrorCode::constraint_failed || error.constraint) return error;
+  Result<void> fits = guarded([&] { return check_added_constraint(connection.database(), sql); });
+  return !fits && fits.error().constraint ? std::move(fits.error()) : std::move(error);
 }
 
 // Checks the guard for each name, because SQLite searches all names each time.
@@ -299,7 +307,7 @@ Result<bool> CompiledStatement::step(Connection& connection) {
   }
   if (code == SQLITE_ROW) return true;
   if (code == SQLITE_DONE) return false;
-  return std::unexpected(client_error(connection));
+  return std::unexpected(with_unfit_row(connection, text(), client_error(connection)));
 }
 
 Result<Row> CompiledStatement::row(ResultBudget& budget) const {

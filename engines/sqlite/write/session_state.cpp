@@ -47,7 +47,7 @@ void SessionState::begin(const Transaction& transaction) {
   is_alone_ = transaction.statements.size() == 1 && !transaction.statements.front().repetition;
   is_interactive_ = !transaction.is_load && !transaction.statements.empty() &&
                     transaction.statements.front().repetition;
-  keeps_orphans_ = transaction.keeps_orphans;
+  keeps_orphans_ = may_ignore_checks_ = transaction.keeps_orphans;
   is_changed_ = has_set_auto_vacuum_ = false;
   missing_before_.reset();
   connection_.authorizer().forget_session();
@@ -80,7 +80,7 @@ Result<bool> SessionState::try_run(std::string_view sql, const SharedValue<Right
   const bool frees_pages = pragma && pragma->name == "incremental_vacuum";
   const bool sets_vacuum = pragma && pragma->name == "auto_vacuum" && pragma->value;
   if (!frees_pages && !sets_vacuum && !is_vacuum(sql))
-    return pragma && pragma->value ? try_set(*pragma) : false;
+    return pragma && pragma->value ? try_set(*pragma, rights) : false;
   if (auto permitted = check_rights(rights, {.defines = true}); !permitted) return fail(permitted);
   is_changed_ = is_stale_ = true;
   if (frees_pages) {
@@ -93,10 +93,13 @@ Result<bool> SessionState::try_run(std::string_view sql, const SharedValue<Right
   return true;
 }
 
-Result<bool> SessionState::try_set(const Pragma& pragma) {
+Result<bool> SessionState::try_set(const Pragma& pragma, const SharedValue<Rights>& rights) {
   const bool is_references = pragma.name == "foreign_keys";
   const bool defers = pragma.name == "defer_foreign_keys";
-  if (!is_references && !defers && pragma.name != "legacy_alter_table" &&
+  const bool ignores_checks = may_ignore_checks_ && pragma.name == "ignore_check_constraints";
+  if (auto permitted = check_rights(rights, {.defines = ignores_checks}); !permitted)
+    return fail(permitted);
+  if (!is_references && !defers && !ignores_checks && pragma.name != "legacy_alter_table" &&
       pragma.name != "recursive_triggers")
     return false;
   const bool value = is_on(pragma.value.value_or(""));
@@ -178,7 +181,8 @@ Result<void> SessionState::finish(const Transaction& last_step) {
   // A change of temp_store deletes the temporary database.
   database.exec(
       "COMMIT; PRAGMA temp_store = MEMORY; PRAGMA temp_store = FILE; PRAGMA legacy_alter_table = 0;"
-      "PRAGMA recursive_triggers = 0; PRAGMA defer_foreign_keys = 0; BEGIN IMMEDIATE");
+      "PRAGMA recursive_triggers = 0; PRAGMA defer_foreign_keys = 0;"
+      "PRAGMA ignore_check_constraints = 0; BEGIN IMMEDIATE");
   return {};
 }
 

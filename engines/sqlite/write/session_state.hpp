@@ -38,7 +38,7 @@ class SessionState {
   bool take_stale() { return std::exchange(is_stale_, false); }
 
  private:
-  Result<bool> try_set(const Pragma& pragma);
+  Result<bool> try_set(const Pragma& pragma, const SharedValue<Rights>& rights);
   Result<void> set_auto_vacuum(const std::string& value);
   Result<void> vacuum();
   Result<void> check_temporary();
@@ -50,6 +50,8 @@ class SessionState {
   bool is_interactive_ = false;
   // Its references are not checked at its end.
   bool keeps_orphans_ = false;
+  // It is a dump, whose rows need not fit their CHECK constraints either.
+  bool may_ignore_checks_ = false;
   bool is_changed_ = false;
   bool is_stale_ = false;
   bool wants_references_ = true;
