@@ -155,6 +155,7 @@ add_library(quorate_engines STATIC
   sqlite/write/draft_session.cpp
   sqlite/write/draft_space.cpp
   sqlite/write/row_watch.cpp
+  sqlite/write/schema_memory.cpp
   sqlite/write/session_state.cpp
   sqlite/write/transaction_runner.cpp
   sqlite/write/writer.cpp

@@ -72,9 +72,7 @@ Result<void> check_page_table(SQLite::Database& database) {
 
 Result<void> check_reads(SQLite::Database& database) {
   // A view harms only the statements that use it, and may take long to compile.
-  for (const ListedTable& table : list_tables(database.getHandle())) {
-    if (table.type != "view") describe_tables(database, table.name, Deadline::max());
-  }
+  check_describable(database);
   check_readable(database);
   return {};
 }

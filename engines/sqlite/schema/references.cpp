@@ -11,6 +11,7 @@ namespace {
 // The foreign keys of other tables that act when a row of the table ?1 is deleted: the table, its
 // first column, and the condition under which its row `c` refers to the row `p`. SQLite compares
 // without the parent's affinity, as the second term does. The first one lets it use the key.
+// A definition has its parent's name as it is, unless that has a quote; this spares most PRAGMAs.
 constexpr const char* kActingKeys = R"(
 SELECT t.name, max(iif(k.seq = 0, k."from", NULL)),
        group_concat(format('p."%w" = c."%w" AND +p."%w" = c."%w"',
@@ -18,6 +19,7 @@ SELECT t.name, max(iif(k.seq = 0, k."from", NULL)),
 FROM main.sqlite_master t, pragma_foreign_key_list(t.name, 'main') k,
      pragma_table_xinfo(?1, 'main') x
 WHERE t.type = 'table' AND t.name <> ?1 COLLATE NOCASE AND k."table" = ?1 COLLATE NOCASE
+  AND (instr(lower(t.sql), lower(?1)) OR instr(?1, '"') OR instr(?1, '''') OR instr(?1, '`'))
   AND k.on_delete NOT IN ('NO ACTION', 'RESTRICT')
   AND iif(k."to" IS NULL, x.pk = k.seq + 1, x.name = k."to" COLLATE NOCASE)
 GROUP BY t.name, k.id)";

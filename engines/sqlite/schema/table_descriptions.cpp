@@ -5,9 +5,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
+#include "core/util/ascii.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
@@ -17,15 +20,47 @@
 namespace quorate {
 namespace {
 
-// Returns the user's tables sorted by name, or only the named one. Leaves out shadow tables, which
-// store the data of virtual tables.
-std::vector<ListedTable> user_tables(SQLite::Database& database, const std::string& table) {
-  std::vector<ListedTable> tables;
-  if (table.empty()) {
-    tables = list_tables(database.getHandle());
-  } else if (auto found = find_table(database.getHandle(), table)) {
-    tables.push_back(std::move(*found));
+// What sqlite_schema says about the tables to be described. It has no index, so each lookup would
+// read all of it.
+class SchemaIndex {
+ public:
+  // For all tables if `table` is empty.
+  SchemaIndex(SQLite::Database& database, const std::string& table)
+      : database_(database.getHandle()), has_all_(table.empty()) {
+    if (has_all_) {
+      tables_ = list_tables(database_);
+    } else if (auto found = find_table(database_, table)) {
+      tables_.push_back(std::move(*found));
+    }
+    for (const ListedTable& each : tables_) spellings_.emplace(to_lower(each.name), each.name);
+    SQLite::Statement triggers(database,
+                               "SELECT tbl_name FROM main.sqlite_schema WHERE type = 'trigger'");
+    while (triggers.executeStep()) triggered_.insert(to_lower(triggers.getColumn(0).getString()));
   }
+
+  const std::vector<ListedTable>& tables() const { return tables_; }
+  bool has_triggers(const std::string& table) const { return triggered_.contains(to_lower(table)); }
+
+  // Returns the name as the table's definition has it, or "" if there is no such table.
+  std::string spelling_of(const std::string& table) {
+    const auto [known, is_new] = spellings_.try_emplace(to_lower(table));
+    if (is_new && !has_all_)
+      known->second = find_table(database_, table).value_or(ListedTable{}).name;
+    return known->second;
+  }
+
+ private:
+  sqlite3* database_;
+  bool has_all_;
+  std::vector<ListedTable> tables_;
+  // Both by names in lower case.
+  std::map<std::string, std::string> spellings_;
+  std::set<std::string> triggered_;
+};
+
+// Returns the user's tables sorted by name. Leaves out shadow tables, which store the data of
+// virtual tables.
+std::vector<ListedTable> user_tables(std::vector<ListedTable> tables) {
   std::erase_if(tables, [](const ListedTable& each) {
     return each.type == "shadow" || is_sqlite_object(each.name.c_str()) ||
            is_cluster_object(each.name.c_str());
@@ -60,14 +95,6 @@ std::vector<ColumnDescription> describe_columns(SQLite::Database& database,
   return columns;
 }
 
-bool has_triggers(SQLite::Database& database, const std::string& table) {
-  SQLite::Statement triggers(
-      database,
-      "SELECT 1 FROM main.sqlite_schema WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE");
-  triggers.bind(1, table);
-  return triggers.executeStep();
-}
-
 // The column that a foreign key refers to if it names only the table; empty if there is no such
 // one.
 std::string only_key_of(SQLite::Database& database, const std::string& table) {
@@ -81,7 +108,7 @@ std::string only_key_of(SQLite::Database& database, const std::string& table) {
 }
 
 // Adds the foreign keys that have a single column.
-void add_references(SQLite::Database& database, TableDescription& table) {
+void add_references(SQLite::Database& database, SchemaIndex& schema, TableDescription& table) {
   SQLite::Statement list = pragma(database, "foreign_key_list", table.name);
   // The columns of a key follow one another.
   std::vector<std::pair<int, ColumnDescription>> keys;
@@ -97,13 +124,13 @@ void add_references(SQLite::Database& database, TableDescription& table) {
                                             .references_column = list.getColumn("to").getString()});
   }
   for (auto& [id, key] : keys) {
-    const std::optional<ListedTable> other = find_table(database.getHandle(), key.references_table);
-    if (!other || key.name.empty()) continue;
-    if (key.references_column.empty()) key.references_column = only_key_of(database, other->name);
+    const std::string other = schema.spelling_of(key.references_table);
+    if (other.empty() || key.name.empty()) continue;
+    if (key.references_column.empty()) key.references_column = only_key_of(database, other);
     for (ColumnDescription& column : table.columns) {
       if (sqlite3_stricmp(column.name.c_str(), key.name.c_str()) != 0) continue;
       if (key.references_column.empty() || !column.references_table.empty()) continue;
-      column.references_table = other->name;
+      column.references_table = other;
       column.references_column = key.references_column;
     }
   }
@@ -141,27 +168,40 @@ std::string row_id_of(SQLite::Database& database, const TableDescription& table)
   return {};
 }
 
+TableDescription describe_table(SQLite::Database& database, SchemaIndex& schema,
+                                const ListedTable& listed, Deadline deadline) {
+  TableDescription table{.name = listed.name,
+                         .kind = table_kind_of(listed.type),
+                         .without_rowid = listed.without_rowid};
+  const bool is_table = table.kind == TableDescription::Kind::table;
+  table.columns = is_table ? describe_columns(database, table.name)
+                           : columns_if_usable(database, table.name, deadline);
+  if (is_table) add_references(database, schema, table);
+  table.row_id = row_id_of(database, table);
+  table.has_triggers = schema.has_triggers(table.name);
+  return table;
+}
+
 }  // namespace
 
 std::vector<TableDescription> describe_tables(SQLite::Database& database, const std::string& table,
                                               Deadline deadline) {
+  SchemaIndex schema(database, table);
   std::vector<TableDescription> tables;
-  for (ListedTable& listed : user_tables(database, table)) {
+  for (const ListedTable& listed : user_tables(schema.tables())) {
     // Each statement is too short for SQLite to check the time.
     if (std::chrono::steady_clock::now() > deadline)
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
-    TableDescription& each =
-        tables.emplace_back(TableDescription{.name = std::move(listed.name),
-                                             .kind = table_kind_of(listed.type),
-                                             .without_rowid = listed.without_rowid});
-    const bool is_table = each.kind == TableDescription::Kind::table;
-    each.columns = is_table ? describe_columns(database, each.name)
-                            : columns_if_usable(database, each.name, deadline);
-    if (is_table) add_references(database, each);
-    each.row_id = row_id_of(database, each);
-    each.has_triggers = has_triggers(database, each.name);
+    tables.push_back(describe_table(database, schema, listed, deadline));
   }
   return tables;
+}
+
+void check_describable(SQLite::Database& database) {
+  SchemaIndex schema(database, "");
+  for (const ListedTable& listed : user_tables(schema.tables())) {
+    if (listed.type != "view") describe_table(database, schema, listed, Deadline::max());
+  }
 }
 
 }  // namespace quorate

@@ -16,4 +16,7 @@ namespace quorate {
 std::vector<TableDescription> describe_tables(SQLite::Database& database, const std::string& table,
                                               Deadline deadline);
 
+// Throws SQLite::Exception if a table cannot be described. Leaves out views.
+void check_describable(SQLite::Database& database);
+
 }  // namespace quorate

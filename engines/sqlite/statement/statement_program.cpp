@@ -82,24 +82,24 @@ void add_virtual_tables(sqlite3* database, std::set<std::string> marks, Statemen
 
 StatementReach whole_reach(sqlite3* database, const std::string& sql, StatementReach told) {
   const Opened opened = opened_by(database, sql);
-  RawStatement table(database, "SELECT tbl_name FROM main.sqlite_schema WHERE rootpage = ?");
-  for (const std::int64_t root : opened.roots) {
-    table.bind(1, root);
-    if (table.step()) {
-      const auto name = std::get<std::string_view>(table.column(0));
-      // SQLite's own tables tell about all others. An INSERT into an AUTOINCREMENT table reads its
-      // counter in the prologue, and writes it later, which shows nothing.
-      if (!name.starts_with("sqlite_")) {
-        add(told.reads, name);
-      } else if (opened.read_roots.contains(root)) {
-        told.reads_schema = true;
-      }
-    } else {
-      // The first page is the schema's own.
+  // One pass for all of them, because sqlite_schema has no index.
+  std::set<std::int64_t> unknown = opened.roots;
+  RawStatement objects(database, "SELECT rootpage, tbl_name FROM main.sqlite_schema");
+  while (!unknown.empty() && objects.step()) {
+    const std::int64_t root = sqlite3_column_int64(objects.handle(), 0);
+    if (unknown.erase(root) == 0) continue;
+    const auto name = std::get<std::string_view>(objects.column(1));
+    // SQLite's own tables tell about all others. An INSERT into an AUTOINCREMENT table reads its
+    // counter in the prologue, and writes it later, which shows nothing.
+    if (!name.starts_with("sqlite_")) {
+      add(told.reads, name);
+    } else if (opened.read_roots.contains(root)) {
       told.reads_schema = true;
     }
-    table.reset();
   }
+  objects.reset();
+  // The first page is the schema's own.
+  told.reads_schema |= !unknown.empty();
   if (!opened.virtual_tables.empty()) add_virtual_tables(database, opened.virtual_tables, told);
   return told;
 }

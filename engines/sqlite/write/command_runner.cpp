@@ -1,5 +1,6 @@
 #include "engines/sqlite/write/command_runner.hpp"
 
+#include <map>
 #include <utility>
 
 #include "core/history/history_commands.hpp"
@@ -19,10 +20,20 @@ std::unexpected<Error> malformed_command(const Statement& command) {
   return fail(ErrorCode::malformed_request, "The command " + command.sql + " is not known here.");
 }
 
+using TablesByName = std::map<std::string, ListedTable, TableNameOrder>;
+
+TablesByName tables_by_name(Connection& connection) {
+  TablesByName tables;
+  for (const ListedTable& table : list_tables(connection.handle()))
+    tables.emplace(table.name, table);
+  return tables;
+}
+
 // Returns the name as the table's definition spells it.
-Result<std::string> name_for_history(Connection& connection, const std::string& name) {
-  const std::optional<ListedTable> table = find_table(connection.handle(), name);
-  if (!table || is_cluster_object(table->name.c_str())) {
+Result<std::string> name_for_history(const TablesByName& tables, const std::string& name) {
+  const auto found = tables.find(name);
+  const ListedTable* const table = found == tables.end() ? nullptr : &found->second;
+  if (table == nullptr || is_cluster_object(table->name.c_str())) {
     return fail(ErrorCode::not_found,
                 "There is no table \"" + name + "\". GET /v1/tables lists what there is.");
   }
@@ -48,10 +59,11 @@ Result<StatementResult> set_history(const Statement& command, const CommandConte
   const auto* const bytes = argument_at<Blob>(command, 0);
   auto wanted = bytes == nullptr ? std::nullopt : decode_history_settings(bytes->bytes);
   if (!wanted) return malformed_command(command);
+  const TablesByName tables = tables_by_name(context.connection);
   for (const auto& [name, since] : std::exchange(wanted->tables, {})) {
     // A table that is listed already may be gone for now, in the middle of a migration.
     const bool is_listed = context.batch.settings().tables.contains(name);
-    const Result<std::string> spelled = name_for_history(context.connection, name);
+    const Result<std::string> spelled = name_for_history(tables, name);
     if (!spelled && !is_listed) return fail(spelled);
     wanted->tables[spelled.value_or(name)] = since;
   }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
@@ -30,14 +31,23 @@ void compile(SQLite::Database& database, RequestGuard& guard, const std::string&
   sqlite3_finalize(statement);
 }
 
-Result<void> check_virtual_columns(SQLite::Database& database, RequestGuard& guard) {
+// Returns the condition for the rows of sqlite_master that the definition may have changed.
+std::string changed_rows_of(std::string_view definition) {
+  if (!SqlLexer(definition).next().is("CREATE")) return "1";
+  return "rowid = (SELECT rowid FROM main.sqlite_master WHERE type = 'table' AND name <> "
+         "'sqlite_sequence' ORDER BY rowid DESC LIMIT 1)";
+}
+
+Result<void> check_virtual_columns(SQLite::Database& database, RequestGuard& guard,
+                                   std::string_view definition) {
   // An expression has up to 1,000 levels, and SQLite puts that of a VIRTUAL column in its place. It
   // allocates nothing meanwhile, so the guard cannot stop it.
   constexpr std::ptrdiff_t kFewVirtualColumns = 8;
   constexpr std::size_t kMaxDefinitionTokens = 12'000;
   SQLite::Statement candidates(database,
                                "SELECT name, sql FROM main.sqlite_master WHERE rootpage > 0 AND "
-                               "type = 'table' AND sql LIKE '%AS%(%AS%(%'");
+                               "type = 'table' AND sql LIKE '%AS%(%AS%(%' AND " +
+                                   changed_rows_of(definition));
   while (candidates.executeStep()) {
     const std::string table = candidates.getColumn(0).getString();
     const auto virtual_columns =
@@ -57,7 +67,7 @@ Result<void> check_virtual_columns(SQLite::Database& database, RequestGuard& gua
 Result<void> check_compilable(SQLite::Database& database, RequestGuard& guard,
                               std::string_view definition) {
   if (may_generate_columns(definition)) {
-    if (auto fits = check_virtual_columns(database, guard); !fits) return fits;
+    if (auto fits = check_virtual_columns(database, guard, definition); !fits) return fits;
   }
   if (guard.refusal()) return std::unexpected(*guard.refusal());
   return {};

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "core/data/turn_step.hpp"
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
@@ -28,17 +29,13 @@ Deadline deadline_after(Deadline begin, std::chrono::microseconds time) {
   return time == std::chrono::microseconds::max() ? Deadline::max() : begin + time;
 }
 
-// Each connection to the database has its own parsed schema, which can take much more memory than
-// its text. There are at most about this many connections.
-constexpr std::size_t kConnections = 64;
-
 constexpr std::chrono::milliseconds kLargeTransactionTime{20};
 
-std::size_t schema_bytes(sqlite3* database) {
-  int bytes = 0;
-  int highest = 0;
-  sqlite3_db_status(database, SQLITE_DBSTATUS_SCHEMA_USED, &bytes, &highest, 0);
-  return static_cast<std::size_t>(bytes);
+bool creates_virtual_table(std::string_view sql) {
+  SqlLexer lexer(sql);
+  SqlToken verb = lexer.next();
+  while (verb.is(";")) verb = lexer.next();
+  return verb.is("CREATE") && lexer.next().is("VIRTUAL");
 }
 
 // Returns the CPU time of this thread. On a busy machine, a short transaction may take a long time,
@@ -57,6 +54,7 @@ TransactionRunner::TransactionRunner(Connection& connection, PageCopy& copy, Bat
       recorder_(connection.database(), history),
       rows_(connection.database(), recorder_),
       session_(connection),
+      schema_memory_(connection.handle()),
       savepoint_(connection.database(), "SAVEPOINT _cluster_transaction"),
       release_(connection.database(), "RELEASE _cluster_transaction"),
       roll_back_to_(connection.database(), "ROLLBACK TO _cluster_transaction"),
@@ -71,13 +69,15 @@ TransactionRunner::TransactionRunner(Connection& connection, PageCopy& copy, Bat
 
 void TransactionRunner::note_other_sql() {
   recorder_.forget_schema();
+  schema_memory_.forget();
   are_statements_stale_ = true;
   look_for_virtual_tables();
 }
 
 void TransactionRunner::look_for_virtual_tables() {
+  if (has_virtual_tables_) return;
   const char* sql = "SELECT count(*) FROM main.sqlite_master WHERE type = 'table' AND rootpage = 0";
-  has_virtual_tables_ |= connection_.database().execAndGet(sql).getInt() > 0;
+  has_virtual_tables_ = connection_.database().execAndGet(sql).getInt() > 0;
 }
 
 bool TransactionRunner::is_ended() const {
@@ -395,7 +395,6 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   CompiledStatement& client = **compiled;
   if (auto permitted = client.check_rights(rights); !permitted) return fail(permitted);
   rows_.begin_statement();
-  const std::size_t schema_before = client.is_definition() ? schema_bytes(connection_.handle()) : 0;
   // ROLLBACK TO may bring back another schema.
   are_statements_stale_ |= client.kind() == StatementKind::other;
   if (client.is_definition()) {
@@ -403,6 +402,7 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
     if (!client.drops().empty()) {
       if (auto free = session_.before_drop(client.drops()); !free) return fail(free);
     }
+    schema_memory_.before_definition(statement.sql);
     settle();
     ++definitions_;
     are_statements_stale_ = true;
@@ -425,7 +425,7 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   if (client.is_definition()) sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
   result.last_insert_id = sqlite3_last_insert_rowid(connection_.handle());
   if (client.is_definition()) {
-    if (auto fits = after_definition(statement, schema_before); !fits) return fail(fits);
+    if (auto fits = after_definition(statement); !fits) return fail(fits);
   }
   return result;
 }
@@ -474,20 +474,13 @@ Result<void> TransactionRunner::run_rows(const Statement& statement, CompiledSta
   return {};
 }
 
-Result<void> TransactionRunner::after_definition(const Statement& statement,
-                                                 std::size_t schema_before) {
+Result<void> TransactionRunner::after_definition(const Statement& statement) {
   if (auto fits = check_compilable(connection_.database(), connection_.guard(), statement.sql);
       !fits)
     return fits;
   rows_.note_definition(statement.sql);
-  if (to_lower(statement.sql).contains("virtual")) look_for_virtual_tables();
-  const std::size_t schema_now = schema_bytes(connection_.handle());
-  if (schema_now <= schema_before || schema_now <= result_memory().limit() / kConnections)
-    return {};
-  return fail(ErrorCode::limit_exceeded,
-              "The tables, views and triggers need more memory than there is for them on each "
-              "connection (a " +
-                  std::to_string(kConnections) + "th of --max-result-memory-bytes).");
+  if (creates_virtual_table(statement.sql)) look_for_virtual_tables();
+  return schema_memory_.after_definition();
 }
 
 }  // namespace quorate

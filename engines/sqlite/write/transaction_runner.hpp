@@ -12,6 +12,7 @@
 #include "engines/sqlite/statement/statement_cache.hpp"
 #include "engines/sqlite/write/command_runner.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
+#include "engines/sqlite/write/schema_memory.hpp"
 #include "engines/sqlite/write/session_state.hpp"
 
 namespace quorate {
@@ -82,7 +83,7 @@ class TransactionRunner {
                          ResultBudget& budget, StatementResult& result);
   Result<void> run_rows(const Statement& statement, CompiledStatement& client, ResultBudget& budget,
                         StatementResult& result);
-  Result<void> after_definition(const Statement& statement, std::size_t schema_before);
+  Result<void> after_definition(const Statement& statement);
   void look_for_virtual_tables();
   std::int64_t schema_cookie();
   void begin();
@@ -95,6 +96,7 @@ class TransactionRunner {
   RowRecorder recorder_;
   RowWatch rows_;
   SessionState session_;
+  SchemaMemory schema_memory_;
   // Whether the database has virtual tables, or has had any since it was opened.
   bool has_virtual_tables_ = false;
   SQLite::Statement savepoint_;
