@@ -61,6 +61,9 @@ function(make_interruptible SOURCE TARGET)
   check_after("testcase( mask==0 );\n      iBest = i;\n    }" "sqlite3_context_db_handle(context)"
               "sqlite3_result_error_code(context, SQLITE_INTERRUPT); return;")
 
+  include(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/../read/key_seeks.cmake)
+  seek_row_ids_in_keys()
+
   file(WRITE ${TARGET}.new "${TEXT}")
   file(COPY_FILE ${TARGET}.new ${TARGET} ONLY_IF_DIFFERENT)
   file(REMOVE ${TARGET}.new)
