@@ -1177,6 +1177,9 @@ paths:
 
         In the list of `in`, a value in double quotes is text and may contain commas: `name=in.("Ash, Upper",Elm)`. Inside
         the quotes, write a quote as `\"` and a backslash as `\\`. The other conditions take their value as it stands.
+
+        A value is a number if it is written like one (`42`, `-9.99`, `1e3`, but not `01067` or `+49`), and text otherwise.
+        A text column sees it as it is written. The database compares as in SQL, with the column's affinity and collation.
       parameters:
         - $ref: '#/components/parameters/TableName'
         - name: limit
@@ -1204,7 +1207,9 @@ paths:
           example: [balance.gte.50]
         - name: order
           in: query
-          description: Columns with commas between them, each with `.desc` behind it if it descends. NULL comes first.
+          description: |
+            Columns with commas between them. Each may end with `.desc`, and then with `.nullsfirst` or `.nullslast`. By
+            default, NULL is the smallest value. The primary key, ascending, breaks ties.
           schema:
             type: string
           example: balance.desc,owner
@@ -4470,7 +4475,7 @@ components:
       description: |
         The row's primary key; its row id, where the table declares no key. The parts of a composite key stand in the
         order of the key, between commas. Each part is percent-encoded, so that a comma inside of one is `%2C` and a slash
-        `%2F`; `text:42` is the text "42" where a column could hold the integer as well, `text:` the empty text, and
+        `%2F`; `text:42` is the text "42" where a column could hold the number as well, `text:` the empty text, and
         `base64:AAE%3D` a BLOB, all with a plain colon. `Location` has the id of a row in this form.
       schema:
         type: string
@@ -5688,7 +5693,8 @@ components:
     Row:
       type: object
       description: |
-        A row: its values by column. In a column declared as JSON, objects and arrays are JSON too. Of a table without a primary key, answers have the row id as well, under the name
+        A row: its values by column. In a column declared as JSON, a value comes back as it was sent; on PostgreSQL, that
+        holds for objects and arrays, and a string is JSON text. Of a table without a primary key, answers have the row id as well, under the name
         `rowid` (`_rowid_` or `oid`, where a column has taken that). In requests, a column that the table does not have is
         refused (400).
       additionalProperties:

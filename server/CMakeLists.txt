@@ -297,20 +297,24 @@ add_library(quorate_server STATIC
   rows/handle_row_versions.cpp
   rows/handle_rows.cpp
   rows/handle_tables.cpp
+  rows/page_ranges.cpp
   rows/row_access.cpp
   rows/row_body.cpp
   rows/row_content.cpp
   rows/row_cursor.cpp
+  rows/row_embedding.cpp
   rows/row_filter.cpp
   rows/row_id.cpp
   rows/row_json.cpp
   rows/row_layout.cpp
   rows/row_options.cpp
+  rows/row_order.cpp
   rows/row_page.cpp
   rows/row_precondition.cpp
   rows/row_sql.cpp
   rows/row_version.cpp
   rows/table_json.cpp
+  rows/url_value.cpp
   rows/value_list.cpp
   scripts/carriage_returns.cpp
   scripts/dump_contents.cpp

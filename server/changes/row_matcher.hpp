@@ -75,7 +75,7 @@ class RowMatcher {
  public:
   // Matches every row.
   RowMatcher() = default;
-  // A row must meet all filters. They are as read_condition() and match_booleans() make them.
+  // A row must meet all filters. They are as read_condition() makes them.
   explicit RowMatcher(const std::vector<RowFilter>& filters);
 
   const std::vector<PreparedFilter>& filters() const { return filters_; }

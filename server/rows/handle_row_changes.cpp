@@ -26,7 +26,7 @@ constexpr int kMaxTries = 10;
 struct RowChange {
   RowOptions options;
   RowTable table;
-  Row key;
+  RowKey key;
   RowPrecondition precondition;
 };
 
@@ -39,7 +39,7 @@ RowAnswer<RowChange> prepare_change(const Services& services, const HttpRequest&
   if (!options) co_return fail(options);
   Result<RowTable> table = co_await find_row_table(services, *options, request);
   if (!table) co_return fail(table);
-  Result<Row> key = parse_row_id(request.path_arguments.back(), table->layout.key.size());
+  Result<RowKey> key = parse_row_key(request.path_arguments.back(), table->description);
   if (!key) co_return fail(key);
   Result<RowPrecondition> precondition =
       read_precondition(request, request.method == HttpMethod::put);
@@ -57,8 +57,17 @@ RowAnswer<ColumnValues> read_change(const Services& services, const HttpRequest&
   Result<ColumnValues> values = decode_row(JsonPointer(), *body, change.table.description,
                                            change.table.layout, RowUse::change);
   if (!values) co_return values;
-  co_return without_identity(std::move(*values), change.table.layout, change.key,
-                             change.precondition);
+  const RowLayout& layout = change.table.layout;
+  Row key = change.key.as_text;
+  if (differs_from_key(*values, layout, key)) {
+    // The path may spell the key in another way that the database takes for equal.
+    const Result<QueryResponse> found =
+        co_await read_rows(services, change.options, select_row(layout, change.key));
+    if (!found) co_return fail(found);
+    key = found->result.rows.empty() ? change.key.values
+                                     : pick(found->result.rows.front(), layout.key);
+  }
+  co_return without_identity(std::move(*values), layout, key, change.precondition);
 }
 
 // Reads the row that a refused change was about.
@@ -152,12 +161,6 @@ HandlerResult run_change(const Services& services, const HttpRequest& request,
   co_return response;
 }
 
-ColumnValues with_key(ColumnValues values, const RowLayout& layout, const Row& key) {
-  for (std::size_t i = 0; i < key.size(); ++i)
-    values.emplace_back(layout.columns[layout.key[i]], key[i]);
-  return values;
-}
-
 }  // namespace
 
 HandlerResult put_row(const Services& services, const HttpRequest& request) {
@@ -168,7 +171,7 @@ HandlerResult put_row(const Services& services, const HttpRequest& request) {
   const RowLayout& layout = change->table.layout;
   const ChangeStatement statement_for = [&](const RowCondition& condition) {
     if (change->precondition.kind == RowPrecondition::Kind::absent)
-      return create_row(layout, with_key(*values, layout, change->key));
+      return create_row(layout, change->key, *values);
     return replace_row(layout, change->key, condition, *values,
                        writable_columns(change->table.description, layout));
   };

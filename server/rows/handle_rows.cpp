@@ -46,6 +46,18 @@ RowAnswer<void> add_embedded(const Services& services, RowOptions& options, cons
   co_return Result<void>();
 }
 
+RowAnswer<void> add_indexes(const Services& services, RowOptions options, RowPage& page) {
+  const bool is_by_one_key = options.order.empty() && page.layout.key.size() == 1;
+  if (page.layout.dialect != SqlDialect::sqlite || is_by_one_key) co_return Result<void>();
+  // The user may not be allowed to read the schema, and sees nothing of this.
+  options.context = {.id = options.context.id};
+  const Result<QueryResponse> found =
+      co_await read_rows(services, options, select_indexed_columns(page.layout.table));
+  if (!found) co_return fail(found);
+  page.indexed = indexed_columns_in(found->result);
+  co_return Result<void>();
+}
+
 RowAnswer<PastRows> read_former_rows(const Services& services, const RowOptions& options,
                                      std::vector<std::string> tables, Query query) {
   const ReadOptions reading{.consistency = options.consistency,
@@ -55,8 +67,21 @@ RowAnswer<PastRows> read_former_rows(const Services& services, const RowOptions&
   return read_past(services, options.as_of, std::move(tables), std::move(query), reading);
 }
 
+RowAnswer<PastRows> read_page(const Services& services, const RowOptions& options,
+                              const RowPage& page) {
+  Query query = select_page(page, services.limits.result_rows);
+  if (!options.as_of.empty()) {
+    std::vector<std::string> tables{page.layout.table};
+    for (const EmbeddedRows& each : page.embedded) tables.push_back(each.layout.table);
+    co_return co_await read_former_rows(services, options, std::move(tables), std::move(query));
+  }
+  Result<QueryResponse> rows = co_await read_rows(services, options, std::move(query));
+  if (!rows) co_return fail(rows);
+  co_return PastRows{.rows = std::move(*rows)};
+}
+
 HandlerResult get_former_row(const Services& services, const RowOptions& options,
-                             const RowLayout& layout, const Row& key, const std::string& id) {
+                             const RowLayout& layout, const RowKey& key, const std::string& id) {
   const std::vector<std::string> tables{layout.table};
   Result<PastRows> past =
       co_await read_former_rows(services, options, tables, select_row(layout, key));
@@ -89,27 +114,25 @@ HandlerResult get_rows(const Services& services, const HttpRequest& request) {
   if (!page) co_return fail(page);
   const Result<void> embedded = co_await add_embedded(services, *options, *table, *page);
   if (!embedded) co_return fail(embedded);
+  const Result<void> indexed = co_await add_indexes(services, *options, *page);
+  if (!indexed) co_return fail(indexed);
 
-  Query query = select_page(*page, services.limits.result_rows);
-  Result<QueryResponse> answer;
-  if (options->as_of.empty()) {
-    answer = co_await read_rows(services, *options, std::move(query));
-  } else {
-    std::vector<std::string> tables{page->layout.table};
-    for (const EmbeddedRows& each : page->embedded) tables.push_back(each.layout.table);
-    Result<PastRows> past = co_await read_former_rows(services, *options, tables, std::move(query));
-    if (!past) co_return fail(past);
-    if (past->refusal) co_return std::move(*past->refusal);
-    answer = std::move(past->rows);
+  Result<PastRows> read = co_await read_page(services, *options, *page);
+  if (!read && read.error().code == ErrorCode::limit_exceeded) {
+    // The longer a statement is, the shorter the values that it may read.
+    page->may_seek = false;
+    read = co_await read_page(services, *options, *page);
   }
-  if (!answer) co_return fail(answer);
-  if (std::ranges::any_of(answer->result.others, &QueryResult::truncated)) {
+  if (!read) co_return fail(read);
+  if (read->refusal) co_return std::move(*read->refusal);
+  const QueryResult& result = read->rows.result;
+  if (std::ranges::any_of(result.others, &QueryResult::truncated)) {
     co_return fail(ErrorCode::result_too_large,
                    "More than " + std::to_string(services.limits.result_rows) +
                        " rows would be embedded. Ask for a smaller page.");
   }
-  HttpResponse response{.index = answer->result.index};
-  Result<std::string> body = page_json(*page, answer->result, options->integers);
+  HttpResponse response{.index = result.index};
+  Result<std::string> body = page_json(*page, result, options->integers);
   if (!body) co_return fail(body);
   response.body = std::move(*body);
   co_return response;
@@ -123,7 +146,7 @@ HandlerResult get_row(const Services& services, const HttpRequest& request) {
   if (!table) co_return fail(table);
   const RowLayout& layout = table->layout;
   const std::string& id = request.path_arguments.back();
-  const Result<Row> key = parse_row_id(id, layout.key.size());
+  const Result<RowKey> key = parse_row_key(id, table->description);
   if (!key) co_return fail(key);
 
   if (const std::string* const as_of = request.find_query("as_of")) {

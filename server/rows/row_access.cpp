@@ -66,7 +66,7 @@ RowAnswer<RowTable> find_row_table(const Services& services, RowOptions& options
   TableDescription& table = schema->tables.front();
   Result<RowLayout> layout = layout_of(table);
   if (!layout) co_return fail(layout);
-  layout->parses_json = services.dialect == SqlDialect::postgres;
+  layout->dialect = services.dialect;
   co_return RowTable{.description = std::move(table), .layout = std::move(*layout)};
 }
 

@@ -22,6 +22,9 @@ enum class RowUse { insertion, change };
 Result<ColumnValues> decode_row(const JsonPointer& place, JsonValue& body,
                                 const TableDescription& table, const RowLayout& layout, RowUse use);
 
+// Whether a column of the key has another value in `values`.
+bool differs_from_key(const ColumnValues& values, const RowLayout& layout, const Row& key);
+
 // Removes the key and, if the row already exists, the version. Clients may send both back as they
 // read them, but not change them. Error: malformed_request, naming the column that differs from the
 // path or from If-Match.

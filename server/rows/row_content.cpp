@@ -43,7 +43,7 @@ std::string content_tag(const RowLayout& layout, const Row& row) {
   return '"' + to_string(digest_of(out.take())) + '"';
 }
 
-Query select_content(const RowLayout& layout, const Row& key, SqlDialect dialect) {
+Query select_content(const RowLayout& layout, const RowKey& key, SqlDialect dialect) {
   return select_row(layout, key, dialect == SqlDialect::postgres ? row_as_text(layout) : "");
 }
 

@@ -17,7 +17,7 @@ namespace quorate {
 std::string content_tag(const RowLayout& layout, const Row& row);
 
 // Like select_row(), with what same_content() needs at the end of the row.
-Query select_content(const RowLayout& layout, const Row& key, SqlDialect dialect);
+Query select_content(const RowLayout& layout, const RowKey& key, SqlDialect dialect);
 
 // Holds only for a row with the same values as `row`, which select_content() has returned.
 // Collations and conversions between types make nothing equal here.

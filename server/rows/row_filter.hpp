@@ -7,6 +7,7 @@
 
 #include "core/data/value.hpp"
 #include "core/util/error.hpp"
+#include "server/rows/sql_text.hpp"
 
 namespace quorate {
 
@@ -18,10 +19,13 @@ struct RowFilter {
   std::vector<Value> values = {};
 };
 
-// Reads a condition such as gte.50. Error: malformed_request.
-Result<RowFilter> read_condition(const std::string& column, std::string_view text);
+// Reads a condition such as gte.50 for a column of this declared type. Values are as
+// value_in_url() reads them. In a Boolean column, true and false also match 1 and 0, as which
+// SQLite stores them. Error: malformed_request.
+Result<RowFilter> read_condition(const std::string& column, std::string_view type,
+                                 std::string_view text);
 
-// For a Boolean column: true and false also match 1 and 0, as which SQLite stores them.
-void match_booleans(RowFilter& filter);
+// `table` is quoted.
+SqlText filter_sql(const std::string& table, const RowFilter& filter);
 
 }  // namespace quorate

@@ -9,6 +9,7 @@
 #include "core/util/ascii.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/base64.hpp"
+#include "server/rows/url_value.hpp"
 
 namespace quorate {
 
@@ -21,15 +22,6 @@ template <typename Number>
 std::string number_text(Number number) {
   std::array<char, 32> digits;
   return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr};
-}
-
-// Returns the integer if `text` is exactly how it would be written, otherwise nullopt.
-std::optional<std::int64_t> canonical_integer(std::string_view text) {
-  std::int64_t integer = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), integer);
-  const bool whole = error == std::errc() && end == text.data() + text.size();
-  if (!whole || number_text(integer) != text) return std::nullopt;
-  return integer;
 }
 
 Result<Value> parse_part(std::string_view encoded) {
@@ -49,7 +41,7 @@ Result<Value> parse_part(std::string_view encoded) {
 
 // A path segment cannot be empty, and clients remove "." and ".." from paths.
 bool needs_prefix(std::string_view text) {
-  return text.empty() || text == "." || text == ".." || canonical_integer(text);
+  return text.empty() || text == "." || text == ".." || is_number_in_url(text);
 }
 
 bool append_part(std::string& out, const Value& value) {
@@ -98,9 +90,18 @@ Result<Row> parse_row_id(std::string_view encoded, std::size_t parts) {
   return key;
 }
 
-Value value_in_url(std::string_view text) {
-  if (const auto integer = canonical_integer(text)) return *integer;
-  return std::string(text);
+Result<RowKey> parse_row_key(std::string_view encoded, const TableDescription& table) {
+  const std::vector<const ColumnDescription*> columns = table.primary_key();
+  Result<Row> parts = parse_row_id(encoded, std::max<std::size_t>(columns.size(), 1));
+  if (!parts) return fail(parts);
+  RowKey key(std::move(*parts));
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    const auto* const text = std::get_if<std::string>(&key.as_text[i]);
+    if (text != nullptr && !encoded.starts_with(kTextPrefix))
+      key.values[i] = value_in_url(*text, columns[i]->type);
+    encoded.remove_prefix(encoded.find(',') + 1);
+  }
+  return key;
 }
 
 std::optional<std::string> format_row_id(const Row& key) {

@@ -1,7 +1,6 @@
 #include "server/rows/row_json.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <unordered_map>
 
 #include "server/json/json_document.hpp"
@@ -14,16 +13,19 @@ namespace quorate {
 
 namespace {
 
-// Whether the text is a JSON object or array.
-bool is_document(const Value& value) {
+// PostgreSQL takes a string for JSON text, so rows show its other values as such strings.
+bool is_document(const Value& value, SqlDialect dialect) {
   const auto* text = std::get_if<std::string>(&value);
-  return text != nullptr && is_json_document(*text);
+  return text != nullptr && is_json_document(*text) &&
+         (dialect == SqlDialect::sqlite ||
+          text->find_first_of("{[") == text->find_first_not_of(" \t\r\n"));
 }
 
 // Writes rows as objects, of which the closing brace is still missing.
 class RowWriter {
  public:
-  RowWriter(const RowLayout& layout, IntegerStyle integers) : integers_(integers) {
+  RowWriter(const RowLayout& layout, IntegerStyle integers)
+      : integers_(integers), dialect_(layout.dialect) {
     for (const std::string& column : layout.columns) {
       std::string prefix = columns_.empty() ? "{" : ",";
       append_json_string(prefix, column);
@@ -37,7 +39,7 @@ class RowWriter {
   void append(std::string& out, const Row& row) const {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
       out += columns_[i].prefix;
-      if (columns_[i].may_be_document && is_document(row[i]))
+      if (columns_[i].may_be_document && is_document(row[i], dialect_))
         out += std::get<std::string>(row[i]);
       else
         append_json_value(out, row[i], integers_);
@@ -52,6 +54,7 @@ class RowWriter {
 
   std::vector<Column> columns_;
   IntegerStyle integers_;
+  SqlDialect dialect_;
 };
 
 // Finds the embedded rows of each row, and appends them as a member of its object.
@@ -78,7 +81,7 @@ class EmbeddedWriter {
         if (i != found->second.front()) out += ',';
         writer_.append(out, rows_[i]);
         out += '}';
-        // A column without a type can have several values that the reference equals.
+        // SQLite accepts a foreign key to a column that is not unique.
         if (!is_list_) break;
       }
     } else if (!is_list_) {
@@ -88,12 +91,9 @@ class EmbeddedWriter {
   }
 
  private:
-  // SQL makes no difference between 1 and 1.0.
   static std::string key_of(const Value& value) {
-    constexpr double kExact = 9'007'199'254'740'992;
-    const auto* const real = std::get_if<double>(&value);
-    if (real != nullptr && std::abs(*real) <= kExact && std::trunc(*real) == *real)
-      return std::to_string(static_cast<std::int64_t>(*real));
+    // The database does not tell 0.0 from -0.0.
+    if (value == Value(0.0)) return "0.0";
     std::string text;
     append_json_value(text, value, IntegerStyle::number);
     return text;

@@ -58,6 +58,18 @@ Result<RowLayout> layout_of(const TableDescription& table) {
   return layout;
 }
 
+bool RowLayout::has_column(std::string_view column) const {
+  return std::ranges::find(columns, column) != columns.end();
+}
+
+Error unknown_column(const RowLayout& layout, std::string_view column) {
+  std::string message =
+      "The table \"" + layout.table + "\" has no column \"" + std::string(column) + "\"";
+  for (const std::string& each : layout.columns)
+    message += (each == layout.columns.front() ? ". It has: " : ", ") + each;
+  return {.code = ErrorCode::malformed_request, .message = message + "."};
+}
+
 Row pick(const Row& row, const std::vector<std::size_t>& positions) {
   Row picked;
   picked.reserve(positions.size());

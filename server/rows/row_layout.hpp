@@ -5,10 +5,12 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/data/table_description.hpp"
 #include "core/data/value.hpp"
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/error.hpp"
 #include "server/rows/row_version.hpp"
 
@@ -30,14 +32,18 @@ struct RowLayout {
   // Position in `columns` of the version.
   std::optional<std::size_t> version = {};
   VersionKind kind_of_version = {};
-  // The database parses what is stored in `json_columns`, so these hold no bytes.
-  bool parses_json = false;
+  SqlDialect dialect = SqlDialect::sqlite;
+
+  bool has_column(std::string_view column) const;
 };
 
 // Rows of a table without a primary key are identified by their row id, which becomes the first
 // column. If a table has both a primary key and a row id, the row id breaks ties between equal
 // keys, because a key can contain NULLs. Error: not_a_table.
 Result<RowLayout> layout_of(const TableDescription& table);
+
+// Returns a malformed_request that lists the table's columns.
+Error unknown_column(const RowLayout& layout, std::string_view column);
 
 // Returns the values at these positions.
 Row pick(const Row& row, const std::vector<std::size_t>& positions);

@@ -49,12 +49,17 @@ class SqlBuilder {
     return if_counter(layout_.kind_of_version, current, "coalesce(" + current + ", 0) + 1");
   }
 
-  SqlBuilder& where_key(const Row& key) {
-    for (std::size_t i = 0; i < key.size(); ++i) {
+  SqlBuilder& key_part(const RowKey& key, std::size_t part) {
+    if (key.values[part] == key.as_text[part]) return value(key.values[part]);
+    add("CASE WHEN ").exists(key.as_text).add(" AND NOT ").exists(key.values);
+    return add(" THEN ").value(key.as_text[part]).add(" ELSE ").value(key.values[part]).add(" END");
+  }
+  SqlBuilder& where_key(const RowKey& key) {
+    for (std::size_t i = 0; i < key.values.size(); ++i) {
       add(i == 0 ? " WHERE " : " AND ")
           .add(column(layout_.columns[layout_.key[i]]))
           .add(" = ")
-          .value(key[i]);
+          .key_part(key, i);
     }
     return *this;
   }
@@ -75,6 +80,10 @@ class SqlBuilder {
   }
 
  private:
+  SqlBuilder& exists(const Row& key) {
+    return add("EXISTS (SELECT 1 FROM ").table().where_key(key).add(")");
+  }
+
   const RowLayout& layout_;
   std::string table_;
   std::string sql_;
@@ -92,17 +101,20 @@ void add_version(const RowLayout& layout, ColumnValues& values) {
     values.emplace_back(layout.columns[*layout.version], std::int64_t{1});
 }
 
-SqlBuilder insertion(const RowLayout& layout, ColumnValues values) {
+// `key` is empty unless `values` lacks it.
+SqlBuilder insertion(const RowLayout& layout, ColumnValues values, const RowKey& key = {}) {
   add_version(layout, values);
   SqlBuilder sql(layout);
   sql.add("INSERT INTO ").table();
-  if (values.empty()) return std::move(sql.add(" DEFAULT VALUES"));
-  sql.add(" (")
-      .add(joined(values, ", ", [](const auto& value) { return quoted_name(value.first); }))
-      .add(") VALUES (");
-  bool first = true;
-  for (auto& [column, value] : values)
-    sql.add(std::exchange(first, false) ? "" : ", ").value(std::move(value));
+  if (values.empty() && key.values.empty()) return std::move(sql.add(" DEFAULT VALUES"));
+  sql.add(" (").add(
+      joined(values, ", ", [](const auto& value) { return quoted_name(value.first); }));
+  if (!key.values.empty()) sql.add(values.empty() ? "" : ", ").add(sql.key_names());
+  sql.add(") VALUES (");
+  const char* before = "";
+  for (auto& [column, value] : values) sql.add(std::exchange(before, ", ")).value(std::move(value));
+  for (std::size_t i = 0; i < key.values.size(); ++i)
+    sql.add(std::exchange(before, ", ")).key_part(key, i);
   return std::move(sql.add(")"));
 }
 
@@ -136,7 +148,7 @@ Statement insert_or_update(const RowLayout& layout, const ColumnValues& values,
 }
 
 Query select_columns(const RowLayout& layout, const std::vector<std::string>& columns,
-                     const Row& key, std::string_view expression = {}) {
+                     const RowKey& key, std::string_view expression = {}) {
   SqlBuilder sql(layout);
   sql.add("SELECT ").add(sql.columns(columns)).add(expression.empty() ? "" : ", ").add(expression);
   sql.add(" FROM ").table().where_key(key).add(" LIMIT 1");
@@ -144,7 +156,7 @@ Query select_columns(const RowLayout& layout, const std::vector<std::string>& co
 }
 
 // For a change that has no column to set.
-Statement keep_row(const RowLayout& layout, const Row& key, const RowCondition& condition) {
+Statement keep_row(const RowLayout& layout, const RowKey& key, const RowCondition& condition) {
   SqlBuilder sql(layout);
   sql.add("SELECT ").add(sql.columns(layout.columns)).add(" FROM ").table();
   return std::move(sql.where_key(key).and_also(condition)).statement();
@@ -158,11 +170,11 @@ RowCondition version_condition(const RowLayout& layout, const RowPrecondition& p
   return {.sql = sql.column(sql.version()) + " = ?", .values = {precondition.version}};
 }
 
-Query select_row(const RowLayout& layout, const Row& key, std::string_view expression) {
+Query select_row(const RowLayout& layout, const RowKey& key, std::string_view expression) {
   return select_columns(layout, layout.selected, key, expression);
 }
 
-Query select_version(const RowLayout& layout, const Row& key) {
+Query select_version(const RowLayout& layout, const RowKey& key) {
   return select_columns(layout, {layout.columns[*layout.version]}, key);
 }
 
@@ -196,13 +208,13 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
   return statements;
 }
 
-Statement create_row(const RowLayout& layout, ColumnValues values) {
-  SqlBuilder sql = insertion(layout, std::move(values));
+Statement create_row(const RowLayout& layout, const RowKey& key, ColumnValues values) {
+  SqlBuilder sql = insertion(layout, std::move(values), key);
   sql.add(" ON CONFLICT (").add(sql.key_names()).add(") DO NOTHING").returning();
   return std::move(sql).statement();
 }
 
-Statement change_row(const RowLayout& layout, const Row& key, const RowCondition& condition,
+Statement change_row(const RowLayout& layout, const RowKey& key, const RowCondition& condition,
                      ColumnValues values) {
   if (values.empty() && !layout.version) return keep_row(layout, key, condition);
   const bool counts = lacks_version(layout, values);
@@ -221,7 +233,7 @@ Statement change_row(const RowLayout& layout, const Row& key, const RowCondition
 
 // Inserts the row over itself, so that `excluded` has the default for every column that the INSERT
 // leaves out.
-Statement replace_row(const RowLayout& layout, const Row& key, const RowCondition& condition,
+Statement replace_row(const RowLayout& layout, const RowKey& key, const RowCondition& condition,
                       ColumnValues values, const std::vector<std::string>& writable) {
   if (writable.empty() && !layout.version) return keep_row(layout, key, condition);
   const bool counts = lacks_version(layout, values);
@@ -244,7 +256,7 @@ Statement replace_row(const RowLayout& layout, const Row& key, const RowConditio
   return std::move(sql.returning()).statement();
 }
 
-Statement remove_row(const RowLayout& layout, const Row& key, const RowCondition& condition) {
+Statement remove_row(const RowLayout& layout, const RowKey& key, const RowCondition& condition) {
   SqlBuilder sql(layout);
   sql.add("DELETE FROM ").table().where_key(key).and_also(condition);
   return std::move(sql).statement();

@@ -11,6 +11,7 @@
 
 #include "core/data/query.hpp"
 #include "core/data/transaction.hpp"
+#include "server/rows/row_id.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_precondition.hpp"
 
@@ -29,9 +30,9 @@ RowCondition version_condition(const RowLayout& layout, const RowPrecondition& p
 
 // Selects the row with this key, if it exists. It has the columns layout.selected, and then the
 // value of `expression` if there is one.
-Query select_row(const RowLayout& layout, const Row& key, std::string_view expression = {});
+Query select_row(const RowLayout& layout, const RowKey& key, std::string_view expression = {});
 // Selects only its version. The layout must have one.
-Query select_version(const RowLayout& layout, const Row& key);
+Query select_version(const RowLayout& layout, const RowKey& key);
 
 enum class IfExists { fail, skip, update };
 // What to do with a row whose key is there already.
@@ -50,17 +51,17 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
 Statement insert_row(const RowLayout& layout, ColumnValues values);
 
 // Inserts the row unless one with the same key exists; any other constraint violation is an error.
-// `values` includes the key.
-Statement create_row(const RowLayout& layout, ColumnValues values);
+// `values` does not have the key.
+Statement create_row(const RowLayout& layout, const RowKey& key, ColumnValues values);
 
 // The statements below change the row with this key if it meets the condition. They increment its
 // version, if it has one; `values` has neither the version nor the key.
-Statement change_row(const RowLayout& layout, const Row& key, const RowCondition& condition,
+Statement change_row(const RowLayout& layout, const RowKey& key, const RowCondition& condition,
                      ColumnValues values);
 // Columns that are not in `values` get their default. `writable` has all columns that can be set,
 // without key and version.
-Statement replace_row(const RowLayout& layout, const Row& key, const RowCondition& condition,
+Statement replace_row(const RowLayout& layout, const RowKey& key, const RowCondition& condition,
                       ColumnValues values, const std::vector<std::string>& writable);
-Statement remove_row(const RowLayout& layout, const Row& key, const RowCondition& condition);
+Statement remove_row(const RowLayout& layout, const RowKey& key, const RowCondition& condition);
 
 }  // namespace quorate

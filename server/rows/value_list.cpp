@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/util/ascii.hpp"
-#include "server/rows/row_id.hpp"
+#include "server/rows/url_value.hpp"
 
 namespace quorate {
 
@@ -17,13 +17,13 @@ std::unexpected<Error> bad_list(std::string_view what) {
 }
 
 // Takes a value from `rest`, up to the comma after it or the end.
-Result<Value> take_list_value(std::string_view& rest) {
+Result<Value> take_list_value(std::string_view& rest, std::string_view type) {
   const auto take_to_comma = [&rest] {
     const std::string_view taken = rest.substr(0, rest.find(','));
     rest.remove_prefix(taken.size());
     return taken;
   };
-  if (!trim_blanks(rest).starts_with('"')) return value_in_url(take_to_comma());
+  if (!trim_blanks(rest).starts_with('"')) return value_in_url(take_to_comma(), type);
   rest.remove_prefix(rest.find('"') + 1);
   std::string text;
   while (!rest.empty()) {
@@ -42,13 +42,13 @@ Result<Value> take_list_value(std::string_view& rest) {
 
 }  // namespace
 
-Result<Row> read_value_list(std::string_view list) {
+Result<Row> read_value_list(std::string_view list, std::string_view type) {
   // Nothing equals NULL, and PostgreSQL has no empty list.
   if (list == "()") return Row{Null{}};
   if (list.starts_with('(') && list.ends_with(')')) list = list.substr(1, list.size() - 2);
   Row values;
   while (true) {
-    Result<Value> value = take_list_value(list);
+    Result<Value> value = take_list_value(list, type);
     if (!value) return fail(value);
     values.push_back(std::move(*value));
     if (list.empty()) return values;

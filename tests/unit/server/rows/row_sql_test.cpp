@@ -27,14 +27,14 @@ RowLayout layout(const TableDescription& table) {
 
 TEST_CASE("names are quoted and qualified, and values are parameters") {
   const Value evil = std::string("'; DROP TABLE x; --");
-  const Query query = select_row(layout(kHostile), {evil, evil});
+  const Query query = select_row(layout(kHostile), Row{evil, evil});
   const std::string table = "\"t\"\"; DROP TABLE x; --\"";
   CHECK(query.sql == "SELECT " + table + ".\"k\"\"1\", " + table + ".\"k2\", " + table +
                          ".\"version\", " + table + ".\"rowid\" FROM " + table + " WHERE " + table +
                          ".\"k2\" = ? AND " + table + ".\"k\"\"1\" = ? LIMIT 1");
   CHECK(query.parameters.positional == Row{evil, evil});
   const Statement statement = change_row(
-      layout(kHostile), {evil, evil},
+      layout(kHostile), Row{evil, evil},
       version_condition(layout(kHostile), {.kind = Kind::version, .version = std::int64_t{3}}), {});
   CHECK(statement.sql.contains("UPDATE " + table + " SET \"version\" = coalesce(" + table +
                                ".\"version\", 0) + 1 "));
@@ -45,7 +45,7 @@ TEST_CASE("names are quoted and qualified, and values are parameters") {
 
 TEST_CASE("any version is not compared") {
   const RowCondition any = version_condition(layout(kHostile), {.kind = Kind::any_version});
-  CHECK(remove_row(layout(kHostile), {std::int64_t{1}, std::int64_t{2}}, any)
+  CHECK(remove_row(layout(kHostile), Row{std::int64_t{1}, std::int64_t{2}}, any)
             .parameters.positional.size() == 2);
 }
 
@@ -63,7 +63,7 @@ TEST_CASE(
   const Query first = select_page(page, 0);
   CHECK_FALSE(first.sql.contains("WHERE"));
   CHECK(first.max_rows == 10);
-  CHECK(first.parameters.positional == Row{std::int64_t{11}});
+  CHECK(first.sql.ends_with(" LIMIT 11"));
   page.last = {Null{}, std::int64_t{1}, std::int64_t{1}};
   CHECK(select_page(page, 0).sql.contains(" IS NOT NULL"));
 }
