@@ -3,12 +3,16 @@
 // the others from a temporary table with the same definition. So indexes, types, collations and
 // generated columns all work as in the table itself.
 //
+// Each query has to step over the rows that have changed. So once they are a large share, the
+// others are copied too, and the view shows only the temporary table.
+//
 // Threads: the connection's. Everything here throws SQLite::Exception.
 #pragma once
 
 #include <SQLiteCpp/Database.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -34,8 +38,15 @@ class PastTable {
   bool has_layout(const std::shared_ptr<const HistoryTable>& layout);
   // Takes the changes since that index, in their order. One of the rows may be empty.
   void note_change(const RowImage& before, const RowImage& after);
+  // Makes queries cheap after many changes. All that the read transaction sees must have been
+  // noted.
+  void prepare_for_queries(SQLite::Database& database);
 
  private:
+  // Returns a FROM clause with the rows that have not changed.
+  std::string unchanged_rows() const;
+  std::string written_columns() const;
+  void copy_indexes(SQLite::Database& database) const;
   // Returns false if the key was known already.
   bool note_key(const RowImage& row);
 
@@ -47,6 +58,11 @@ class PastTable {
   std::string changed_;
   std::optional<RawStatement> add_key_;
   std::optional<RawStatement> add_row_;
+  std::uint64_t changed_keys_ = 0;
+  // The same when prepare_for_queries() last did something.
+  std::uint64_t prepared_keys_ = 0;
+  // The temporary table has all rows.
+  bool is_whole_ = false;
 };
 
 }  // namespace quorate

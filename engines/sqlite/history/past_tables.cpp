@@ -92,6 +92,7 @@ Result<void> PastTables::follow(std::uint64_t present, const ReadHistory& read) 
   }
   next_ = std::max(next_, HistoryPlace::after(present));
   if (obstacle_) return std::unexpected(*obstacle_);
+  for (PastTable& table : tables_) table.prepare_for_queries(database_);
   return {};
 }
 

@@ -13,10 +13,14 @@ constexpr std::chrono::seconds kPastPatience{30};
 }  // namespace
 
 PastReader::PastReader(const std::shared_ptr<const DatabaseFile>& file, const AsOf& as_of)
-    : file_(file), reader_(file), tables_(reader_.connection().database(), as_of) {}
+    : file_(file),
+      generation_(file->generation),
+      reader_(file),
+      tables_(reader_.connection().database(), as_of) {}
 
-bool PastReader::is_idle() const {
-  return std::chrono::steady_clock::now() - last_used_ > kPastPatience;
+bool PastReader::is_obsolete() const {
+  return generation_ != file_->generation ||
+         std::chrono::steady_clock::now() - last_used_ > kPastPatience;
 }
 
 // The state database takes each entry just after the database does.

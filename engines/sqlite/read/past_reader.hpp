@@ -17,8 +17,8 @@ class PastReader {
   PastReader(const std::shared_ptr<const DatabaseFile>& file, const AsOf& as_of);
 
   bool shows(const AsOf& as_of) const { return tables_.shows(as_of); }
-  // Whether no further page is to be expected, so that its temporary tables should go.
-  bool is_idle() const;
+  // Whether no further page is to be expected, or the database has been restored.
+  bool is_obsolete() const;
 
   Result<QueryResult> query(Query query);
 
@@ -26,6 +26,8 @@ class PastReader {
   Result<HistoryPage> read_until(std::uint64_t index, const HistoryQuery& query, Deadline deadline);
 
   std::shared_ptr<const DatabaseFile> file_;
+  // DatabaseFile::generation before the connection was opened.
+  std::uint64_t generation_;
   SqliteReader reader_;
   PastTables tables_;
   std::chrono::steady_clock::time_point last_used_;

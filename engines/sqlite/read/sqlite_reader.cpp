@@ -17,7 +17,7 @@
 #include "engines/sqlite/functions/repeatable.hpp"
 #include "engines/sqlite/pages/checked_vfs.hpp"
 #include "engines/sqlite/read/history_reader.hpp"
-#include "engines/sqlite/read/past_reader.hpp"
+#include "engines/sqlite/read/idle_pasts.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/schema/table_descriptions.hpp"
 
@@ -188,7 +188,7 @@ SqliteReader::Session& SqliteReader::session() {
     session_.reset();
     small_session_.reset();
     history_.reset();
-    past_.reset();
+    if (pasts_) pasts_->drop_unwanted();
     session_ = std::make_unique<Session>(*file_, Connection::Access::read);
     generation_ = generation;
   }
@@ -200,18 +200,23 @@ Connection& SqliteReader::connection() {
 }
 
 Result<QueryResult> SqliteReader::run_in_past(const Query& query, const AsOf& as_of) {
-  Result<QueryResult> result = guarded([&] {
-    session();
-    if (!past_ || !past_->shows(as_of)) past_ = std::make_unique<PastReader>(file_, as_of);
-    return past_->query(query);
+  if (!pasts_) {
+    const std::lock_guard lock(file_->pasts_mutex);
+    pasts_ = file_->pasts.lock();
+    if (!pasts_) file_->pasts = pasts_ = std::make_shared<IdlePasts>();
+  }
+  return guarded([&] {
+    std::unique_ptr<PastReader> past = pasts_->take(as_of);
+    if (!past) past = std::make_unique<PastReader>(file_, as_of);
+    Result<QueryResult> result = past->query(query);
+    if (result) pasts_->give_back(std::move(past));
+    return result;
   });
-  if (!result) past_.reset();
-  return result;
 }
 
 Result<QueryResult> SqliteReader::query(const Query& query) {
   if (query.as_of) return run_in_past(query, *query.as_of);
-  if (past_ && past_->is_idle()) past_.reset();
+  if (pasts_) pasts_->drop_unwanted();
   return guarded([&] {
     Session& reading = session();
     auto result = query.others.empty() ? run(reading, query) : run_parts(query);

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <mutex>
 #include <optional>
 
 #include "core/storage/replicated_engine.hpp"
@@ -16,6 +17,7 @@
 namespace quorate {
 
 class CheckedVfs;
+class IdlePasts;
 
 // The database file, as shared by the engine and its readers.
 struct DatabaseFile {
@@ -30,6 +32,9 @@ struct DatabaseFile {
   std::atomic<std::uint64_t> stored_index{0};
   // Set to interrupt all readers.
   std::atomic<bool> closing{false};
+  // Owned by the readers that have read the past, so it closes with them. Guarded by the mutex.
+  mutable std::weak_ptr<IdlePasts> pasts;
+  mutable std::mutex pasts_mutex;
 
   // Call this once the writer has opened the file.
   void note_inode();
@@ -41,7 +46,6 @@ struct DatabaseFile {
 };
 
 class HistoryReader;
-class PastReader;
 
 class SqliteReader : public ContentReader {
  public:
@@ -80,7 +84,7 @@ class SqliteReader : public ContentReader {
   std::unique_ptr<Session> small_session_;
   // These two are opened when first needed.
   std::unique_ptr<HistoryReader> history_;
-  std::unique_ptr<PastReader> past_;
+  std::shared_ptr<IdlePasts> pasts_;
   // DatabaseFile::generation when session_ was opened.
   std::uint64_t generation_ = 0;
   bool pinned_ = false;
