@@ -1931,7 +1931,8 @@ paths:
       summary: The changes of one row, newest first
       description: |
         To get the next page, send `next_before` as `before`, until it is null. A page before the last may be short, or
-        empty. The row need not exist any more. A version is the net change of one transaction at this key.
+        empty. The row need not exist any more. A version is the net change of one transaction at this key, also
+        from before the table was renamed.
       parameters:
         - $ref: '#/components/parameters/TableName'
         - $ref: '#/components/parameters/RowId'

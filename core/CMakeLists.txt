@@ -33,6 +33,7 @@ add_library(quorate_core STATIC
   history/history_commands.cpp
   history/history_query.cpp
   history/history_settings.cpp
+  history/table_lineage.cpp
   history/undo_commands.cpp
   node/base_sender.cpp
   node/batch_decider.cpp

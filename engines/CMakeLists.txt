@@ -82,7 +82,9 @@ add_library(quorate_engines STATIC
   sqlite/pages/draft_vfs.cpp
   sqlite/pages/file_watch.cpp
   sqlite/pages/gathered_frames.cpp
+  sqlite/pages/history_indexer.cpp
   sqlite/pages/history_keeper.cpp
+  sqlite/pages/history_keys.cpp
   sqlite/pages/history_store.cpp
   sqlite/pages/own_row.cpp
   sqlite/pages/page_changes.cpp
@@ -145,6 +147,7 @@ add_library(quorate_engines STATIC
   sqlite/undo/undo_report.cpp
   sqlite/undo/undo_runner.cpp
   sqlite/values/conversions.cpp
+  sqlite/values/key_equality.cpp
   sqlite/vectors/nearest_vectors.cpp
   sqlite/vectors/vector.cpp
   sqlite/vectors/vector_distance.cpp

@@ -25,6 +25,12 @@ constexpr std::uint64_t kIsGenerated = 1;
 constexpr std::uint64_t kIsRowId = 2;
 constexpr std::uint64_t kKeyPositionUnit = 4;
 
+// Earlier releases refuse a record of a new kind. So moves are written as a table without columns
+// that no row refers to, with this in place of `is_strict`, and their fields in place of the name.
+constexpr std::uint64_t kHoldsMoves = 2;
+constexpr std::uint64_t kWasRecorded = 1;
+constexpr std::uint64_t kWasRenamed = 2;
+
 void put_sized(std::string& out, std::string_view bytes) {
   put_number(out, bytes.size());
   out += bytes;
@@ -74,9 +80,7 @@ HistoryBlockReader::Record HistoryBlockReader::next() {
       case kInsertRecord: return checked(read_row(RowOperation::insert), Record::row);
       case kUpdateRecord: return checked(read_row(RowOperation::update), Record::row);
       case kDeleteRecord: return checked(read_row(RowOperation::remove), Record::row);
-      case kDefinitionRecord:
-        return checked(take_bytes(rest_, table_name_) && take_bytes(rest_, definition_),
-                       Record::definition);
+      case kDefinitionRecord: return checked(read_definition(), Record::definition);
       case kCommitRecord: return checked(read_commit(), Record::commit);
       case kRestoreRecord: return Record::restore;
       default: return checked(false, Record::malformed);
@@ -91,7 +95,9 @@ bool HistoryBlockReader::read_table() {
   std::uint64_t columns = 0;
   if (!take_bytes(rest_, name) || !take_number(rest_, is_strict) || !take_number(rest_, columns))
     return false;
-  HistoryTable table{.name = std::string(name), .is_strict = is_strict != 0};
+  if (is_strict == kHoldsMoves) return columns == 0 && read_moves(name);
+  HistoryTable table{
+      .name = std::string(name), .is_strict = is_strict != 0, .moves_before = moves_before_};
   for (std::uint64_t i = 0; i < columns; ++i) {
     std::string_view type;
     std::string_view collation;
@@ -110,6 +116,25 @@ bool HistoryBlockReader::read_table() {
   return true;
 }
 
+bool HistoryBlockReader::read_moves(std::string_view bytes) {
+  tables_.emplace(tables_.size(), nullptr);
+  std::uint64_t number = 0;
+  if (!take_number(bytes, number)) return false;
+  moves_before_ = static_cast<std::uint32_t>(number);
+  if (bytes.empty()) return true;
+  TableMove& move = moves_[moves_before_];
+  if (!take_number(bytes, number) || !take_bytes(bytes, move.from)) return false;
+  move.is_recorded = (number & kWasRecorded) != 0;
+  return (number & kWasRenamed) == 0 || take_bytes(bytes, move.to.emplace());
+}
+
+bool HistoryBlockReader::read_definition() {
+  if (!take_bytes(rest_, table_name_) || !take_bytes(rest_, definition_)) return false;
+  table_ = std::make_shared<const HistoryTable>(
+      HistoryTable{.name = std::string(table_name_), .moves_before = moves_before_});
+  return true;
+}
+
 bool HistoryBlockReader::read_begin() {
   std::uint64_t number = 0;
   if (!take_bytes(rest_, transaction_.id) || !take_bytes(rest_, transaction_.user) ||
@@ -124,7 +149,7 @@ bool HistoryBlockReader::read_row(RowOperation operation) {
   std::uint64_t number = 0;
   if (!take_number(rest_, number)) return false;
   const auto found = tables_.find(number);
-  if (found == tables_.end()) return false;
+  if (found == tables_.end() || !found->second) return false;
   if (table_ != found->second) table_ = found->second;
   table_name_ = table_->name;
   operation_ = operation;
@@ -158,6 +183,7 @@ void HistoryBlockWriter::begin(std::string_view id, std::string_view user) {
 
 void HistoryBlockWriter::introduce_transaction() {
   if (std::exchange(is_introduced_, true)) return;
+  if (block_.empty() && moves_ != 0) put_moves(nullptr);
   block_ += kBeginRecord;
   put_sized(block_, id_);
   put_sized(block_, user_);
@@ -214,6 +240,28 @@ void HistoryBlockWriter::commit(const std::vector<std::string>& unrecorded) {
 
 void HistoryBlockWriter::restore() {
   block_ += kRestoreRecord;
+}
+
+void HistoryBlockWriter::move(const TableMove& move) {
+  ++moves_;
+  std::ranges::fill(tables_, nullptr);
+  put_moves(&move);
+}
+
+// Without a move, it only tells how many the entry's earlier blocks have.
+void HistoryBlockWriter::put_moves(const TableMove* last) {
+  std::string fields;
+  put_number(fields, moves_);
+  if (last != nullptr) {
+    put_number(fields, (last->is_recorded ? kWasRecorded : 0) + (last->to ? kWasRenamed : 0));
+    put_sized(fields, last->from);
+    if (last->to) put_sized(fields, *last->to);
+  }
+  block_ += kTableRecord;
+  put_sized(block_, fields);
+  put_number(block_, kHoldsMoves);
+  put_number(block_, 0);
+  tables_.push_back(nullptr);
 }
 
 std::string HistoryBlockWriter::take() {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,7 +38,23 @@ struct HistoryTable {
   std::string name;
   std::vector<HistoryColumn> columns = {};
   bool is_strict = false;
-  bool operator==(const HistoryTable&) const = default;
+  // So many TableMoves come before its records in their entry. With the index and the name, this
+  // tells which table it is: see TableLineage.
+  std::uint32_t moves_before = 0;
+
+  // Compares only how they are defined.
+  bool operator==(const HistoryTable& other) const {
+    return name == other.name && columns == other.columns && is_strict == other.is_strict;
+  }
+};
+
+// A table was renamed or dropped, whether or not it has a history.
+struct TableMove {
+  std::string_view from;
+  // Nullopt if it was dropped.
+  std::optional<std::string_view> to = {};
+  // It had a history under the name `from`.
+  bool is_recorded = false;
 };
 
 // One value for each column of a HistoryTable. Points into the block.
@@ -88,7 +105,8 @@ class HistoryBlockReader {
   Record next();
 
   const HistoryTransaction& transaction() const { return transaction_; }
-  // Stays valid after the reader is gone. Within a block, equal tables are the same object.
+  // Stays valid after the reader is gone. Between two moves of a block, the rows of a table have
+  // the same object. For a definition, it has no columns.
   const std::shared_ptr<const HistoryTable>& table() const { return table_; }
   RowOperation operation() const { return operation_; }
   // Decoded on demand. Empty before an insert, and after a delete.
@@ -102,6 +120,8 @@ class HistoryBlockReader {
   std::string_view table_name() const { return table_name_; }
   std::string_view definition() const { return definition_; }
   const std::vector<std::string_view>& unrecorded() const { return unrecorded_; }
+  // All that next() has passed, by their numbers within the entry, from 1.
+  const std::map<std::uint32_t, TableMove>& moves() const { return moves_; }
 
  private:
   struct Image {
@@ -112,6 +132,8 @@ class HistoryBlockReader {
 
   const RowImage& decoded(Image& image) const;
   bool read_table();
+  bool read_moves(std::string_view bytes);
+  bool read_definition();
   bool read_begin();
   bool read_row(RowOperation operation);
   bool read_commit();
@@ -126,6 +148,8 @@ class HistoryBlockReader {
   std::string_view table_name_;
   std::string_view definition_;
   std::vector<std::string_view> unrecorded_;
+  std::uint32_t moves_before_ = 0;
+  std::map<std::uint32_t, TableMove> moves_;
 };
 
 // Decodes a row of `columns` values. Those that are missing or malformed are NULL.
@@ -144,6 +168,8 @@ class HistoryBlockWriter {
   void definition(std::string_view table, std::string_view sql);
   void commit(const std::vector<std::string>& unrecorded);
   void restore();
+  // Is not part of a transaction, but may come within one.
+  void move(const TableMove& move);
 
   std::size_t size() const { return block_.size(); }
   // Returns the block. An open transaction continues in the next one.
@@ -151,14 +177,16 @@ class HistoryBlockWriter {
 
  private:
   void introduce_transaction();
+  void put_moves(const TableMove* last);
   std::size_t number_of(const HistoryTable& table);
 
   std::string block_;
-  // Those that this block has described.
+  // Those that this block has described. Null for what no further row may refer to.
   std::vector<const HistoryTable*> tables_;
   std::string id_;
   std::string user_;
   std::uint32_t ordinal_ = 0;
+  std::uint32_t moves_ = 0;
   bool is_introduced_ = false;
   bool is_continued_ = false;
 };

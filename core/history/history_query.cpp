@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/data/bytes.hpp"
+#include "core/history/table_lineage.hpp"
 
 namespace quorate {
 namespace {
@@ -14,9 +15,12 @@ auto* blob_at(Values& values, std::size_t place) {
   return blob == nullptr ? nullptr : &blob->bytes;
 }
 
+// The lineage follows the settings, where a release without one does not look.
 std::string encode_head(const HistoryPage& page) {
+  const HistorySettings& settings = page.settings;
   Encoder out;
-  out.put(std::string_view(encode(page.settings)));
+  out.put(
+      std::string_view(encode(settings) + (settings.lineage ? settings.lineage->encode() : "")));
   for (const std::uint64_t number : {page.oldest, page.stored_bytes, page.index_at_time})
     out.put(number);
   out.put(page.has_more);
@@ -29,8 +33,14 @@ std::string encode_head(const HistoryPage& page) {
 
 std::optional<HistoryPage> decode_head(std::string_view bytes) {
   Decoder in(bytes);
-  std::optional<HistorySettings> settings = decode_history_settings(in.get_view());
+  const std::string_view both = in.get_view();
+  std::optional<HistorySettings> settings = decode_history_settings(both);
   if (!settings) return std::nullopt;
+  const std::string_view rest = both.substr(encode(*settings).size());
+  std::optional<TableLineage> lineage =
+      rest.empty() ? TableLineage::of_gone_names(*settings) : TableLineage::decode(rest);
+  if (!lineage) return std::nullopt;
+  settings->lineage = std::make_shared<const TableLineage>(std::move(*lineage));
   HistoryPage page{.settings = std::move(*settings)};
   for (std::uint64_t* number : {&page.oldest, &page.stored_bytes, &page.index_at_time})
     *number = in.get<std::uint64_t>();
@@ -54,6 +64,11 @@ Query to_query(const HistoryQuery& query) {
   out.put(query.time_us.has_value());
   out.put(query.time_us.value_or(0));
   out.put(query.wants_notes);
+  // A release without an index ignores this, and returns all blocks.
+  if (query.row) {
+    out.put(std::string_view(query.row->table));
+    for (const Value& part : query.row->key) out.put(part);
+  }
   // A release without history takes this for SQL, and names it in its error.
   return {.kind = QueryKind::history,
           .sql = "history_needs_a_newer_release",
@@ -70,6 +85,11 @@ Result<HistoryQuery> history_query_in(const Query& query) {
   const auto time_us = in.get<std::int64_t>();
   if (has_time) asked.time_us = time_us;
   asked.wants_notes = in.get_bool();
+  if (!in.at_end()) {
+    HistoryRowKey row{.table = in.get_string(), .key = {}};
+    while (!in.at_end() && !in.failed()) row.key.push_back(in.get_value());
+    asked.row = std::move(row);
+  }
   if (in.failed()) return fail(ErrorCode::malformed_request, "It is not a query of the history.");
   return asked;
 }

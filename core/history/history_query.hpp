@@ -38,6 +38,13 @@ struct HistoryPlace {
   }
 };
 
+struct HistoryRowKey {
+  // Its name now.
+  std::string table;
+  // The values of the columns that key_of() names.
+  Row key;
+};
+
 struct HistoryQuery {
   // The first block to return is at this place, or the nearest one in the direction of reading.
   HistoryPlace from = {};
@@ -47,6 +54,9 @@ struct HistoryQuery {
   // Asks for HistoryPage::index_at_time. Unix time.
   std::optional<std::int64_t> time_us = {};
   bool wants_notes = false;
+  // Reading backwards, blocks that have no change of this row may be left out, even from the middle
+  // of a transaction.
+  std::optional<HistoryRowKey> row = {};
 };
 
 struct HistoryBlock {

@@ -1,10 +1,19 @@
 #include "core/history/history_settings.hpp"
 
+#include <tuple>
 #include <utility>
 
 #include "core/data/bytes.hpp"
+#include "core/history/table_lineage.hpp"
 
 namespace quorate {
+
+bool HistorySettings::operator==(const HistorySettings& other) const {
+  return std::tie(tables, all_since, keep_seconds, keep_bytes, gone) ==
+             std::tie(other.tables, other.all_since, other.keep_seconds, other.keep_bytes,
+                      other.gone) &&
+         (lineage && other.lineage ? *lineage == *other.lineage : lineage == other.lineage);
+}
 
 std::optional<std::uint64_t> HistorySettings::since(std::string_view table) const {
   const auto found = tables.find(table);

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/history/table_lineage.hpp"
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
@@ -46,35 +47,41 @@ Result<std::uint64_t> read_limit(const HttpRequest& request) {
 
 class BackwardList {
  public:
-  BackwardList(const Listing& listing, TransactionPlace before, std::uint64_t limit,
-               IntegerStyle integers)
-      : listing_(listing), reached_(before), left_(limit), integers_(integers) {}
+  BackwardList(const Listing& listing, const SharedValue<Rights>& rights, TransactionPlace before,
+               std::uint64_t limit, IntegerStyle integers)
+      : listing_(listing), rights_(rights), reached_(before), left_(limit), integers_(integers) {}
 
   // Blocks must come newest first. Returns false if one is malformed.
   bool take(const HistoryBlock& block, const HistorySettings& settings);
-  bool is_full() const { return !later_ && (left_ == 0 || items_.size() >= kMostListedBytes); }
+  // Lists the transaction that is half read, unless its beginning has expired meanwhile.
+  void finish_transaction(std::uint64_t oldest = 0);
+  bool is_full() const { return !open_ && (left_ == 0 || items_.size() >= kMostListedBytes); }
   // No transaction is half read, and at least one has been passed.
-  bool can_end() const { return !later_ && has_moved_; }
+  bool can_end() const { return !open_ && has_moved_; }
   std::string body(bool has_more, std::uint64_t index) const;
 
  private:
   struct Part {
-    HistoryTransaction transaction = {};
+    TransactionPlace place;
+    std::int64_t time_us = 0;
+    std::string id = {};
+    std::string user = {};
+    bool is_continued = false;
     // Null for a restore.
     std::unique_ptr<TransactionSummary> summary = {};
   };
 
-  void take_part(Part& part, const HistoryBlock& block);
-  void list(const Part& part, const HistoryBlock& block);
+  void take_part(Part part);
 
   const Listing& listing_;
+  const SharedValue<Rights>& rights_;
   // Everything from here on has been listed or passed.
   TransactionPlace reached_;
   bool has_moved_ = false;
   std::uint64_t left_;
   IntegerStyle integers_;
   // The end of a transaction that has begun in an earlier block.
-  std::unique_ptr<TransactionSummary> later_;
+  std::optional<Part> open_;
   std::string items_;
 };
 
@@ -82,56 +89,58 @@ bool BackwardList::take(const HistoryBlock& block, const HistorySettings& settin
   using Record = HistoryBlockReader::Record;
   const std::uint64_t index = block.place.index;
   // What was recorded before a table's history was last switched off may have a gap after it.
-  const auto is_shown = [&](std::string_view table) {
-    return settings.since(table).value_or(index) < index &&
-           (!listing_.rights || settings.shows(*listing_.rights, table, index));
+  const auto is_shown = [&](const HistoryTable& table) {
+    return settings.since(table.name).value_or(index) < index &&
+           may_see(rights_, settings, table, index) &&
+           (!listing_.row || settings.lineage->is_past_of(listing_.table, table, index));
   };
   std::vector<Part> parts;
   HistoryBlockReader reader(block.bytes);
   for (Record record = reader.next(); record != Record::end; record = reader.next()) {
     if (record == Record::begin) {
-      parts.push_back({.transaction = reader.transaction(), .summary = listing_.summarize()});
+      const auto& [id, user, ordinal, is_continued] = reader.transaction();
+      parts.emplace_back(TransactionPlace(index, ordinal + 1), block.time_us, std::string(id),
+                         std::string(user), is_continued, listing_.summarize());
     } else if (record == Record::restore) {
-      parts.emplace_back();
+      parts.push_back({.place = {index, 0}, .time_us = block.time_us});
     } else if (record == Record::malformed || parts.empty() || !parts.back().summary) {
       return false;
-    } else if (record == Record::commit || is_shown(reader.table_name())) {
+    } else if (record == Record::commit || is_shown(*reader.table())) {
       parts.back().summary->add(record, reader);
     }
   }
-  for (Part& part : parts | std::views::reverse) {
-    if (!is_full()) take_part(part, block);
-  }
+  for (Part& part : parts | std::views::reverse) take_part(std::move(part));
   return true;
 }
 
-void BackwardList::take_part(Part& part, const HistoryBlock& block) {
-  const TransactionPlace place(block.place.index, part.summary ? part.transaction.ordinal + 1 : 0);
-  if (place >= reached_) return;
-  if (later_ && part.summary) {
-    later_->prepend(*part.summary);
-    part.summary = std::move(later_);
+// The block in which a transaction begins may be left out, so the next one ends it too.
+void BackwardList::take_part(Part part) {
+  if (open_ && open_->place != part.place) finish_transaction();
+  if (is_full() || part.place >= reached_) return;
+  if (open_) {
+    open_->summary->prepend(*part.summary);
+    part.summary = std::move(open_->summary);
   }
-  if (part.transaction.is_continued) {
-    later_ = std::move(part.summary);
-    return;
-  }
-  reached_ = place;
-  has_moved_ = true;
-  if (part.summary || listing_.has_restores) list(part, block);
+  if (!open_.emplace(std::move(part)).is_continued) finish_transaction();
 }
 
-void BackwardList::list(const Part& part, const HistoryBlock& block) {
+void BackwardList::finish_transaction(std::uint64_t oldest) {
+  const std::optional<Part> part = std::exchange(open_, std::nullopt);
+  if (!part || part->place.first <= oldest) return;
+  reached_ = part->place;
+  has_moved_ = true;
   std::string members;
-  if (part.summary && !part.summary->append_members(members, integers_)) return;
-  const std::string index = std::to_string(block.place.index);
+  if (!(part->summary ? part->summary->append_members(members, integers_) : listing_.has_restores))
+    return;
+  const std::string index = std::to_string(reached_.first);
   items_.append(items_.empty() ? "" : ",").append(R"({"position":")").append(index);
-  if (part.summary) {
+  if (part->summary) {
     items_.append("-").append(std::to_string(reached_.second)).append("\",");
-    append_transaction_members(items_, part.transaction, block.place.index, block.time_us);
+    append_transaction_members(items_, {.id = part->id, .user = part->user}, reached_.first,
+                               part->time_us);
   } else {
     items_.append(R"(","index":)").append(index).append(R"(,"time":")");
-    items_.append(history_time_text(block.time_us)).append(R"(","restore":true,"tables":[])");
+    items_.append(history_time_text(part->time_us)).append(R"(","restore":true,"tables":[])");
   }
   items_.append(members).append("}");
   --left_;
@@ -156,10 +165,11 @@ boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& serv
   if (!limit) co_return fail(limit);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) co_return fail(integers);
-  BackwardList list(listing, *before, *limit, *integers);
+  BackwardList list(listing, request.context.rights, *before, *limit, *integers);
   HistoryQuery query{.from = HistoryPlace::end_of(before->first),
                      .is_backwards = true,
-                     .max_bytes = kScanPageBytes};
+                     .max_bytes = kScanPageBytes,
+                     .row = listing.row};
   ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
                       .context = request.context};
   for (std::size_t scanned = kScanPageBytes;; scanned += kScanPageBytes) {
@@ -175,6 +185,7 @@ boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& serv
         co_return fail(ErrorCode::corrupt, "The history is malformed.");
       query.from = block.place.previous();
     }
+    if (!page->has_more) list.finish_transaction(page->oldest);
     if (page->has_more && !list.is_full() && (scanned < kMostScannedBytes || !list.can_end()))
       continue;
     co_return HttpResponse{.index = options.min_index,

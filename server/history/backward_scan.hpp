@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "core/history/history_block.hpp"
+#include "core/history/history_query.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_writer.hpp"
 
@@ -26,9 +27,9 @@ class TransactionSummary {
   TransactionSummary& operator=(const TransactionSummary&) = delete;
   virtual ~TransactionSummary() = default;
 
-  // Takes a record of the kinds row, definition or commit.
+  // Takes a commit, or a row or a definition that the client may see.
   virtual void add(HistoryBlockReader::Record record, HistoryBlockReader& reader) = 0;
-  // Takes the summary of the same transaction's previous block, which is of the same class.
+  // Takes the summary of an earlier block of the same transaction, which is of the same class.
   virtual void prepend(TransactionSummary& earlier) = 0;
   // Appends its members, each after a comma. Returns false if the transaction is not to be listed.
   virtual bool append_members(std::string& out, IntegerStyle integers) const = 0;
@@ -39,8 +40,8 @@ struct Listing {
   std::string_view name;
   // Must have a history. Empty: any table.
   std::string table;
-  // Summaries get only the rows and definitions that these allow.
-  SharedValue<Rights> rights;
+  // Summaries then get only that table's records, and perhaps not those of other rows.
+  std::optional<HistoryRowKey> row = {};
   bool has_restores = false;
   std::function<std::unique_ptr<TransactionSummary>()> summarize;
 };

@@ -21,7 +21,7 @@ class TableCounts final : public TransactionSummary {
   void add(HistoryBlockReader::Record record, HistoryBlockReader& reader) override {
     if (record == HistoryBlockReader::Record::commit) {
       for (const std::string_view table : reader.unrecorded()) {
-        if (may_read(table)) unrecorded_.emplace_back(table);
+        if (check_may_read(rights_, table)) unrecorded_.emplace_back(table);
       }
       return;
     }
@@ -72,10 +72,6 @@ class TableCounts final : public TransactionSummary {
     bool is_redefined = false;
   };
 
-  bool may_read(std::string_view table) const {
-    return !rights_ || rights_->on(table) >= Access::read;
-  }
-
   const SharedValue<Rights>& rights_;
   std::string_view wanted_;
   std::map<std::string, Counts, std::less<>> tables_;
@@ -94,11 +90,7 @@ HandlerResult get_timeline(const Services& services, const HttpRequest& request)
   const SharedValue<Rights>& rights = request.context.rights;
   if (auto may = table.empty() ? Result<void>() : check_may_read(rights, table); !may)
     co_return fail(may);
-  Listing listing{.name = "transactions",
-                  .table = table,
-                  .rights = rights,
-                  .has_restores = true,
-                  .summarize = {}};
+  Listing listing{.name = "transactions", .table = table, .has_restores = true, .summarize = {}};
   listing.summarize = [&rights, &table] { return std::make_unique<TableCounts>(rights, table); };
   co_return co_await list_backwards(services, request, std::move(listing));
 }

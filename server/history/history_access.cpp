@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/history/table_lineage.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
 #include "server/http/problem.hpp"
@@ -37,6 +38,18 @@ boost::asio::awaitable<Result<HistoryPage>> read_history(const Services& service
 Result<void> check_may_read(const SharedValue<Rights>& rights, std::string_view table) {
   if (!rights || rights->on(table) >= Access::read) return {};
   return fail(ErrorCode::not_permitted, "You may not read the table " + std::string(table) + ".");
+}
+
+bool may_see(const SharedValue<Rights>& rights, const HistorySettings& settings,
+             const HistoryTable& table, std::uint64_t index) {
+  if (!rights || rights->everywhere(Access::read)) return true;
+  // While a name has no history, its table may move without a trace.
+  if (!settings.lineage || settings.since(table.name).value_or(index + 1) > index) return false;
+  const auto [fate, name] = settings.lineage->find(table, index);
+  if (fate == TableLineage::Fate::exists) return rights->on(name) >= Access::read;
+  // Its rows may be in any table now, so at least the right must have been given for that name.
+  return fate == TableLineage::Fate::unknown && rights->tables.contains(table.name) &&
+         rights->on(table.name) >= Access::read;
 }
 
 std::optional<HistoryGap> find_gap(const HistoryPage& page, std::string_view table,

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "core/coordinator/database.hpp"
+#include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
 #include "server/http/http_message.hpp"
 
@@ -26,6 +27,12 @@ boost::asio::awaitable<Result<HistoryPage>> read_history(const Services& service
 
 // Error: not_permitted.
 Result<void> check_may_read(const SharedValue<Rights>& rights, std::string_view table);
+
+// Whether the client may see a row or a definition that was recorded at this index: whether it may
+// read that table now, whatever its name has become. `table` is HistoryBlockReader::table(). The
+// settings must be those of a page that has reached the index, and no older than the rights.
+bool may_see(const SharedValue<Rights>& rights, const HistorySettings& settings,
+             const HistoryTable& table, std::uint64_t index);
 
 // Why the history cannot answer: it is off, or does not reach back far enough.
 struct HistoryGap {

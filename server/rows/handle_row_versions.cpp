@@ -2,8 +2,9 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
-#include "core/util/ascii.hpp"
+#include "engines/sqlite/values/key_equality.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/backward_scan.hpp"
 #include "server/history/change_json.hpp"
@@ -15,41 +16,58 @@
 namespace quorate {
 namespace {
 
-bool is_key_part(const HistoryColumn& column, const ValueView& stored, const Value& wanted) {
-  const auto* const number = std::get_if<std::int64_t>(&stored);
-  const auto* const wanted_number = std::get_if<std::int64_t>(&wanted);
-  if (number != nullptr && wanted_number != nullptr) return *number == *wanted_number;
-  const auto* const text = std::get_if<std::string_view>(&stored);
-  const auto* const wanted_text = std::get_if<std::string>(&wanted);
-  if (text == nullptr || wanted_text == nullptr) return is_same_key(to_value(stored), wanted);
-  if (column.collation == "NOCASE") return equal_ignoring_case(*text, *wanted_text);
-  const auto trimmed = [&column](std::string_view all) {
-    return column.collation == "RTRIM" ? all.substr(0, all.find_last_not_of(' ') + 1) : all;
-  };
-  return trimmed(*text) == trimmed(*wanted_text);
-}
+// A key, as each definition of its table compares it.
+class WantedKey {
+ public:
+  explicit WantedKey(const Row& key) : key_(key) {}
+
+  bool is_key_of(const std::shared_ptr<const HistoryTable>& table, const RowImage& row) {
+    if (table != table_) bind(table);
+    if (row.empty() || places_.size() != key_.size()) return false;
+    for (std::size_t i = 0; i < places_.size(); ++i) {
+      if (!equals_key_part(row[places_[i]], compared_[i], table->columns[places_[i]].collation))
+        return false;
+    }
+    return true;
+  }
+
+ private:
+  void bind(const std::shared_ptr<const HistoryTable>& table) {
+    table_ = table;
+    places_ = key_of(*table, {});
+    compared_.clear();
+    for (std::size_t i = 0; i < places_.size() && i < key_.size(); ++i) {
+      const Affinity affinity = affinity_of(table->columns[places_[i]].type, table->is_strict);
+      compared_.push_back(compared_as(key_[i], affinity));
+    }
+  }
+
+  const Row& key_;
+  std::shared_ptr<const HistoryTable> table_;
+  std::vector<std::size_t> places_;
+  Row compared_;
+};
 
 // What one transaction has made of the row with one key, all in all.
 class RowVersion final : public TransactionSummary {
  public:
-  RowVersion(std::string_view table, const Row& key) : table_(table), key_(key) {}
+  explicit RowVersion(WantedKey& key) : key_(key) {}
 
   void add(HistoryBlockReader::Record record, HistoryBlockReader& reader) override {
-    if (record != HistoryBlockReader::Record::row ||
-        !equal_ignoring_case(reader.table_name(), table_))
-      return;
-    const bool was_here = has_key(*reader.table(), reader.before());
-    const bool is_here = has_key(*reader.table(), reader.after());
+    if (record != HistoryBlockReader::Record::row) return;
+    const bool was_here = key_.is_key_of(reader.table(), reader.before());
+    const bool is_here = key_.is_key_of(reader.table(), reader.after());
     if (!was_here && !is_here) return;
     // Rows of different definitions cannot be shown side by side, so the last one counts.
-    if (!layout_ || *layout_ != *reader.table()) before_ = was_here ? reader.before_bytes() : "";
+    if (!layout_ || layout_->columns != reader.table()->columns)
+      before_ = was_here ? reader.before_bytes() : "";
     layout_ = reader.table();
     after_ = is_here ? reader.after_bytes() : "";
   }
 
   void prepend(TransactionSummary& earlier) override {
     auto& first = dynamic_cast<RowVersion&>(earlier);
-    if (!first.layout_ || (layout_ && *layout_ != *first.layout_)) return;
+    if (!first.layout_ || (layout_ && layout_->columns != first.layout_->columns)) return;
     if (!layout_) after_ = std::move(first.after_);
     layout_ = first.layout_;
     before_ = std::move(first.before_);
@@ -68,18 +86,7 @@ class RowVersion final : public TransactionSummary {
   }
 
  private:
-  bool has_key(const HistoryTable& table, const RowImage& row) const {
-    const std::vector<std::size_t> places =
-        row.empty() ? std::vector<std::size_t>() : key_of(table, row);
-    if (places.size() != key_.size()) return false;
-    for (std::size_t i = 0; i < places.size(); ++i) {
-      if (!is_key_part(table.columns[places[i]], row[places[i]], key_[i])) return false;
-    }
-    return true;
-  }
-
-  std::string_view table_;
-  const Row& key_;
+  WantedKey& key_;
   // Null until a change of the row has come.
   std::shared_ptr<const HistoryTable> layout_;
   std::string before_;
@@ -99,9 +106,12 @@ HandlerResult get_row_versions(const Services& services, const HttpRequest& requ
   const Result<Row> key = parse_row_id(request.path_arguments.back(), table->layout.key.size());
   if (!key) co_return fail(key);
   const std::string& name = table->layout.table;
-  Listing listing{
-      .name = "versions", .table = name, .rights = request.context.rights, .summarize = {}};
-  listing.summarize = [&name, &key] { return std::make_unique<RowVersion>(name, *key); };
+  Listing listing{.name = "versions",
+                  .table = name,
+                  .row = HistoryRowKey{.table = name, .key = *key},
+                  .summarize = {}};
+  WantedKey wanted(*key);
+  listing.summarize = [&wanted] { return std::make_unique<RowVersion>(wanted); };
   co_return co_await list_backwards(services, request, std::move(listing));
 }
 

@@ -2,6 +2,8 @@
 
 #include <SQLiteCpp/Column.h>
 
+#include <utility>
+
 #include "engines/sqlite/connection/connection.hpp"
 
 namespace quorate {
@@ -39,11 +41,32 @@ HistoryKeeper& CopyState::history() {
 
 void CopyState::write_history(const std::function<void(HistoryKeeper&)>& writes) {
   try {
-    database_.write([&] { writes(history()); });
+    database_.write([&] {
+      writes(history());
+      history().end_writing();
+    });
   } catch (...) {
     history_.reset();
     throw;
   }
+}
+
+void CopyState::open_history() {
+  holds_expired_ = history().oldest() != 0;
+  try {
+    if (!history().is_empty()) write_history([](HistoryKeeper&) {});
+  } catch (const SQLite::Exception& failure) {
+    if (failure.getErrorCode() != SQLITE_FULL) throw;
+  }
+}
+
+// Deleting overwrites the rows only in new frames of the write-ahead log. The file and the earlier
+// frames keep them until the log has been copied and cut, which a reader may hold up.
+Result<void> CopyState::erase_expired() {
+  if (auto shrunk = log_.shrink(); !shrunk) return shrunk;
+  const std::filesystem::path log = with_suffix(database_.database().getFilename(), "-wal");
+  holds_expired_ = system_disk().size_of(log).value_or(0) != 0;
+  return {};
 }
 
 Result<void> CopyState::apply(const CopyProgress& after, const MetaChange& change,
@@ -52,6 +75,7 @@ Result<void> CopyState::apply(const CopyProgress& after, const MetaChange& chang
   const bool is_affected = change.membership || change.accounts || !change.outcomes.empty() ||
                            added != nullptr || history().has_expired(after.clock_us);
   if (!is_affected) return {};
+  const std::uint64_t oldest = history().oldest();
   write_history([&](HistoryKeeper& keeper) {
     database_.store(after.applied.index, after.elapsed_us, change);
     if (added != nullptr) {
@@ -61,7 +85,9 @@ Result<void> CopyState::apply(const CopyProgress& after, const MetaChange& chang
     keeper.end_entry(after.clock_us);
   });
   applied_index_ = after.applied.index;
-  return log_.maintain();
+  const bool has_removed = history().oldest() != oldest;
+  holds_expired_ |= has_removed;
+  return has_removed && history().is_empty() ? erase_expired() : log_.maintain();
 }
 
 Result<void> CopyState::save(const Checkpoint& checkpoint, Checksums& checksums) {
@@ -92,7 +118,10 @@ Result<void> CopyState::check_health() {
     return fail(ErrorCode::quarantined, "A page of " + database_.database().getFilename() +
                                             " does not match its checksum.");
   }
-  return watch_.check_unchanged();
+  if (auto unchanged = watch_.check_unchanged(); !unchanged) return unchanged;
+  // While entries keep coming, the usual checkpoints overwrite the log.
+  const bool is_quiet = std::exchange(checked_index_, applied_index_) == applied_index_;
+  return holds_expired_ && (is_quiet || history().is_empty()) ? erase_expired() : Result<void>();
 }
 
 }  // namespace quorate

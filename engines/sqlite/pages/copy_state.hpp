@@ -28,20 +28,29 @@ class CopyState {
   Result<void> apply(const CopyProgress& after, const MetaChange& change, HeldHistory* added);
   // Runs writes to the history in one transaction.
   void write_history(const std::function<void(HistoryKeeper&)>& writes);
+  // Derives what is missing from the history that is stored. On a full disk, the next write does.
+  void open_history();
   // Stores the checkpoint, and makes everything durable.
   Result<void> save(const Checkpoint& checkpoint, Checksums& checksums);
   // The same, but the state is also declared to be as of the checkpoint, with this change.
   Result<void> reset(const Checkpoint& checkpoint, Checksums& checksums, const MetaChange& change);
 
   Result<void> free_space() { return log_.shrink(); }
+  // Must be called now and then. It also ends the erasure of history that has expired.
   Result<void> check_health();
 
  private:
+  Result<void> erase_expired();
+
   StateDatabase database_;
   WriteAheadLog log_;
   FileWatch watch_;
   std::optional<HistoryKeeper> history_;
   std::uint64_t applied_index_;
+  // The file or its write-ahead log may still have the bytes of history that has expired.
+  bool holds_expired_ = false;
+  // applied_index_ at the last check_health().
+  std::uint64_t checked_index_ = 0;
 };
 
 }  // namespace quorate

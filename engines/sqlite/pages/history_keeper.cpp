@@ -67,6 +67,12 @@ void HistoryKeeper::create_tables() {
   // Rows that have expired may be what somebody wanted gone.
   state_.exec("PRAGMA secure_delete = ON");
   insert_.emplace(state_.getHandle(), "INSERT INTO history VALUES (?, ?, ?, ?, ?, ?)");
+  indexer_.emplace(state_, store_);
+}
+
+void HistoryKeeper::end_writing() {
+  if (first_) create_tables();
+  if (indexer_) indexer_->save();
 }
 
 void HistoryKeeper::store_head() {
@@ -97,6 +103,7 @@ void HistoryKeeper::store_block(HistoryPlace place, std::int64_t time_us, bool i
   insert_->bind(5, block_checksum(bytes));
   insert_->bind(6, BlobView{bytes});
   insert_->run();
+  indexer_->follow(place, bytes);
   last_ = {.place = place, .time_us = time_us, .begin = begin, .end = begin + bytes.size()};
   if (!first_) first_ = last_;
   added_bytes_ += bytes.size();
@@ -192,6 +199,7 @@ void HistoryKeeper::remove_expired(std::int64_t now_us) {
   std::erase_if(head_.settings.gone, [this](auto& name) { return name.second <= head_.oldest; });
   state_.exec("DELETE FROM history WHERE place < " +
               std::to_string(place_number(HistoryPlace::after(head_.oldest))));
+  indexer_->forget(head_.oldest, first_);
   store_head();
 }
 

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string_view>
 
+#include "engines/sqlite/pages/history_indexer.hpp"
 #include "engines/sqlite/pages/history_store.hpp"
 
 namespace quorate {
@@ -24,6 +25,13 @@ class HistoryKeeper {
   bool has_expired(std::int64_t now_us) const;
   // Whether that has been so for a while by this machine's clock, because nothing is written.
   bool is_overdue() const;
+
+  // The last entry that has expired.
+  std::uint64_t oldest() const { return head_.oldest; }
+  bool is_empty() const { return !first_; }
+
+  // Must end each write transaction. It also derives what an earlier release has not.
+  void end_writing();
 
   // Stores what one part of an entry carries: see append_item().
   void add(std::string_view items, std::uint64_t index, std::int64_t now_us);
@@ -48,7 +56,9 @@ class HistoryKeeper {
 
   SQLite::Database& state_;
   HistoryStore store_;
+  // Both are set by create_tables().
   std::optional<RawStatement> insert_;
+  std::optional<HistoryIndexer> indexer_;
   HistoryHead head_;
   // Nullopt if there are no blocks.
   std::optional<StoredBlock> first_;

@@ -1,10 +1,13 @@
 #include "engines/sqlite/pages/history_store.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
+#include <utility>
 
 #include "core/data/bytes.hpp"
 #include "core/util/digest.hpp"
+#include "engines/sqlite/pages/history_keys.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
 
 namespace quorate {
@@ -77,6 +80,37 @@ HistoryStore::Statements::Statements(sqlite3* state)
       blocks_forwards(state, kBlocks + kForwards),
       blocks_backwards(state, kBlocks + kBackwards) {}
 
+HistoryStore::DerivedStatements::DerivedStatements(sqlite3* state)
+    : derived(state, "SELECT lineage, unfollowed, unindexed FROM history_derived"),
+      slot(state, "SELECT entries FROM history_keys WHERE slot = ?") {}
+
+bool HistoryStore::has_derived() {
+  if (!derived_ && state_.tableExists("history_derived")) derived_.emplace(state_.getHandle());
+  return derived_.has_value();
+}
+
+HistoryMarks HistoryStore::marks() {
+  if (!has_derived()) return {};
+  RawStatement& row = derived_->derived;
+  const Stepping stepping(row);
+  if (!row.step()) throw_damage("the state database has lost the index of the history");
+  return {.unfollowed = place_of_number(integer_at(row, 1)),
+          .unindexed = place_of_number(integer_at(row, 2))};
+}
+
+std::shared_ptr<const TableLineage> HistoryStore::lineage() {
+  if (!has_derived()) return nullptr;
+  RawStatement& row = derived_->derived;
+  const Stepping stepping(row);
+  const std::string_view bytes = row.step() ? row.bytes(0) : "";
+  if (lineage_ && bytes == lineage_bytes_) return lineage_;
+  std::optional<TableLineage> decoded = TableLineage::decode(bytes);
+  if (!decoded) throw_damage("the state database has a damaged lineage of tables");
+  lineage_ = std::make_shared<const TableLineage>(std::move(*decoded));
+  lineage_bytes_ = bytes;
+  return lineage_;
+}
+
 bool HistoryStore::is_used() {
   if (!statements_ && state_.tableExists("history_head")) statements_.emplace(state_.getHandle());
   return statements_.has_value();
@@ -120,10 +154,15 @@ HistoryPage HistoryStore::read(const HistoryQuery& query, std::uint64_t through)
   HistoryPage page{.settings = stored.settings, .oldest = stored.oldest, .through = through};
   if (query.time_us) page.index_at_time = index_at(*query.time_us, stored, through);
   if (!statements_) return page;
+  page.settings.lineage = lineage();
   const auto first = first_from({});
   const auto last = last_until(HistoryPlace::end_of(through));
   if (first && last) page.stored_bytes = last->end - first->begin;
-  if (query.max_bytes != 0) read_blocks(query, page);
+  if (query.max_bytes != 0 && query.row && query.is_backwards && derived_) {
+    read_blocks_of_row(query, *query.row, page);
+  } else if (query.max_bytes != 0) {
+    read_blocks(query, page);
+  }
   if (!query.wants_notes) return page;
   RawStatement notes(state_.getHandle(), "SELECT key, value FROM history_notes");
   while (notes.step()) page.notes.emplace(notes.bytes(0), notes.bytes(1));
@@ -141,6 +180,55 @@ void HistoryStore::read_blocks(const HistoryQuery& query, HistoryPage& page) {
     if (page.has_more) return;
     bytes += sizeof(HistoryBlock) + page.blocks.emplace_back(block_in(rows)).bytes.size();
   }
+}
+
+void HistoryStore::read_blocks_of_row(const HistoryQuery& query, const HistoryRowKey& row,
+                                      HistoryPage& page) {
+  std::vector<std::uint32_t> hashes;
+  for (const std::string& name : page.settings.lineage->names_of(row.table))
+    hashes.push_back(hash_of_key(name, row.key));
+  std::size_t bytes = 0;
+  const auto take = [&](HistoryBlock block) {
+    bytes += sizeof(HistoryBlock) + page.blocks.emplace_back(std::move(block)).bytes.size();
+    page.has_more = bytes >= query.max_bytes;
+  };
+  const HistoryPlace unindexed = marks().unindexed;
+  const HistoryPlace from = std::min(query.from, HistoryPlace::end_of(page.through));
+  const auto first = first_from({});
+  const auto last = last_until(from);
+  if (!first || !last) return;
+  RawStatement& blocks = statements_->blocks_backwards;
+  const Stepping stepping(blocks);
+  blocks.bind(1, place_number(from));
+  while (!page.has_more && blocks.step() && place_of_number(integer_at(blocks, 0)) >= unindexed) {
+    HistoryBlock block = block_in(blocks);
+    const std::vector<std::uint32_t> found = key_hashes_in(block.bytes);
+    if (std::ranges::find_first_of(found, hashes) != found.end()) take(std::move(block));
+  }
+  for (std::int64_t run = first_slot_of_run(last->begin);
+       !page.has_more && run >= first_slot_of_run(first->begin); run -= kSlotsInKeyRun) {
+    for (const HistoryPlace place : find_in_run(run, hashes)) {
+      if (page.has_more || place > from || place < first->place) continue;
+      blocks.reset();
+      blocks.bind(1, place_number(place));
+      if (blocks.step()) take(block_in(blocks));
+    }
+  }
+}
+
+std::vector<HistoryPlace> HistoryStore::find_in_run(std::int64_t run,
+                                                    const std::vector<std::uint32_t>& hashes) {
+  std::vector<HistoryPlace> places;
+  for (const std::uint32_t hash : hashes) {
+    RawStatement& slot = derived_->slot;
+    const Stepping stepping(slot);
+    slot.bind(1, run + hash % kSlotsInKeyRun);
+    if (slot.step() && !find_in_slot(slot.bytes(0), hash, places))
+      throw_damage("the state database has a damaged index of the history");
+  }
+  std::ranges::sort(places, std::greater());
+  places.erase(std::ranges::unique(places).begin(), places.end());
+  return places;
 }
 
 // Finds the index before the first entry that is later than this time, by bisection.

@@ -9,10 +9,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/history/history_query.hpp"
+#include "core/history/table_lineage.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 
 namespace quorate {
@@ -40,6 +44,14 @@ struct StoredBlock {
   std::uint64_t end = 0;
 };
 
+// How far HistoryIndexer has come.
+struct HistoryMarks {
+  // The lineage has all blocks before this place,
+  HistoryPlace unfollowed = {};
+  // and the index by key all before this one.
+  HistoryPlace unindexed = {};
+};
+
 // Takes a part of the history as snapshots carry it. See HistoryKeeper::load().
 using HistorySink = std::function<void(std::string_view record)>;
 
@@ -55,8 +67,16 @@ class HistoryStore {
   std::optional<StoredBlock> first_from(HistoryPlace place);
   std::optional<StoredBlock> last_until(HistoryPlace place);
 
+  // Whether the tables of HistoryIndexer exist. Without them, the marks are at the very beginning,
+  // and the lineage is null.
+  bool has_derived();
+  HistoryMarks marks();
+  std::shared_ptr<const TableLineage> lineage();
+
   // Should run in a transaction that sees all entries up to `through`.
   HistoryPage read(const HistoryQuery& query, std::uint64_t through);
+  // Adds only the blocks, through `page.through`, whatever their rows. Precondition: is_used().
+  void read_blocks(const HistoryQuery& query, HistoryPage& page);
   // Passes on everything, in an order that is the same on every node.
   void for_each_record(const HistorySink& take);
 
@@ -69,14 +89,25 @@ class HistoryStore {
     RawStatement blocks_forwards;
     RawStatement blocks_backwards;
   };
+  struct DerivedStatements {
+    explicit DerivedStatements(sqlite3* state);
+    RawStatement derived;
+    RawStatement slot;
+  };
 
   std::optional<StoredBlock> nearest(RawStatement Statements::* statement, HistoryPlace place);
-  void read_blocks(const HistoryQuery& query, HistoryPage& page);
+  void read_blocks_of_row(const HistoryQuery& query, const HistoryRowKey& row, HistoryPage& page);
+  // Returns the places that this run has for the hashes, newest first.
+  std::vector<HistoryPlace> find_in_run(std::int64_t run, const std::vector<std::uint32_t>& hashes);
   std::uint64_t index_at(std::int64_t time_us, const HistoryHead& head, std::uint64_t through);
 
   SQLite::Database& state_;
   // Set once the tables exist.
   std::optional<Statements> statements_;
+  std::optional<DerivedStatements> derived_;
+  // The lineage that was read last, and its bytes.
+  std::shared_ptr<const TableLineage> lineage_;
+  std::string lineage_bytes_;
 };
 
 // The first byte of each record for a HistorySink.

@@ -80,6 +80,7 @@ void PageCopy::open_state() {
   checkpoint_index_ = progress_.applied.index;
   const bool is_at_file = progress_ == row().progress && has_checksums_of_file();
   if (!file_is_ahead() && !is_at_file) distrust_ = "does not fit the database";
+  state_->open_history();
 }
 
 Result<void> PageCopy::create(const std::filesystem::path& file, PageNumber own_page,
