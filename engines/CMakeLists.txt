@@ -59,6 +59,7 @@ add_library(quorate_engines STATIC
   sqlite/functions/pattern_match.cpp
   sqlite/functions/regexp.cpp
   sqlite/functions/repeatable.cpp
+  sqlite/history/added_default.cpp
   sqlite/history/batch_history.cpp
   sqlite/history/past_table.cpp
   sqlite/history/past_tables.cpp

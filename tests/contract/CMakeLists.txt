@@ -32,6 +32,7 @@ add_executable(contract_tests
   sqlite/foreign_test.cpp
   sqlite/history_test.cpp
   sqlite/limits_test.cpp
+  sqlite/lineage_test.cpp
   sqlite/mapping_guard_test.cpp
   sqlite/names_test.cpp
   sqlite/functions_test.cpp

@@ -12,8 +12,12 @@ constexpr std::size_t kHistoryMemoryBytes = 8UL * 1024 * 1024;
 constexpr std::size_t kStepBytes = 256UL * 1024;
 // The other kinds of records are the values of RowOperation.
 constexpr char kDefinitionKind = 'S';
+// Their `table` is TableMove::is_recorded.
+constexpr char kRenameKind = 'R';
+constexpr char kDropKind = 'X';
 
-// Two byte strings follow it: the rows before and after, or a table's name and its definition.
+// Two byte strings follow it: the rows before and after, or a table's name and its definition or
+// new name.
 struct RecordHead {
   std::uint32_t kind;
   std::uint32_t table;
@@ -65,6 +69,12 @@ void BatchHistory::add_row(const std::shared_ptr<const HistoryTable>& table, Row
 
 void BatchHistory::add_definition(std::string_view table, std::string_view sql) {
   add_record(kDefinitionKind, 0, table, sql);
+}
+
+void BatchHistory::add_move(const TableMove& move) {
+  add_record(move.to ? kRenameKind : kDropKind, move.is_recorded ? 1 : 0, move.from,
+             move.to.value_or(""));
+  if (move.is_recorded) append_item(new_items_, HistoryItem::gone, move.from);
 }
 
 void BatchHistory::set_settings(HistorySettings wanted) {
@@ -128,20 +138,28 @@ std::string_view BatchHistory::read(std::size_t size) {
 
 void BatchHistory::write_next_record() {
   const Kept& kept = kept_[next_kept_];
-  if (read_at_ == (next_kept_ == 0 ? 0 : kept_[next_kept_ - 1].end))
+  if (read_at_ == (next_kept_ == 0 ? 0 : kept_[next_kept_ - 1].end)) {
     blocks_.begin(kept.id, kept.user);
+    has_records_ = false;
+  }
   RecordHead head{};
   std::memcpy(&head, read(sizeof(head)).data(), sizeof(head));
   const std::string_view both = read(std::size_t{head.first_bytes} + head.second_bytes);
   const std::string_view first = both.substr(0, head.first_bytes);
   const std::string_view second = both.substr(head.first_bytes);
-  if (head.kind == kDefinitionKind) {
+  const bool is_move = head.kind == kRenameKind || head.kind == kDropKind;
+  has_records_ |= !is_move;
+  if (is_move) {
+    blocks_.move({.from = first,
+                  .to = head.kind == kRenameKind ? std::optional(second) : std::nullopt,
+                  .is_recorded = head.table != 0});
+  } else if (head.kind == kDefinitionKind) {
     blocks_.definition(first, second);
   } else {
     blocks_.row(*tables_[head.table], static_cast<RowOperation>(head.kind), first, second);
   }
   if (read_at_ < kept.end) return;
-  blocks_.commit(kept.unrecorded);
+  if (has_records_) blocks_.commit(kept.unrecorded);
   ++next_kept_;
 }
 

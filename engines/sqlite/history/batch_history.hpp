@@ -37,8 +37,8 @@ class BatchHistory {
   void add_row(const std::shared_ptr<const HistoryTable>& table, RowOperation operation,
                std::string_view before, std::string_view after);
   void add_definition(std::string_view table, std::string_view sql);
-  // The transaction has dropped or renamed this table, which has a history.
-  void note_gone(std::string_view table) { append_item(new_items_, HistoryItem::gone, table); }
+  // Must come before the definitions of the same statement.
+  void add_move(const TableMove& move);
   void set_settings(HistorySettings wanted);
   void set_note(std::string_view key, std::optional<std::string_view> value);
   bool has_changes() const { return size() > kept_size(); }
@@ -92,6 +92,8 @@ class BatchHistory {
   // How far take() has come.
   HistoryBlockWriter blocks_;
   std::size_t next_kept_ = 0;
+  // That transaction has had a row or a definition. With moves alone, it is not in the history.
+  bool has_records_ = false;
   std::uint64_t read_at_ = 0;
   std::string window_;
   std::uint64_t window_at_ = 0;

@@ -3,12 +3,12 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <ranges>
+#include <utility>
 
 #include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
+#include "engines/sqlite/history/added_default.hpp"
 
 namespace quorate {
 
@@ -20,7 +20,6 @@ void RowRecorder::begin_batch() {
 void RowRecorder::begin_transaction() {
   history_.begin_transaction();
   is_stale_ |= has_defined_;
-  savepoints_.clear();
   unrecorded_.clear();
 }
 
@@ -40,7 +39,7 @@ void RowRecorder::refresh_if_stale() {
   is_stale_ = false;
 }
 
-RowRecorder::Mark RowRecorder::begin_statement() {
+std::uint64_t RowRecorder::begin_statement() {
   failure_ = nullptr;
   refresh_if_stale();
   return mark();
@@ -81,8 +80,16 @@ void RowRecorder::encode(const RecordedTable& table, Image image, std::int64_t r
     if (code != SQLITE_OK || value == nullptr)
       throw SQLite::Exception("A row could not be recorded",
                               code == SQLITE_OK ? SQLITE_NOMEM : code);
+    if (!source.default_sql.empty() && is_absent_from_row(value)) {
+      if (!source.added_default)
+        source.added_default = read_added_default(source.default_sql, source.affinity);
+      value_bytes::put(out, *source.added_default);
+      continue;
+    }
     const ValueView view = view_of(value);
-    const auto* const whole = source.is_real ? std::get_if<std::int64_t>(&view) : nullptr;
+    // SQLite stores whole numbers in a REAL column as integers, but reads them as reals.
+    const auto* const whole =
+        source.affinity == Affinity::real ? std::get_if<std::int64_t>(&view) : nullptr;
     put_view(out, whole == nullptr ? view : ValueView(static_cast<double>(*whole)));
   }
   if (table.layout->columns.back().is_row_id) value_bytes::put(out, row_id);
@@ -91,52 +98,35 @@ void RowRecorder::encode(const RecordedTable& table, Image image, std::int64_t r
 void RowRecorder::end_statement(std::string_view sql, bool is_definition) {
   if (!is_on_) return;
   if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
-  if (is_definition) record_definitions();
+  if (is_definition) record_definitions(sql);
   if (is_vacuum(sql)) record_vacuum();
-  follow_savepoints(sql);
 }
 
-void RowRecorder::record_definitions() {
+void RowRecorder::record_definitions(std::string_view sql) {
   has_defined_ = true;
-  for (const std::string& name : tables_.refresh(database_, history_.settings())) {
+  SqlLexer lexer(sql);
+  const bool only_adds = lexer.next().is("CREATE") && !lexer.next().is("VIRTUAL");
+  const std::vector<std::string> changed = only_adds
+                                               ? tables_.add_created(database_, history_.settings())
+                                               : tables_.refresh(database_, history_.settings());
+  for (const TableMove& move : tables_.moves()) history_.add_move(move);
+  for (const std::string& name : changed) {
     const RecordedTable* const table = tables_.find(name);
     history_.add_definition(name, table == nullptr ? std::string_view() : table->sql);
-    if (table == nullptr) history_.note_gone(name);
   }
 }
 
 // VACUUM may change the row ids that are not a table's primary key.
 void RowRecorder::record_vacuum() {
+  is_stale_ = true;
   for (const auto& [name, table] : tables_.all()) {
     if (std::ranges::none_of(table.layout->columns, &HistoryColumn::key_position))
       history_.add_definition(name, table.sql);
   }
 }
 
-// The statement has run, so it is well-formed, and ends with the name of its savepoint.
-void RowRecorder::follow_savepoints(std::string_view sql) {
-  SqlLexer lexer(sql);
-  SqlToken verb = lexer.next();
-  while (verb.is(";")) verb = lexer.next();
-  if (!verb.is("SAVEPOINT") && !verb.is("RELEASE") && !verb.is("ROLLBACK")) return;
-  std::string name;
-  for (SqlToken token = lexer.next(); token && !token.is(";"); token = lexer.next())
-    name = to_lower(unquoted(token.text));
-  if (verb.is("SAVEPOINT")) {
-    savepoints_.emplace_back(std::move(name), history_.size());
-    return;
-  }
-  auto latest_first = savepoints_ | std::views::reverse;
-  const auto found = std::ranges::find(latest_first, name, [](auto& each) { return each.first; });
-  if (found == latest_first.end()) return;
-  const auto depth = static_cast<std::size_t>(latest_first.end() - found);
-  if (verb.is("RELEASE")) return savepoints_.resize(depth - 1);
-  go_back_to({.size = found->second, .savepoints = depth});
-}
-
-void RowRecorder::go_back_to(const Mark& mark) {
-  history_.cut_to(mark.size);
-  savepoints_.resize(std::min(savepoints_.size(), mark.savepoints));
+void RowRecorder::go_back_to(std::uint64_t mark) {
+  history_.cut_to(mark);
   is_stale_ |= has_defined_;
 }
 

@@ -1,6 +1,6 @@
 // Records what a connection's statements do to the tables that have a history. SQLite reports each
-// row before it writes it, but not that it has rolled it back, so the recorder follows savepoints
-// and failed statements itself.
+// row before it writes it, but not that it has rolled it back, so the recorder must be told: see
+// go_back_to().
 //
 // Threads: the connection's. Everything but note_row() may throw SQLite::Exception and ThrownError.
 #pragma once
@@ -10,8 +10,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "core/data/transaction.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
@@ -21,12 +19,6 @@ namespace quorate {
 
 class RowRecorder {
  public:
-  // What to go back to when a savepoint is rolled back.
-  struct Mark {
-    std::uint64_t size = 0;
-    std::size_t savepoints = 0;
-  };
-
   // Both must outlive the recorder.
   RowRecorder(SQLite::Database& database, BatchHistory& history)
       : database_(database), history_(history) {}
@@ -39,15 +31,15 @@ class RowRecorder {
   void keep_transaction(const Transaction& transaction);
 
   // Returns where the statement begins. If it fails, go back there.
-  Mark begin_statement();
+  std::uint64_t begin_statement();
   // For SQLite's pre-update hook, with its arguments.
   void note_row(int operation, std::string_view table, std::int64_t row_id_before,
                 std::int64_t row_id_after) noexcept;
   // Must follow a statement that has succeeded. Throws if one of its rows could not be recorded.
   void end_statement(std::string_view sql, bool is_definition);
 
-  Mark mark() const { return {.size = history_.size(), .savepoints = savepoints_.size()}; }
-  void go_back_to(const Mark& mark);
+  std::uint64_t mark() const { return history_.size(); }
+  void go_back_to(std::uint64_t mark);
   // Must be called when the schema may have been changed by other SQL.
   void forget_schema() { is_stale_ = true; }
 
@@ -58,9 +50,8 @@ class RowRecorder {
               std::int64_t row_id_after);
   void encode(const RecordedTable& table, Image image, std::int64_t row_id, std::string& out);
   void refresh_if_stale();
-  void record_definitions();
+  void record_definitions(std::string_view sql);
   void record_vacuum();
-  void follow_savepoints(std::string_view sql);
 
   SQLite::Database& database_;
   BatchHistory& history_;
@@ -71,8 +62,6 @@ class RowRecorder {
   std::uint64_t settings_version_ = 0;
   // The batch has changed the schema, so any rollback may change it again.
   bool has_defined_ = false;
-  // Those of the client, in lower case, with the size of the history when each began.
-  std::vector<std::pair<std::string, std::uint64_t>> savepoints_;
   std::set<std::string, std::less<>> unrecorded_;
   std::exception_ptr failure_;
   std::string before_;

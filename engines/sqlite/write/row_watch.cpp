@@ -2,8 +2,11 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
+#include <ranges>
 #include <utility>
 
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -65,6 +68,7 @@ void RowWatch::begin_transaction() {
   for (const auto& table : written_) table->second = {};
   written_.clear();
   definitions_.clear();
+  savepoints_.clear();
   has_suspects_ = false;
 }
 
@@ -81,6 +85,45 @@ Result<void> RowWatch::end_statement() {
 
 void RowWatch::note_definition(std::string_view sql) {
   append_definition(definitions_, sql.substr(0, sql.find_last_not_of(" \t\r\n;") + 1));
+}
+
+// The statement has run, so it is well-formed, and ends with the name of its savepoint.
+void RowWatch::follow_savepoints(std::string_view sql) {
+  SqlLexer lexer(sql);
+  SqlToken verb = lexer.next();
+  while (verb.is(";")) verb = lexer.next();
+  if (!verb.is("SAVEPOINT") && !verb.is("RELEASE") && !verb.is("ROLLBACK")) return;
+  std::string name;
+  for (SqlToken token = lexer.next(); token && !token.is(";"); token = lexer.next())
+    name = to_lower(unquoted(token.text));
+  if (verb.is("SAVEPOINT")) {
+    savepoints_.emplace_back(std::move(name), mark());
+    return;
+  }
+  auto latest_first = savepoints_ | std::views::reverse;
+  const auto found = std::ranges::find(latest_first, name, [](auto& each) { return each.first; });
+  if (found == latest_first.end()) return;
+  if (verb.is("RELEASE")) return savepoints_.resize(found->second.savepoints);
+  // The savepoint itself stays.
+  Mark kept = found->second;
+  ++kept.savepoints;
+  go_back_to(kept);
+}
+
+RowWatch::Mark RowWatch::mark() const {
+  Mark now{.history = recorder_.mark(),
+           .savepoints = savepoints_.size(),
+           .definition_bytes = definitions_.size()};
+  for (const auto& table : written_) now.rows.push_back(table->second.rows);
+  return now;
+}
+
+void RowWatch::go_back_to(const Mark& mark) {
+  recorder_.go_back_to(mark.history);
+  savepoints_.resize(std::min(savepoints_.size(), mark.savepoints));
+  definitions_.resize(std::min(definitions_.size(), mark.definition_bytes));
+  for (std::size_t i = 0; i < written_.size(); ++i)
+    written_[i]->second.rows = i < mark.rows.size() ? mark.rows[i] : BatchSummary::Rows();
 }
 
 void RowWatch::keep_transaction() {

@@ -1,5 +1,6 @@
 // Watches the rows that clients' statements write. It counts them for the batch's summary, and
-// notices when SQLite may have damaged an index.
+// notices when SQLite may have damaged an index. SQLite does not report what it rolls back, so the
+// watch follows savepoints, for itself and for the recorder.
 //
 // SQLite computes a row before it deletes those that REPLACE finds in its way. If foreign keys
 // change the table in between, the row and its index entries may no longer agree.
@@ -13,6 +14,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engines/sqlite/history/row_recorder.hpp"
@@ -22,6 +24,15 @@ namespace quorate {
 
 class RowWatch {
  public:
+  // What to go back to when a savepoint is rolled back.
+  struct Mark {
+    std::uint64_t history = 0;
+    std::size_t savepoints = 0;
+    std::size_t definition_bytes = 0;
+    // Of each table that had been written.
+    std::vector<BatchSummary::Rows> rows = {};
+  };
+
   // Takes the connection's pre-update hook. Must be created before any writing statement is
   // compiled, because SQLite does not report rows that an earlier one deletes. Passes each row
   // on to the recorder.
@@ -35,6 +46,10 @@ class RowWatch {
   // Rebuilds the indexes that the statement may have damaged. Errors: those of REINDEX.
   Result<void> end_statement();
   void note_definition(std::string_view sql);
+  // Must follow each statement that has succeeded.
+  void follow_savepoints(std::string_view sql);
+  Mark mark() const;
+  void go_back_to(const Mark& mark);
   // Whether the transaction has written a row.
   bool has_written() const { return !written_.empty(); }
   // Adds the transaction to the summary.
@@ -64,6 +79,8 @@ class RowWatch {
   // Those of the current transaction.
   std::vector<Tables::iterator> written_;
   std::string definitions_;
+  // Those of the client, in lower case.
+  std::vector<std::pair<std::string, Mark>> savepoints_;
   std::uint64_t statement_ = 0;
   bool has_suspects_ = false;
   BatchSummary summary_;

@@ -195,7 +195,7 @@ Result<TransactionResult> TransactionRunner::run_step(const Transaction& step,
 TransactionRunner::Mark TransactionRunner::set_savepoint() {
   const Deadline time = std::chrono::steady_clock::now();
   run_once(savepoint_);
-  return {.time = time, .cookie = schema_cookie(), .history = recorder_.mark()};
+  return {.time = time, .cookie = schema_cookie(), .rows = rows_.mark()};
 }
 
 // Virtual tables in use do not notice that the schema returns to a savepoint, and later look for
@@ -210,7 +210,7 @@ void TransactionRunner::undo(const Mark& mark, const Result<TransactionResult>& 
                                    !is_large && schema_cookie() == mark.cookie;
   run_once(is_savepoint_enough ? roll_back_to_ : roll_back_);
   if (is_savepoint_enough) run_once(release_);
-  recorder_.go_back_to(mark.history);
+  rows_.go_back_to(mark.rows);
 }
 
 // Returns 0 if there are no virtual tables, which alone change the schema without a definition.
@@ -332,7 +332,7 @@ Result<StatementResult> TransactionRunner::run_undoable(const Statement& stateme
   if (!is_undone) return run_recorded(statement, transaction, limits, budget);
   if (!inserted_before_undone_) {
     run_once(settle_);
-    history_before_undone_ = recorder_.mark();
+    rows_before_undone_ = rows_.mark();
     inserted_before_undone_ = sqlite3_last_insert_rowid(connection_.handle());
   }
   Result<StatementResult> result = run_recorded(statement, transaction, limits, budget);
@@ -342,7 +342,7 @@ Result<StatementResult> TransactionRunner::run_undoable(const Statement& stateme
     sqlite3_exec(connection_.handle(), "ROLLBACK TO _cluster_settle", nullptr, nullptr, nullptr);
     run_once(settled_);
   }
-  recorder_.go_back_to(history_before_undone_);
+  rows_.go_back_to(rows_before_undone_);
   return result;
 }
 
@@ -350,7 +350,7 @@ Result<StatementResult> TransactionRunner::run_recorded(const Statement& stateme
                                                         const Transaction& transaction,
                                                         const PrepareLimits& limits,
                                                         ResultBudget& budget) {
-  const RowRecorder::Mark before = recorder_.begin_statement();
+  const std::uint64_t before = recorder_.begin_statement();
   const std::uint64_t definitions_before = definitions_;
   Result<StatementResult> result =
       transaction.is_command ? run_command(statement, {.connection = connection_,
@@ -362,6 +362,7 @@ Result<StatementResult> TransactionRunner::run_recorded(const Statement& stateme
                              : run_statement(statement, transaction.rights, limits, budget);
   if (result) {
     recorder_.end_statement(statement.sql, definitions_ != definitions_before);
+    rows_.follow_savepoints(statement.sql);
   } else {
     recorder_.go_back_to(before);
   }

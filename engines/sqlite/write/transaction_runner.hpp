@@ -60,7 +60,7 @@ class TransactionRunner {
   struct Mark {
     Deadline time = {};
     std::int64_t cookie = 0;
-    RowRecorder::Mark history = {};
+    RowWatch::Mark rows = {};
   };
 
   Mark set_savepoint();
@@ -118,7 +118,7 @@ class TransactionRunner {
   bool has_committed_ = false;
   // While statements run that are undone together: the last row id that was inserted before them.
   std::optional<std::int64_t> inserted_before_undone_;
-  RowRecorder::Mark history_before_undone_;
+  RowWatch::Mark rows_before_undone_;
   // See CommandContext.
   std::shared_ptr<NetChanges> staged_;
 };
