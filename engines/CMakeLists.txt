@@ -65,6 +65,7 @@ add_library(quorate_engines STATIC
   sqlite/history/past_tables.cpp
   sqlite/history/recorded_tables.cpp
   sqlite/history/row_recorder.cpp
+  sqlite/history/unrecorded_parents.cpp
   sqlite/import/database_copy.cpp
   sqlite/import/foreign_database.cpp
   sqlite/import/node_database.cpp

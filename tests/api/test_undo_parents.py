@@ -179,6 +179,25 @@ def test_a_parent_without_a_history(db: Server) -> None:
     assert dict(db.rows(OWNERS)) == {10: "Anna", 30: "Eve"}
 
 
+@pytest.mark.parametrize("since", [
+    [NO_BOB, EVE], [BOB_BECOMES_EVE], ["UPDATE person SET id = 3 WHERE id = 2", "INSERT INTO person VALUES (2, 'Eve')"],
+    ["DROP TABLE person", PERSON, "INSERT INTO person VALUES (2, 'Eve')"]])
+def test_a_key_is_reused_by_transactions_that_touch_no_recorded_table(db: Server, since: list[str]) -> None:
+    write(db, *shop())
+    write(db, "DELETE FROM card WHERE id = 10")
+    db.put("/v1/history", {"tables": ["card"]})
+    card = write(db, NO_CARD)
+    timeline = db.get("/v1/history/transactions").json()["transactions"]
+    write(db, "UPDATE person SET name = 'Rob', id = id")
+    write(db, "INSERT INTO person VALUES (0, 'Cy')")
+    assert must_undo(db, card, dry_run=True)["changes_total"] == 1
+    for statement in since:
+        write(db, statement)
+    assert conflicts_in(refusal(db, card)) == [("card", 20, "uncertain")]
+    assert db.get("/v1/history/transactions").json()["transactions"] == timeline
+    assert db.get(f"/v1/changes?after={timeline[0]['index']}").json()["events"] == []
+
+
 def test_a_parent_whose_history_began_later(db: Server) -> None:
     write(db, *shop())
     db.put("/v1/history", {"tables": ["card"]})

@@ -12,6 +12,7 @@ constexpr std::size_t kHistoryMemoryBytes = 8UL * 1024 * 1024;
 constexpr std::size_t kStepBytes = 256UL * 1024;
 // The other kinds of records are the values of RowOperation.
 constexpr char kDefinitionKind = 'S';
+constexpr char kPresenceKind = 'P';
 // Their `table` is TableMove::is_recorded.
 constexpr char kRenameKind = 'R';
 constexpr char kDropKind = 'X';
@@ -75,6 +76,10 @@ void BatchHistory::add_move(const TableMove& move) {
   add_record(move.to ? kRenameKind : kDropKind, move.is_recorded ? 1 : 0, move.from,
              move.to.value_or(""));
   if (move.is_recorded) append_item(new_items_, HistoryItem::gone, move.from);
+}
+
+void BatchHistory::add_presence() {
+  add_record(kPresenceKind, 0, "", "");
 }
 
 void BatchHistory::set_settings(HistorySettings wanted) {
@@ -155,7 +160,7 @@ void BatchHistory::write_next_record() {
                   .is_recorded = head.table != 0});
   } else if (head.kind == kDefinitionKind) {
     blocks_.definition(first, second);
-  } else {
+  } else if (head.kind != kPresenceKind) {
     blocks_.row(*tables_[head.table], static_cast<RowOperation>(head.kind), first, second);
   }
   if (read_at_ < kept.end) return;

@@ -39,6 +39,8 @@ class BatchHistory {
   void add_definition(std::string_view table, std::string_view sql);
   // Must come before the definitions of the same statement.
   void add_move(const TableMove& move);
+  // Puts the transaction into the history even if it has no rows or definitions.
+  void add_presence();
   void set_settings(HistorySettings wanted);
   void set_note(std::string_view key, std::optional<std::string_view> value);
   bool has_changes() const { return size() > kept_size(); }
@@ -92,7 +94,7 @@ class BatchHistory {
   // How far take() has come.
   HistoryBlockWriter blocks_;
   std::size_t next_kept_ = 0;
-  // That transaction has had a row or a definition. With moves alone, it is not in the history.
+  // That transaction has had more than moves, with which alone it is not in the history.
   bool has_records_ = false;
   std::uint64_t read_at_ = 0;
   std::string window_;

@@ -34,6 +34,7 @@ void RowRecorder::keep_transaction(const Transaction& transaction) {
 void RowRecorder::refresh_if_stale() {
   if (!is_stale_ && settings_version_ == history_.settings_version()) return;
   tables_.refresh(database_, history_.settings());
+  parents_.refresh(database_, tables_, history_.settings());
   is_on_ = history_.settings().is_on();
   settings_version_ = history_.settings_version();
   is_stale_ = false;
@@ -41,6 +42,7 @@ void RowRecorder::refresh_if_stale() {
 
 std::uint64_t RowRecorder::begin_statement() {
   failure_ = nullptr;
+  has_freed_key_ = false;
   refresh_if_stale();
   return mark();
 }
@@ -51,12 +53,17 @@ void RowRecorder::note_row(int operation, std::string_view table, std::int64_t r
   try {
     if (const RecordedTable* const recorded = tables_.find(table)) {
       record(*recorded, operation, row_id_before, row_id_after);
-    } else if (!unrecorded_.contains(table) && !table.starts_with("sqlite_")) {
-      unrecorded_.emplace(table);
+    } else if (!table.starts_with("sqlite_")) {
+      note_unrecorded(table, parents_.frees_key(database_.getHandle(), operation, table));
     }
   } catch (...) {
     failure_ = std::current_exception();
   }
+}
+
+void RowRecorder::note_unrecorded(std::string_view table, bool frees_key) {
+  if (!unrecorded_.contains(table)) unrecorded_.emplace(table);
+  if (frees_key && !std::exchange(has_freed_key_, true)) history_.add_presence();
 }
 
 void RowRecorder::record(const RecordedTable& table, int operation, std::int64_t row_id_before,
@@ -109,7 +116,11 @@ void RowRecorder::record_definitions(std::string_view sql) {
   const std::vector<std::string> changed = only_adds
                                                ? tables_.add_created(database_, history_.settings())
                                                : tables_.refresh(database_, history_.settings());
-  for (const TableMove& move : tables_.moves()) history_.add_move(move);
+  for (const TableMove& move : tables_.moves()) {
+    history_.add_move(move);
+    if (parents_.contains(move.from)) note_unrecorded(move.from, true);
+  }
+  parents_.refresh(database_, tables_, history_.settings());
   for (const std::string& name : changed) {
     const RecordedTable* const table = tables_.find(name);
     history_.add_definition(name, table == nullptr ? std::string_view() : table->sql);

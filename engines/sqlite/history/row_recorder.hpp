@@ -14,6 +14,7 @@
 #include "core/data/transaction.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
+#include "engines/sqlite/history/unrecorded_parents.hpp"
 
 namespace quorate {
 
@@ -49,6 +50,7 @@ class RowRecorder {
   void record(const RecordedTable& table, int operation, std::int64_t row_id_before,
               std::int64_t row_id_after);
   void encode(const RecordedTable& table, Image image, std::int64_t row_id, std::string& out);
+  void note_unrecorded(std::string_view table, bool frees_key);
   void refresh_if_stale();
   void record_definitions(std::string_view sql);
   void record_vacuum();
@@ -56,6 +58,9 @@ class RowRecorder {
   SQLite::Database& database_;
   BatchHistory& history_;
   RecordedTables tables_;
+  UnrecordedParents parents_;
+  // The current statement has freed a key of one of them.
+  bool has_freed_key_ = false;
   bool is_on_ = false;
   // `tables_` may not match the schema or the settings.
   bool is_stale_ = true;
