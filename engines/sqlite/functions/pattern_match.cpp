@@ -1,5 +1,8 @@
 #include "engines/sqlite/functions/pattern_match.hpp"
 
+#include <array>
+#include <cstring>
+
 #include "engines/sqlite/base/request_limits.hpp"
 
 namespace quorate {
@@ -96,11 +99,20 @@ Pattern::Outcome Pattern::compare_behind_wildcard(const unsigned char* pattern,
   }
   if (c == 0) return Outcome::match;
   const bool is_plain = c != escape && !begins_set(c);
+  const std::uint32_t upper = c >= 'a' && c <= 'z' ? c - ('a' - 'A') : c;
+  const std::array<char, 3> cases{static_cast<char>(lower(c)), static_cast<char>(upper), '\0'};
   while (*text != 0) {
     const unsigned char* const from = text;
     const std::uint32_t found = read_character(text);
     if (!work.spend(1)) return Outcome::no_end;
-    if (is_plain && !equal(c, found)) continue;
+    if (is_plain && !equal(c, found)) {
+      // An ASCII byte is never part of another character, so the C library can look for it.
+      const std::size_t skipped =
+          c < 0x80 ? std::strcspn(reinterpret_cast<const char*>(text), cases.data()) : 0;
+      text += skipped;
+      if (!work.spend(skipped)) return Outcome::no_end;
+      continue;
+    }
     const Outcome outcome = compare(rest, from, work);
     if (outcome != Outcome::no_match) return outcome;
   }
