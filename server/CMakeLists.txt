@@ -122,26 +122,27 @@ add_library(quorate_server STATIC
   backup/snapshot_parts.cpp
   backup/timeline_claim.cpp
   backup/timeline_fit.cpp
+  changes/block_cache.cpp
+  changes/block_walk.cpp
   changes/change_hub.cpp
   changes/current_rows.cpp
   changes/decoded_block.cpp
   changes/event_stream.cpp
-  changes/event_writer.cpp
-  changes/feed_page.cpp
   changes/feed_reader.cpp
   changes/feed_request.cpp
   changes/feed_start.cpp
-  changes/feed_stream.cpp
   changes/handle_changes.cpp
   changes/handle_live.cpp
+  changes/history_cursor.cpp
   changes/like_pattern.cpp
   changes/live_queries.cpp
   changes/live_result.cpp
-  changes/live_stream.cpp
+  changes/outgoing_text.cpp
   changes/recent_changes.cpp
   changes/row_matcher.cpp
   changes/subscription.cpp
   changes/watch_index.cpp
+  changes/work_lanes.cpp
   cli/account_commands.cpp
   cli/backup_commands.cpp
   cli/backup_difference.cpp
@@ -329,17 +330,14 @@ add_library(quorate_server STATIC
   scripts/tried_step.cpp
   scripts/script_text.cpp
   shape/handle_shape.cpp
-  shape/shape_bodies.cpp
   shape/shape_condition.cpp
   shape/shape_definition.cpp
   shape/shape_follower.cpp
   shape/shape_messages.cpp
   shape/shape_request.cpp
-  shape/shape_responses.cpp
   shape/shape_values.cpp
   shape/where_constants.cpp
   shape/where_parser.cpp
-  shape/where_pattern.cpp
   shell/cluster_table.cpp
   shell/csv_file.cpp
   shell/csv_import.cpp
@@ -376,12 +374,11 @@ add_library(quorate_server STATIC
   undo/staged_undo.cpp
   undo/transaction_search.cpp
   undo/undo_response.cpp
-  webhooks/blocking_calls.cpp
   webhooks/handle_webhooks.cpp
-  webhooks/webhook_connection.cpp
   webhooks/webhook_delivery.cpp
   webhooks/webhook_messages.cpp
   webhooks/webhook_notes.cpp
+  webhooks/webhook_poster.cpp
   webhooks/webhook_request.cpp
   webhooks/webhook_sender.cpp
   webhooks/webhook_signature.cpp

@@ -17,24 +17,35 @@
 #include "server/access/shared_slots.hpp"
 #include "server/changes/live_queries.hpp"
 #include "server/changes/recent_changes.hpp"
-#include "server/changes/subscriber_memory.hpp"
+#include "server/changes/work_lanes.hpp"
 
 namespace quorate {
+
+// The error that ends subscribers when the process stops.
+Error server_is_stopping();
 
 class ChangeHub {
  public:
   // The database must outlive it. Subscribers leave a tenth of the `connections` to other clients.
   ChangeHub(Database& database, const HistoryOptions& options, std::size_t connections);
 
-  // Counts a subscriber of this client. Error: overloaded.
+  // Counts a subscriber of this client. Errors: overloaded; those of check_health().
   Result<SharedSlots::Slot> admit(const std::string& client);
   // See RecentChanges::add(). `index` is the last entry that the subscriber does not need.
   void add(Watch& watch, std::uint64_t index);
 
   RecentChanges& recent() { return recent_; }
+  BlockCache& blocks() { return blocks_; }
+  LargeTexts& large_texts() { return large_texts_; }
+  WorkLanes& lanes() { return lanes_; }
   LiveQueries& live() { return live_; }
   // For what single subscribers have read, or have yet to send.
   SubscriberMemory& sending() { return sending_; }
+  // For reads of current rows, whose size is unknown until they are in memory.
+  SharedSlots& row_reads() { return row_reads_; }
+  std::size_t bytes() {
+    return blocks_.bytes() + large_texts_.memory().used() + live_.bytes() + sending_.used();
+  }
 
   // Returns a retryable error if subscribers should move to another process.
   Result<void> check_health() const;
@@ -46,22 +57,25 @@ class ChangeHub {
 
   void follow(const std::stop_token& stop);
   std::optional<Result<HistoryPage>> read_page(HistoryPlace from, const std::stop_token& stop);
-  void pause(std::chrono::milliseconds time, const std::stop_token& stop);
   void look_around(TimePoint now);
-  void set_trouble(std::optional<Error> trouble);
+  void set_trouble(Error trouble);
 
   Database& database_;
   const std::size_t most_subscribers_;
   SharedSlots slots_;
+  SharedSlots row_reads_;
   SubscriberMemory sending_;
-  RecentChanges recent_;
+  BlockCache blocks_;
+  LargeTexts large_texts_;
+  RecentChanges recent_{blocks_};
   LiveQueries live_;
+  WorkLanes lanes_;
 
-  mutable std::mutex mutex_;
+  // For waking the thread.
+  std::mutex mutex_;
   std::condition_variable_any wake_;
-  // Guarded by mutex_.
-  std::optional<Error> trouble_;
-  std::atomic<bool> has_trouble_ = false;
+  // Null while all is well.
+  std::atomic<std::shared_ptr<const Error>> trouble_;
 
   // These are for the thread.
   TimePoint looked_at_;

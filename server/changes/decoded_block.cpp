@@ -3,21 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/changes/outgoing_text.hpp"
 #include "server/history/change_json.hpp"
 
 namespace quorate {
-namespace {
 
-void append_row_record(std::string& out, const DecodedBlock::Record& row, IntegerStyle integers) {
-  thread_local RowImages images;
-  images.decode(row);
-  append_change(out, *row.table, images.before, images.after, integers);
-}
-
-}  // namespace
-
-DecodedBlock::DecodedBlock(HistoryBlock block, SubscriberMemory& memory, bool is_shared)
-    : stored_(std::move(block)), memory_(memory), is_shared_(is_shared), charge_(memory) {
+DecodedBlock::DecodedBlock(HistoryBlock block, SubscriberMemory& memory)
+    : stored_(std::move(block)), memory_(memory), charge_(memory) {
   HistoryBlockReader reader(stored_.bytes);
   for (Kind kind = reader.next(); kind != Kind::end; kind = reader.next()) {
     Record& record = records_.emplace_back(Record{.kind = kind});
@@ -26,13 +18,10 @@ DecodedBlock::DecodedBlock(HistoryBlock block, SubscriberMemory& memory, bool is
       record.ordinal = reader.transaction().ordinal;
       record.first = reader.transaction().id;
       record.second = reader.transaction().user;
-    } else if (kind == Kind::definition) {
-      record.first = reader.table_name();
-      record.second = reader.definition();
-    } else if (kind == Kind::row) {
+    } else if (kind == Kind::row || kind == Kind::definition) {
       record.table = reader.table().get();
-      record.first = reader.before_bytes();
-      record.second = reader.after_bytes();
+      record.first = kind == Kind::row ? reader.before_bytes() : reader.table_name();
+      record.second = kind == Kind::row ? reader.after_bytes() : reader.definition();
       if (std::ranges::find(tables_, reader.table()) == tables_.end())
         tables_.push_back(reader.table());
     }
@@ -53,8 +42,12 @@ bool DecodedBlock::has_only_rows() const {
   });
 }
 
-void DecodedBlock::append_row(std::string& out, std::size_t number, IntegerStyle integers) const {
-  if (!is_shared_) return append_row_record(out, records_[number], integers);
+void DecodedBlock::append_row(std::string& out, std::size_t number, const RowImages& images,
+                              IntegerStyle integers) const {
+  const Record& row = records_[number];
+  if (images.before.empty() != row.first.empty() || images.after.empty() != row.second.empty() ||
+      row.bytes() >= kLargeTextBytes)
+    return append_change(out, *row.table, images.before, images.after, integers);
   const std::lock_guard lock(mutex_);
   std::vector<std::string>& kept = json_.at(static_cast<std::size_t>(integers));
   if (number < kept.size() && !kept[number].empty()) {
@@ -62,7 +55,7 @@ void DecodedBlock::append_row(std::string& out, std::size_t number, IntegerStyle
     return;
   }
   const std::size_t begin = out.size();
-  append_row_record(out, records_[number], integers);
+  append_change(out, *row.table, images.before, images.after, integers);
   if (!memory_.has_room()) return;
   if (kept.empty()) charge_.add(records_.size() * sizeof(std::string));
   kept.resize(records_.size());

@@ -16,6 +16,8 @@
 
 namespace quorate {
 
+struct RowImages;
+
 class DecodedBlock {
  public:
   using Kind = HistoryBlockReader::Record;
@@ -23,17 +25,19 @@ class DecodedBlock {
     Kind kind = Kind::end;
     // Of the transaction that begins.
     std::uint32_t ordinal = 0;
-    // Of a row. Within the block, equal tables are the same object.
+    // Of a row or a definition. Within the block, equal tables are the same object.
     const HistoryTable* table = nullptr;
     // begin: the id and the user. row: the images before and after, in the format of value_bytes.
     // definition: the table's name and its SQL.
     std::string_view first = {};
     std::string_view second = {};
+
+    std::size_t bytes() const { return first.size() + second.size(); }
   };
 
-  // It counts in `memory`, which must outlive it. Only a shared block keeps JSON, and only while
-  // there is room. If the block is malformed, its last record says so.
-  DecodedBlock(HistoryBlock block, SubscriberMemory& memory, bool is_shared);
+  // It counts in `memory`, which must outlive it, and keeps JSON only while there is room. If the
+  // block is malformed, its last record says so.
+  DecodedBlock(HistoryBlock block, SubscriberMemory& memory);
 
   const HistoryBlock& stored() const { return stored_; }
   const std::vector<Record>& records() const { return records_; }
@@ -42,15 +46,15 @@ class DecodedBlock {
   // No transaction ends in it, and it has no definition.
   bool has_only_rows() const;
 
-  // Appends the change of the row with this number in records().
-  void append_row(std::string& out, std::size_t number, IntegerStyle integers) const;
+  // Appends the change of the row with this number in records(). One image may have been cleared.
+  void append_row(std::string& out, std::size_t number, const RowImages& images,
+                  IntegerStyle integers) const;
 
  private:
   const HistoryBlock stored_;
   std::vector<Record> records_;
   std::vector<std::shared_ptr<const HistoryTable>> tables_;
   const SubscriberMemory& memory_;
-  const bool is_shared_;
 
   mutable std::mutex mutex_;
   // Guarded by mutex_. For each IntegerStyle, by the number of the record.
@@ -65,6 +69,12 @@ struct RowImages {
   RowImage after;
 
   void decode(const DecodedBlock::Record& row);
+  bool empty() const { return before.empty() && after.empty(); }
 };
+
+// The last entry of which a reader at this place has seen anything.
+inline std::uint64_t seen_index(HistoryPlace next) {
+  return next.part == 0 ? next.index - 1 : next.index;
+}
 
 }  // namespace quorate

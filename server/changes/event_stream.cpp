@@ -1,27 +1,29 @@
 #include "server/changes/event_stream.hpp"
 
+#include <algorithm>
 #include <utility>
 
-#include "server/api/router.hpp"
 #include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
-#include "server/http/problem.hpp"
 
 namespace quorate {
+namespace {
 
-std::unexpected<HttpResponse> problem_of(const Error& error, const HttpRequest& request) {
-  return std::unexpected(problem_response(error, request.context.id));
+// A subscriber copies between so much of a shared text at a time, by how much memory is free.
+constexpr std::size_t kLeastSliceBytes = 1024;
+constexpr std::size_t kUsualSliceBytes = 4UL * 1024;
+// After this much, it also lets other connections run.
+constexpr std::size_t kMostSliceBytes = 256UL * 1024;
+// Many clients get a large text at once, and may share a network that is slow for all of them.
+constexpr std::chrono::seconds kLargeStallTime{10};
+
+std::size_t slice_bytes(const SubscriberMemory& memory) {
+  const std::size_t free = memory.limit() / 2 - std::min(memory.used(), memory.limit() / 2);
+  if (!memory.has_room()) return kLeastSliceBytes;
+  return std::clamp(free / 32, kUsualSliceBytes, kMostSliceBytes);
 }
 
-boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(const Services& services,
-                                                                      const HttpRequest& request) {
-  Authenticator& authenticator = services.authenticator;
-  const Permission needed = request.route->needs;
-  std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);
-  if (!identity) identity = co_await authenticator.identify(request, needed);
-  if (!*identity) co_return std::unexpected(std::move(identity->error()));
-  co_return (*identity)->rights;
-}
+}  // namespace
 
 CountedBody::CountedBody(const Services& services, const HttpRequest& request,
                          std::unique_ptr<Subscription> subscription)
@@ -30,15 +32,53 @@ CountedBody::CountedBody(const Services& services, const HttpRequest& request,
       subscription_(std::move(subscription)),
       unsent_(services.changes->sending()) {}
 
-boost::asio::awaitable<BodyStream::Progress> CountedBody::next(std::string& out) {
-  unsent_.set(0);
-  Progress progress = Progress::more;
-  while (progress == Progress::more && out.empty()) {
-    if (is_abandoned_ || has_client_left(request_)) co_return Progress::cut;
-    progress = co_await produce(out);
+void CountedBody::attach(std::unique_ptr<CountedBody> body, bool is_complete,
+                         HttpResponse& response) {
+  if (is_complete && body->text_.splices.empty() && body->text_.size() <= kWholeBodyBytes) {
+    response.body = std::move(body->text_.own);
+    return;
   }
-  unsent_.set(out.capacity());
-  co_return progress;
+  if (is_complete) body->then_ = Progress::end;
+  body->count_text();
+  response.stream = std::move(body);
+}
+
+boost::asio::awaitable<BodyStream::Progress> CountedBody::next(std::string& out) {
+  count_text();
+  while (then_ == Progress::more && text_.empty()) {
+    if (is_abandoned_ || has_client_left(request_)) co_return Progress::cut;
+    then_ = co_await produce();
+  }
+  if (sent_of_text_ - paced_at_ >= kMostSliceBytes) {
+    paced_at_ = sent_of_text_;
+    co_await hub().lanes().run(kMostSliceBytes, [] {});
+  }
+  take_chunk(out);
+  unsent_.set(text_.own.capacity() + out.capacity());
+  co_return text_.empty() ? then_ : Progress::more;
+}
+
+void CountedBody::take_chunk(std::string& out) {
+  const std::size_t size = text_.size();
+  if (text_.splices.empty()) {
+    out = std::move(text_.own);
+  } else {
+    const std::size_t bytes = std::min(slice_bytes(hub().sending()), size - sent_of_text_);
+    out.reserve(bytes);
+    while (out.size() < bytes)
+      out += text_.piece_at(sent_of_text_ + out.size()).substr(0, bytes - out.size());
+  }
+  taken_at_ = std::chrono::steady_clock::now();
+  sent_bytes_ += out.size();
+  sent_of_text_ += out.size();
+  if (sent_of_text_ < size) return;
+  // Assigning an empty string would keep the buffer.
+  std::ignore = std::exchange(text_, {});
+  sent_of_text_ = paced_at_ = 0;
+}
+
+ChangeHub& CountedBody::hub() const {
+  return *services_.changes;
 }
 
 void CountedBody::abandon() {
@@ -48,12 +88,16 @@ void CountedBody::abandon() {
 
 // Clients that do not read lose their connections before the others have to wait for memory.
 bool CountedBody::is_memory_short() const {
-  const SubscriberMemory& memory = services_.changes->sending();
-  return memory.used() > memory.limit() / 2 || services_.changes->live().is_memory_short();
+  const SubscriberMemory& sending = hub().sending();
+  const bool holds_up_large = !text_.splices.empty() && hub().large_texts().memory().was_short() &&
+                              std::chrono::steady_clock::now() >= taken_at_ + kLargeStallTime;
+  return sending.used() > sending.limit() / 4 * 3 || hub().live().is_memory_short() ||
+         holds_up_large;
 }
 
 BodyStream::Progress CountedBody::cut(const HttpResponse& problem) {
   failure_ = {.code = ErrorCode::node_unavailable, .message = problem.problem->detail};
+  text_ = {};
   return Progress::cut;
 }
 

@@ -3,32 +3,15 @@
 // strand.
 #pragma once
 
-#include <expected>
-#include <memory>
-#include <optional>
-#include <string>
-#include <string_view>
-
-#include "server/changes/subscriber_memory.hpp"
 #include "server/changes/subscription.hpp"
 #include "server/history/feed_position.hpp"
-#include "server/http/http_message.hpp"
 #include "server/http/subscriber_body.hpp"
 
 namespace quorate {
 
-struct Services;
-
 inline constexpr std::string_view kEventStreamType = "text/event-stream";
-
-// The problem may be one that no Error stands for, such as a position that has expired.
-template <typename T>
-using OrProblem = std::expected<T, HttpResponse>;
-std::unexpected<HttpResponse> problem_of(const Error& error, const HttpRequest& request);
-
-// Finds out again who has sent the request. Returns their rights as they are now.
-boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(const Services& services,
-                                                                      const HttpRequest& request);
+// A longer response is sent in chunks.
+inline constexpr std::size_t kWholeBodyBytes = 64UL * 1024;
 
 // A body whose chunks count in the subscribers' memory until they are sent.
 class CountedBody : public SubscriberBody {
@@ -37,26 +20,45 @@ class CountedBody : public SubscriberBody {
   CountedBody(const Services& services, const HttpRequest& request,
               std::unique_ptr<Subscription> subscription);
 
+  // Makes it the response's stream, or its whole body if it is complete and short.
+  static void attach(std::unique_ptr<CountedBody> body, bool is_complete, HttpResponse& response);
+
+  // What has yet to be sent. It may be filled before the response begins.
+  OutgoingText& text() { return text_; }
+  const OutgoingText& text() const { return text_; }
   boost::asio::awaitable<Progress> next(std::string& out) final;
   const Error& failure() const final { return failure_; }
   void abandon() final;
   bool is_memory_short() const final;
 
  protected:
-  // Like next(). It may append nothing, and is then called again.
-  virtual boost::asio::awaitable<Progress> produce(std::string& out) = 0;
+  // Like next(), but appends to text(), which is empty. It is called again if it appends nothing.
+  virtual boost::asio::awaitable<Progress> produce() = 0;
 
   const Services& services() const { return services_; }
   const HttpRequest& request() const { return request_; }
   Subscription* subscription() const { return subscription_.get(); }
+  ChangeHub& hub() const;
+  std::size_t sent_bytes() const { return sent_bytes_; }
+  void count_text() { unsent_.set(text_.own.capacity()); }
   // Ends the body so that the client cannot take it for complete.
   Progress cut(const HttpResponse& problem);
 
  private:
+  void take_chunk(std::string& out);
+
   const Services& services_;
   const HttpRequest& request_;
   const std::unique_ptr<Subscription> subscription_;
+  OutgoingText text_;
   SubscriberMemory::Charge unsent_;
+  // How the body continues after the text.
+  Progress then_ = Progress::more;
+  std::size_t sent_bytes_ = 0;
+  Deadline taken_at_;
+  // How much of the text has been sent, and had been when other connections last got to run.
+  std::size_t sent_of_text_ = 0;
+  std::size_t paced_at_ = 0;
   bool is_abandoned_ = false;
   Error failure_;
 };

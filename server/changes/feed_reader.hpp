@@ -1,69 +1,53 @@
-// Produces the events of one feed, step by step: its current rows, then changes from the hub or,
-// while it is behind, from the stored history. Runs on the connection's strand.
+// What a page and a stream of a feed share: its current rows and then its events, as JSON. It keeps
+// no changes, so a transaction may be of any size. Runs on the connection's strand.
 #pragma once
 
-#include <memory>
-#include <optional>
-#include <string>
-
-#include "server/changes/event_stream.hpp"
-#include "server/changes/event_writer.hpp"
 #include "server/changes/feed_start.hpp"
-#include "server/changes/subscription.hpp"
+#include "server/changes/history_cursor.hpp"
 
 namespace quorate {
 
-class FeedReader {
+class FeedReader : public CountedBody, private ChangeSink {
  public:
-  // The services, the request and the subscription must outlive it. Without a subscription, it ends
-  // at FeedStart::index or soon after.
+  // Without a subscription, it ends at FeedStart::index or soon after.
   FeedReader(const Services& services, const HttpRequest& request, FeedStart start,
-             EventFormat format, Subscription* subscription);
-  FeedReader(const FeedReader&) = delete;
-  FeedReader& operator=(const FeedReader&) = delete;
+             EventFormat format, std::unique_ptr<Subscription> subscription);
 
-  // Appends what about one block of the history gives, which may be nothing. Lets other connections
-  // run. Returns false if there is nothing more for now; the subscription is then woken for more.
-  boost::asio::awaitable<OrProblem<bool>> read(std::string& out);
+  HistoryCursor& cursor() { return cursor_; }
 
-  // Fails if the client cannot log in any more, or has lost the right to read a table of the feed.
-  // What was read before a successful check may be sent.
-  boost::asio::awaitable<OrProblem<void>> check_rights();
+ protected:
+  // Appends a chunk of rows, or what HistoryCursor::read_for_client() gives.
+  boost::asio::awaitable<OrProblem<void>> read(Deadline wait_until);
+  // Removes an incomplete event from the end of the text. Returns false if a part of it was sent.
+  bool take_back_open_event();
+  bool is_full() const final { return events_ >= format_.limit; }
 
-  EventWriter& writer() { return writer_; }
-  bool has_rows_left() const { return rows_ != nullptr; }
-  // It has passed every write that was acknowledged before the request.
-  bool has_caught_up() const { return writer_.position().done() >= start_index_; }
-  // The last entry that it knows of.
-  std::uint64_t known_index() const { return known_index_; }
+  const std::string& mark() const { return format_.mark; }
+  bool has_events() const { return events_ != 0; }
+  bool is_within_event() const { return open_at_.has_value(); }
+  // Whether a position may be sent now.
+  bool is_at_position() const { return !rows_ && !open_at_; }
 
  private:
-  boost::asio::awaitable<OrProblem<bool>> read_rows(std::string& out);
-  boost::asio::awaitable<OrProblem<bool>> read_stored(std::string& out);
-  OrProblem<std::optional<bool>> read_recent(std::string& out);
-  OrProblem<void> check_head(const HistoryPage& head) const;
-  Result<void> write(const DecodedBlock& block, std::string& out);
-  void move_to(HistoryPlace place);
+  const OutgoingText& output() const final { return text(); }
+  bool take_change(const DecidedEvent& transaction, const OutgoingText& change) final;
+  void take_event(const DecidedEvent& event, FeedPosition position) final;
+  void begin_event(std::string_view type, std::string& out);
+  void append_rows(const CurrentRows::Part& part, std::string& out);
 
-  const Services& services_;
-  const HttpRequest& request_;
-  Subscription* const subscription_;
   // Empty if the subscription has it.
   const Interest own_interest_;
   const Interest& interest_;
-  const std::uint64_t start_index_;
-  const std::uint64_t checked_index_;
-  std::uint64_t known_index_;
+  const EventFormat format_;
   std::unique_ptr<CurrentRows> rows_;
-  // The number of tables whose rows have begun.
-  std::size_t tables_begun_ = 0;
-  // The next block is at this place or after it.
-  HistoryPlace next_;
-  EventWriter writer_;
-  // The last step has not let other connections run.
-  bool must_yield_ = false;
-  // Since when the stored history cannot be read.
-  std::optional<Deadline> failing_since_;
+  HistoryCursor cursor_;
+  // Those with a position.
+  std::size_t events_ = 0;
+  bool has_written_ = false;
+  // The columns that filters need may be gone.
+  bool is_redefined_ = false;
+  // While a transaction's event is incomplete: sent_bytes() and the size of the own text before it.
+  std::optional<std::pair<std::size_t, std::size_t>> open_at_;
 };
 
 }  // namespace quorate

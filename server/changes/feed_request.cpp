@@ -11,6 +11,8 @@
 namespace quorate {
 namespace {
 
+constexpr std::size_t kDefaultPageEvents = 1'000;
+constexpr std::size_t kMostPageEvents = 10'000;
 constexpr std::array<std::string_view, 6> kFeedOptions{"after", "tables",  "rows",
                                                        "limit", "wait_ms", "integers"};
 

@@ -2,20 +2,28 @@
 #pragma once
 
 #include <chrono>
+#include <limits>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "core/cluster/cluster_config.hpp"
-#include "server/changes/event_writer.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/http/http_message.hpp"
+#include "server/json/json_writer.hpp"
 
 namespace quorate {
 
-inline constexpr std::size_t kDefaultPageEvents = 1'000;
-inline constexpr std::size_t kMostPageEvents = 10'000;
+struct EventFormat {
+  // As Server-Sent Events. Otherwise they are the elements of an array.
+  bool is_stream = false;
+  IntegerStyle integers = IntegerStyle::number;
+  // Events with a position.
+  std::size_t limit = std::numeric_limits<std::size_t>::max();
+  // Follows each position: see mark_of_cluster().
+  std::string mark = {};
+};
 
 struct FeedRequest {
   // nullopt: from now, or from the moment of the rows.

@@ -85,7 +85,9 @@ RowAnswer<std::unique_ptr<CurrentRows>> open_feed_rows(const Services& services,
       if (!stored) co_return fail(stored);
       tables.push_back(std::move(*stored));
     }
-    auto rows = co_await CurrentRows::open(services, request, options, std::move(tables), filters);
+    Query query = select_current_rows(tables, filters);
+    auto rows =
+        co_await CurrentRows::open(services, request, options, std::move(tables), std::move(query));
     // The definitions must be those of the moment that the rows are of.
     if (rows) options.min_index = std::max(options.min_index, (*rows)->index());
     auto again = co_await describe_feed(services, options, feed.tables, head.settings);
@@ -162,6 +164,8 @@ awaitable<OrProblem<FeedStart>> start_feed(const Services& services, const HttpR
   const auto filters = co_await read_feed_filters(services, options, feed);
   if (!filters) co_return problem_of(filters.error(), request);
   start.interest.matcher = RowMatcher(*filters);
+  for (const auto& filter : feed.filters)
+    start.interest.cost_per_byte += 1 + filter.second.size() / 8;
   if (auto reach = check_reach(*head, start.interest, start.position.done(), request); !reach)
     co_return std::unexpected(std::move(reach.error()));
   if (!feed.wants_rows) co_return start;

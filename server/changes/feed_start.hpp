@@ -3,7 +3,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
 
 #include "core/history/history_query.hpp"
 #include "server/changes/current_rows.hpp"

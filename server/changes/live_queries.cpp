@@ -70,28 +70,6 @@ struct LiveQueries::Shared {
   std::optional<decltype(current_)::iterator> place;
 };
 
-struct LiveQueries::Run {
-  std::uint64_t id;
-  std::size_t lane;
-  TimePoint began;
-  Result<QueryResponse> response;
-};
-
-// Responses may arrive after the LiveQueries are gone.
-struct LiveQueries::Inbox {
-  std::mutex mutex;
-  std::condition_variable_any arrived;
-  // Guarded by the mutex.
-  std::vector<Run> runs;
-  bool is_nudged = false;
-};
-
-LiveQueries::LiveQueries(Database& database, std::size_t memory_bytes)
-    : database_(database),
-      memory_(memory_bytes),
-      inbox_(std::make_shared<Inbox>()),
-      thread_([this](const std::stop_token& stop) { work(stop); }) {}
-
 std::shared_ptr<LiveQueries::Shared> LiveQueries::join(LiveDefinition definition,
                                                        std::shared_ptr<WakeSignal> signal) {
   const Digest key = key_of(definition);
@@ -140,7 +118,7 @@ Result<void> LiveQueries::offer(const std::shared_ptr<Shared>& query, const Quer
   if (!is_first) return {};
   query->took = query->took_before = took;
   enqueue(query);
-  nudge();
+  thread_->post([this] { look(); });
   return {};
 }
 
@@ -173,33 +151,27 @@ void LiveQueries::enqueue(const std::shared_ptr<Shared>& query) {
 void LiveQueries::advance(std::uint64_t index) {
   const std::lock_guard lock(mutex_);
   index_ = std::max<std::uint64_t>(index_, index);
-  if (!current_.empty() && current_.begin()->first < index) nudge();
+  if (!current_.empty() && current_.begin()->first < index) thread_->post([this] { look(); });
 }
 
-void LiveQueries::nudge() {
-  const std::lock_guard lock(inbox_->mutex);
-  inbox_->is_nudged = true;
-  inbox_->arrived.notify_one();
-}
-
-void LiveQueries::work(const std::stop_token& stop) {
-  while (!stop.stop_requested()) {
-    const TimePoint next = start_due(std::chrono::steady_clock::now());
-    std::unique_lock lock(inbox_->mutex);
-    inbox_->arrived.wait_until(lock, stop, next,
-                               [this] { return inbox_->is_nudged || !inbox_->runs.empty(); });
-    inbox_->is_nudged = false;
-    std::vector<Run> runs = std::exchange(inbox_->runs, {});
-    lock.unlock();
-    for (Run& run : runs) finish(std::move(run));
-  }
+void LiveQueries::stop() {
+  thread_->stop();
   const std::lock_guard lock(mutex_);
-  for (const auto& [id, query] : running_) *query->is_over = true;
+  for (const std::shared_ptr<Shared>& query : std::exchange(running_, {})) *query->is_over = true;
+}
+
+void LiveQueries::look() {
+  const TimePoint now = std::chrono::steady_clock::now();
+  const TimePoint next = start_due(now);
+  if (look_at_ <= now) look_at_ = TimePoint::max();
+  if (next >= look_at_) return;
+  look_at_ = next;
+  thread_->post_at(to_us(next) + 1, [this] { look(); });
 }
 
 // Returns when to look again.
 LiveQueries::TimePoint LiveQueries::start_due(TimePoint now) {
-  TimePoint next = now + std::chrono::hours(1);
+  TimePoint next = TimePoint::max();
   std::unique_lock lock(mutex_);
   while (!current_.empty() && current_.begin()->first < index_) {
     const std::shared_ptr<Shared> query = std::move(current_.extract(current_.begin()).mapped());
@@ -216,18 +188,19 @@ LiveQueries::TimePoint LiveQueries::start_due(TimePoint now) {
       const std::shared_ptr<Shared> query = std::move(lane.due.extract(lane.due.begin()).mapped());
       lane.running = query.get();
       lane.free_at = now + kLaneRules.at(number).held;
-      const std::uint64_t id = ++runs_;
-      running_.emplace(id, query);
+      ++runs_;
+      running_.insert(query);
       lock.unlock();
-      start(query, number, id);
+      start(query, number);
       lock.lock();
     }
-    next = std::min(next, std::max(at, lane.free_at));
+    // The end of a run makes it look again, so the slowest lane needs no timer for an hour.
+    next = std::min({next, std::max(at, lane.free_at), now + std::chrono::seconds(1)});
   }
   return next;
 }
 
-void LiveQueries::start(const std::shared_ptr<Shared>& query, std::size_t lane, std::uint64_t id) {
+void LiveQueries::start(const std::shared_ptr<Shared>& query, std::size_t lane) {
   const QueryRequest& request = query->definition.request;
   const TimePoint began = std::chrono::steady_clock::now();
   Query copy = request.query;
@@ -239,25 +212,24 @@ void LiveQueries::start(const std::shared_ptr<Shared>& query, std::size_t lane, 
                    .deadline = began + request.timeout,
                    .node = request.node,
                    .context = {.rights = query->definition.rights}},
-                  [inbox = inbox_, id, lane, began](Result<QueryResponse> response) {
-                    const std::lock_guard lock(inbox->mutex);
-                    inbox->runs.push_back(
-                        {.id = id, .lane = lane, .began = began, .response = std::move(response)});
-                    inbox->arrived.notify_one();
+                  [this, thread = thread_, weak = std::weak_ptr(query), lane,
+                   began](Result<QueryResponse> response) {
+                    thread->post([this, weak, lane, began, response = std::move(response)] {
+                      finish(weak.lock(), lane, began, response);
+                      look();
+                    });
                   });
 }
 
-void LiveQueries::finish(Run run) {
-  std::unique_lock lock(mutex_);
-  const std::shared_ptr<Shared> query = std::move(running_.extract(run.id).mapped());
-  lock.unlock();
-  auto result = run.response ? make_live_result(query->definition, *run.response, memory_)
-                             : fail(run.response);
+void LiveQueries::finish(const std::shared_ptr<Shared>& query, std::size_t number, TimePoint began,
+                         const Result<QueryResponse>& response) {
+  auto result = response ? make_live_result(query->definition, *response, memory_) : fail(response);
   const TimePoint now = std::chrono::steady_clock::now();
-  const Duration took = now - run.began;
-  lock.lock();
-  if (Lane& lane = lanes_.at(run.lane); lane.running == query.get()) {
-    const LaneRule& rule = kLaneRules.at(run.lane);
+  const Duration took = now - began;
+  const std::lock_guard lock(mutex_);
+  running_.erase(query);
+  if (Lane& lane = lanes_.at(number); lane.running == query.get()) {
+    const LaneRule& rule = kLaneRules.at(number);
     lane.running = nullptr;
     lane.free_at = now + std::min<Duration>(took * rule.rest, rule.held);
   }

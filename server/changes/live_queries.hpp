@@ -12,16 +12,13 @@
 #include <array>
 #include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <map>
 #include <memory>
 #include <mutex>
-#include <stop_token>
-#include <thread>
 #include <unordered_set>
-#include <vector>
 
 #include "core/coordinator/database.hpp"
+#include "core/runtime/thread_executor.hpp"
 #include "server/changes/live_result.hpp"
 
 namespace quorate {
@@ -40,7 +37,9 @@ class LiveQueries {
   };
 
   // The database must outlive it.
-  LiveQueries(Database& database, std::size_t memory_bytes);
+  LiveQueries(Database& database, std::size_t memory_bytes)
+      : database_(database), memory_(memory_bytes) {}
+  ~LiveQueries() { stop(); }
 
   // The signal is woken whenever the result changes, until leave().
   std::shared_ptr<Shared> join(LiveDefinition definition, std::shared_ptr<WakeSignal> signal);
@@ -56,7 +55,7 @@ class LiveQueries {
   // The node has applied this index.
   void advance(std::uint64_t index);
   // Blocks until the thread has ended.
-  void stop() { thread_ = {}; }
+  void stop();
 
   std::size_t count() const { return count_; }
   std::size_t bytes() const { return memory_.used(); }
@@ -73,20 +72,21 @@ class LiveQueries {
     // The query that holds the lane.
     const Shared* running = nullptr;
   };
-  struct Run;
-  struct Inbox;
 
-  void work(const std::stop_token& stop);
+  void look();
   TimePoint start_due(TimePoint now);
-  void start(const std::shared_ptr<Shared>& query, std::size_t lane, std::uint64_t id);
-  void finish(Run run);
+  void start(const std::shared_ptr<Shared>& query, std::size_t lane);
+  void finish(const std::shared_ptr<Shared>& query, std::size_t lane, TimePoint began,
+              const Result<QueryResponse>& response);
   void set_result(Shared& query, Result<std::shared_ptr<const LiveResult>> result);
   void enqueue(const std::shared_ptr<Shared>& query);
-  void nudge();
 
   Database& database_;
   SubscriberMemory memory_;
-  const std::shared_ptr<Inbox> inbox_;
+  // Responses may arrive after the LiveQueries are gone. It has stopped by then.
+  const std::shared_ptr<ThreadExecutor> thread_ = std::make_shared<ThreadExecutor>("live-queries");
+  // For the thread: when it will look next.
+  TimePoint look_at_ = TimePoint::max();
   std::atomic<std::size_t> count_ = 0;
   std::atomic<std::uint64_t> runs_ = 0;
   std::atomic<std::uint64_t> index_ = 0;
@@ -97,10 +97,7 @@ class LiveQueries {
   // Those that neither run nor wait in a lane, by the index that their result holds at.
   std::multimap<std::uint64_t, std::shared_ptr<Shared>> current_;
   std::array<Lane, 3> lanes_;
-  // Runs that have not ended, by their id.
-  std::map<std::uint64_t, std::shared_ptr<Shared>> running_;
-
-  std::jthread thread_;
+  std::unordered_set<std::shared_ptr<Shared>> running_;
 };
 
 }  // namespace quorate

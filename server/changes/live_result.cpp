@@ -72,9 +72,7 @@ Result<std::shared_ptr<const LiveResult>> make_live_result(const LiveDefinition&
                                                            const QueryResponse& response,
                                                            SubscriberMemory& memory) {
   const std::size_t most_bytes = memory.limit() / 4;
-  auto live = std::make_shared<LiveResult>(memory);
-  std::string& out = live->event;
-  out += R"(data: {"type":"result",)";
+  std::string out = R"(data: {"type":"result",)";
   if (definition.request.is_list) out += R"("results":[{)";
   Result<void> written = append_live_rows(out, definition, response.result, most_bytes);
   for (const QueryResult& other : response.result.others) {
@@ -82,12 +80,11 @@ Result<std::shared_ptr<const LiveResult>> make_live_result(const LiveDefinition&
   }
   if (!written) return fail(written);
   if (definition.request.is_list) out += "}]";
-  live->digest = digest_of(out);
-  live->index = response.result.index;
+  const Digest digest = digest_of(out);
   append_answer_tail(out, response);
-  out += "\n\n";
-  out.shrink_to_fit();
-  live->charge.set(out.capacity());
+  auto live = std::make_shared<LiveResult>(std::move(out += "\n\n"), memory);
+  live->digest = digest;
+  live->index = response.result.index;
   return live;
 }
 

@@ -3,12 +3,11 @@
 
 #include <cstdint>
 #include <memory>
-#include <string>
 
 #include "core/data/answers.hpp"
 #include "core/util/digest.hpp"
 #include "server/api/query/query_json.hpp"
-#include "server/changes/subscriber_memory.hpp"
+#include "server/changes/outgoing_text.hpp"
 
 namespace quorate {
 
@@ -22,15 +21,13 @@ struct LiveDefinition {
 // Equal for definitions that can share their runs.
 Digest key_of(const LiveDefinition& definition);
 
-struct LiveResult {
-  explicit LiveResult(SubscriberMemory& memory) : charge(memory) {}
+// Its text has the framing of Server-Sent Events.
+struct LiveResult : SharedText {
+  using SharedText::SharedText;
 
-  // With the framing of Server-Sent Events.
-  std::string event;
   // Of the columns and rows, but not of the index.
   Digest digest;
   std::uint64_t index = 0;
-  SubscriberMemory::Charge charge;
 };
 
 // The result counts in `memory`, which must outlive it. Errors: malformed_request (columns that do

@@ -8,12 +8,8 @@
 namespace quorate {
 namespace {
 
-// A subscriber that keeps up has taken a block by then.
-constexpr std::chrono::seconds kKeptTime{2};
 // Clients that poll are back within this time.
 constexpr std::chrono::seconds kRestAfter{2};
-// The blocks of one News end with the one that reaches this size.
-constexpr std::size_t kNewsBytes = 32UL * 1024;
 constexpr std::size_t kMostRowRuns = 256;
 
 }  // namespace
@@ -21,7 +17,7 @@ constexpr std::size_t kMostRowRuns = 256;
 bool RecentChanges::add(Watch& watch, std::uint64_t index) {
   const std::lock_guard lock(mutex_);
   const bool begins = std::exchange(is_resting_, false);
-  if (begins) begin_ = end_ = HistoryPlace::after(index);
+  if (begins) end_ = HistoryPlace::after(index);
   watch.since = end_;
   watch.listing = index_.add(&watch, watch.interest);
   watches_.insert(&watch);
@@ -41,22 +37,15 @@ News RecentChanges::look(Watch& watch, HistoryPlace from) {
   // Positions count the events of an entry, so only whole entries are skipped, and mere rows.
   if (from.part == 0 && from >= watch.since) {
     from.index = std::max(from.index, watch.marked.value_or(end_.index));
-    if (!watch.marked) return {.from = from, .next = from, .head = head_};
+    if (!watch.marked) return {.run = {.begin = from, .end = from}, .head = head_};
   }
   from = skip_rows(watch, from);
-  News news{.from = from, .next = from, .head = head_};
+  News news{.run = cache_.find(from, end_), .head = head_, .through = seen_index(end_)};
+  BlockRun& run = news.run;
+  if (run.blocks.empty()) run.begin = run.end;
   // An entry is stored as a whole, even if the tail has read only a part of it.
-  news.must_read = from < begin_ || (from >= end_ && from.part != 0);
-  if (news.must_read) return news;
-  const auto place_of = [](const Kept& kept) { return kept.block->stored().place; };
-  auto kept = std::ranges::lower_bound(kept_, from, {}, place_of);
-  for (std::size_t bytes = 0; kept != kept_.end() && bytes < kNewsBytes; ++kept) {
-    bytes += sizeof(DecodedBlock) + kept->block->stored().bytes.size();
-    news.blocks.push_back(kept->block);
-  }
-  news.next = kept == kept_.end() ? std::max(from, end_) : place_of(*kept);
-  if (news.blocks.empty()) news.from = news.next;
-  if (kept != kept_.end()) return news;
+  news.must_read = run.blocks.empty() && (run.end < end_ || run.end.part != 0);
+  if (news.must_read || run.end < end_) return news;
   watch.since = end_;
   watch.marked.reset();
   watch.rows.reset();
@@ -65,15 +54,15 @@ News RecentChanges::look(Watch& watch, HistoryPlace from) {
 
 // A transaction that changes the rows of 10,000 subscribers must not be read 10,000 times.
 HistoryPlace RecentChanges::skip_rows(const Watch& watch, HistoryPlace from) const {
-  const auto run = std::ranges::upper_bound(row_runs_, from, {}, &BlockRange::end);
+  const auto run = std::ranges::upper_bound(row_runs_, from, {}, &BlockRun::end);
   if (from < watch.since || run == row_runs_.end() || from < run->begin) return from;
   if (!watch.rows || watch.rows->end <= from) return run->end;
   return std::clamp(watch.rows->begin, from, run->end);
 }
 
-std::size_t RecentChanges::watches() const {
+std::size_t RecentChanges::clients() const {
   const std::lock_guard lock(mutex_);
-  return watches_.size();
+  return static_cast<std::size_t>(std::ranges::count_if(watches_, &Watch::is_client));
 }
 
 void RecentChanges::wake_all() {
@@ -90,18 +79,13 @@ std::optional<HistoryPlace> RecentChanges::next_place() const {
   return is_resting_ ? std::nullopt : std::optional(end_);
 }
 
-bool RecentChanges::publish(HistoryPage page, TimePoint now) {
-  std::vector<std::shared_ptr<const DecodedBlock>> blocks;
-  for (HistoryBlock& block : std::exchange(page.blocks, {}))
-    blocks.push_back(std::make_shared<const DecodedBlock>(std::move(block), memory_, true));
-  const HistoryPlace end =
-      page.has_more ? blocks.back()->next_place() : HistoryPlace::after(page.through);
+bool RecentChanges::publish(HistoryPlace from, HistoryPage page) {
+  const BlockRun run = cache_.keep(from, page);
   std::unique_lock lock(mutex_);
   note_head(std::move(page));
   ++round_;
-  for (auto& block : blocks) keep(std::move(block), now);
-  end_ = std::max(end_, end);
-  drop_old(now);
+  for (const auto& block : run.blocks) mark_for(*block);
+  end_ = std::max(end_, run.end);
   Signals signals = take_signals();
   lock.unlock();
   for (auto& signal : signals) WakeSignal::wake(std::move(signal));
@@ -111,31 +95,26 @@ bool RecentChanges::publish(HistoryPage page, TimePoint now) {
 void RecentChanges::note_head(HistoryPage head) {
   // Entries that the tail has not seen have expired. Subscribers find that out by themselves.
   const bool has_gap = head.oldest >= end_.index;
-  if (has_gap) {
-    kept_.clear();
-    begin_ = HistoryPlace::after(head.oldest);
-  }
   if (!has_gap && head_ && head_->settings == head.settings) return;
-  // What is kept here can be sent even if it has expired since.
+  // What is in the cache can be sent even if it has expired since.
   head.oldest = 0;
   head_ = std::make_shared<const HistoryPage>(std::move(head));
   for (Watch* const watch : watches_) mark(*watch, end_.index);
 }
 
-void RecentChanges::keep(std::shared_ptr<const DecodedBlock> block, TimePoint now) {
-  const BlockRange own{.begin = block->stored().place, .end = block->next_place()};
-  const bool has_only_rows = block->has_only_rows();
+void RecentChanges::mark_for(const DecodedBlock& block) {
+  const BlockRun own{.begin = block.stored().place, .end = block.next_place()};
+  const bool has_only_rows = block.has_only_rows();
   if (has_only_rows) {
     ++round_;
     if (row_runs_.empty() || row_runs_.back().end != own.begin) row_runs_.push_back(own);
     row_runs_.back().end = own.end;
     if (row_runs_.size() > kMostRowRuns) row_runs_.pop_front();
   }
-  index_.find(*block, round_, [&](Watch* watch) {
+  index_.find(block, round_, [&](Watch* watch) {
     mark(*watch, own.begin.index);
     if (has_only_rows) watch->rows = {.begin = watch->rows.value_or(own).begin, .end = own.end};
   });
-  kept_.push_back({.block = std::move(block), .at = now});
 }
 
 void RecentChanges::mark(Watch& watch, std::uint64_t entry) {
@@ -155,21 +134,10 @@ RecentChanges::Signals RecentChanges::take_signals() {
   return signals;
 }
 
-// Half of the memory stays free for the JSON of the blocks that come next.
-void RecentChanges::drop_old(TimePoint now) {
-  while (!kept_.empty() &&
-         (memory_.used() > memory_.limit() / 2 || now - kept_.front().at > kKeptTime)) {
-    begin_ = kept_.front().block->next_place();
-    kept_.pop_front();
-  }
-}
-
 void RecentChanges::tidy(TimePoint now) {
   const std::lock_guard lock(mutex_);
-  drop_old(now);
   if (!watches_.empty() || now - last_watched_ < kRestAfter) return;
   is_resting_ = true;
-  kept_.clear();
   row_runs_.clear();
   head_.reset();
 }

@@ -31,6 +31,7 @@ FilterTest test_of(std::string_view comparison) {
        {">", FilterTest::greater},
        {">=", FilterTest::greater_or_equal},
        {"LIKE", FilterTest::like},
+       {"GLOB", FilterTest::like},
        {"IS NULL", FilterTest::is_null},
        {"IS NOT NULL", FilterTest::is_not_null}});
   for (const auto& [text, test] : kTests) {
@@ -61,8 +62,9 @@ PreparedFilter prepare_filter(const RowFilter& given) {
     const auto* const text = std::get_if<std::string>(&value);
     filter.as_number.push_back(text == nullptr ? value : number_in_text(*text).value_or(value));
   }
+  const PatternStyle style = given.comparison == "GLOB" ? PatternStyle::glob : PatternStyle::like;
   if (filter.test == FilterTest::like)
-    filter.pattern.emplace(std::get<std::string>(filter.as_text.at(0)));
+    filter.pattern.emplace(std::get<std::string>(filter.as_text.at(0)), style);
   return filter;
 }
 
@@ -91,12 +93,6 @@ int compare_nocase(std::string_view left, std::string_view right) {
 int storage_rank(const ValueView& value) {
   if (std::holds_alternative<BlobView>(value)) return 2;
   return std::holds_alternative<std::string_view>(value) ? 1 : 0;
-}
-
-bool is_like(const LikePattern& pattern, const ValueView& value) {
-  if (const auto* text = std::get_if<std::string_view>(&value)) return pattern.matches(*text);
-  const std::optional<std::string> digits = text_of_number(value);
-  return digits && pattern.matches(*digits);
 }
 
 }  // namespace
@@ -185,7 +181,7 @@ bool BoundFilters::passes(const Bound& bound, const ValueView& value) {
     case FilterTest::less_or_equal: return any(std::less_equal());
     case FilterTest::greater: return any(std::greater());
     case FilterTest::greater_or_equal: return any(std::greater_equal());
-    case FilterTest::like: return is_like(*bound.filter->pattern, value);
+    case FilterTest::like: return bound.filter->pattern->matches(value);
     case FilterTest::is_null: return false;
     case FilterTest::is_not_null: return true;
   }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 
 namespace quorate {
@@ -14,6 +15,13 @@ class SubscriberMemory {
   std::size_t limit() const { return limit_; }
   std::size_t used() const { return used_; }
   bool has_room() const { return used_ < limit_; }
+  // Whether so much more would fit. If not, was_short() holds for the next two seconds.
+  bool ask_for(std::size_t bytes) {
+    if (used_ + bytes <= limit_) return true;
+    short_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+    return false;
+  }
+  bool was_short() const { return std::chrono::steady_clock::now() < short_until_.load(); }
 
   // Counts for as long as it exists. One thread at a time may use it.
   class Charge {
@@ -39,6 +47,7 @@ class SubscriberMemory {
  private:
   const std::size_t limit_;
   std::atomic<std::size_t> used_ = 0;
+  std::atomic<std::chrono::steady_clock::time_point> short_until_;
 };
 
 }  // namespace quorate

@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
+#include "server/api/router.hpp"
 #include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
+#include "server/http/problem.hpp"
 
 namespace quorate {
 
@@ -13,7 +15,6 @@ boost::asio::awaitable<Result<std::unique_ptr<Subscription>>> Subscription::open
     const Services& services, const HttpRequest& request, Interest interest, std::uint64_t index) {
   const boost::asio::any_io_executor strand = co_await boost::asio::this_coro::executor;
   ChangeHub& hub = *services.changes;
-  if (const Result<void> healthy = hub.check_health(); !healthy) co_return fail(healthy);
   Result<SharedSlots::Slot> slot = hub.admit(client_name(request));
   if (!slot) co_return fail(slot);
   co_return std::make_unique<Subscription>(
@@ -37,6 +38,25 @@ News Subscription::look(HistoryPlace from) {
 
 bool has_client_left(const HttpRequest& request) {
   return request.context.is_abandoned && *request.context.is_abandoned;
+}
+
+boost::asio::awaitable<void> pause_subscriber(std::chrono::milliseconds time) {
+  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, time);
+  co_await timer.async_wait(boost::asio::use_awaitable);
+}
+
+std::unexpected<HttpResponse> problem_of(const Error& error, const HttpRequest& request) {
+  return std::unexpected(problem_response(error, request.context.id));
+}
+
+boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(const Services& services,
+                                                                      const HttpRequest& request) {
+  Authenticator& authenticator = services.authenticator;
+  const Permission needed = request.route->needs;
+  std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);
+  if (!identity) identity = co_await authenticator.identify(request, needed);
+  if (!*identity) co_return std::unexpected(std::move(identity->error()));
+  co_return (*identity)->rights;
 }
 
 }  // namespace quorate

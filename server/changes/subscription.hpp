@@ -1,11 +1,12 @@
-// One request's part in the ChangeHub, which ends when this is destroyed. Runs on the connection's
-// strand.
+// One subscriber's part in the ChangeHub, which ends when this is destroyed. Runs on one strand.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <expected>
 #include <memory>
 
 #include "server/access/shared_slots.hpp"
+#include "server/changes/outgoing_text.hpp"
 #include "server/changes/recent_changes.hpp"
 #include "server/changes/wake_signal.hpp"
 #include "server/http/http_message.hpp"
@@ -43,5 +44,15 @@ class Subscription {
 // A long poll looks this often whether its client is still there.
 inline constexpr std::chrono::seconds kPollLookEvery{1};
 bool has_client_left(const HttpRequest& request);
+boost::asio::awaitable<void> pause_subscriber(std::chrono::milliseconds time);
+
+// The problem may be one that no Error stands for, such as a position that has expired.
+template <typename T>
+using OrProblem = std::expected<T, HttpResponse>;
+std::unexpected<HttpResponse> problem_of(const Error& error, const HttpRequest& request);
+
+// Finds out again who has sent the request. Returns their rights as they are now.
+boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(const Services& services,
+                                                                      const HttpRequest& request);
 
 }  // namespace quorate

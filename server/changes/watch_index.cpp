@@ -18,12 +18,13 @@ bool Interest::has_table(std::string_view table) const {
 class WatchIndex::Search {
  public:
   Search(WatchIndex& index, std::uint64_t round, const std::function<void(Watch*)>& found)
-      : index_(index), round_(round), found_(found) {}
+      : index_(index), round_(round), found_(found) {
+    report(index_.of_all_tables_);
+  }
 
   void look_at(const DecodedBlock::Record& record) {
     using Kind = DecodedBlock::Kind;
     if (record.kind == Kind::begin || record.kind == Kind::commit) return;
-    report(index_.of_all_tables_);
     if (record.kind == Kind::row) return look_at_row(record);
     if (record.kind == Kind::definition) {
       const auto table = index_.tables_.find(record.first);

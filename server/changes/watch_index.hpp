@@ -22,6 +22,8 @@ struct Interest {
   std::vector<std::string> tables = {};
   // Has filters only if there is exactly one table.
   RowMatcher matcher = {};
+  // About how often its filters look at each byte of a row. See WorkLanes.
+  std::size_t cost_per_byte = 1;
 
   bool has_table(std::string_view table) const;
 };

@@ -25,7 +25,7 @@
 #include "server/app/api.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
-#include "server/changes/change_handlers.hpp"
+#include "server/changes/change_hub.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
@@ -35,7 +35,7 @@
 #include "server/legacy/sql_log_upgrade.hpp"
 #include "server/telemetry/logging.hpp"
 #include "server/telemetry/trace_exporter.hpp"
-#include "server/webhooks/webhook_handlers.hpp"
+#include "server/webhooks/webhook_sender.hpp"
 #include "server/webhooks/webhook_target.hpp"
 
 namespace quorate {
@@ -136,8 +136,8 @@ void shut_down(Services& services, HttpServer& server, RunningCluster& cluster,
   drain_process(services, delay, deadline - time_to_finish / 2);
   services.stopping = true;
   server.begin_stop();
-  stop_change_hub(services);
-  stop_webhooks(services);
+  if (services.changes) services.changes->stop();
+  if (services.webhooks) services.webhooks->stop();
   const auto time_left = deadline - std::chrono::steady_clock::now();
   if (!server.wait_for_connections(std::chrono::ceil<std::chrono::milliseconds>(time_left))) {
     spdlog::warn("some requests were not finished in time");
@@ -292,8 +292,11 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
         std::make_unique<BackupKeeper>(**cluster, std::move(*store), config.backup);
   }
   services.history = config.history;
-  services.changes = start_change_hub(services);
-  services.webhooks = start_webhooks(services);
+  if (services.dialect == SqlDialect::sqlite) {
+    services.changes = std::make_shared<ChangeHub>(services.database, services.history,
+                                                   services.http_limits.connections);
+    services.webhooks = std::make_shared<WebhookSender>(services);
+  }
   const Api api(services);
   Result<std::unique_ptr<HttpServer>> server = HttpServer::start(config.http, api);
   if (!server) return report(server.error());
@@ -315,11 +318,12 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   shut_down(services, **server, **cluster, delay, config.http.timeouts.shutdown);
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();
-  services.webhooks.reset();
-  services.changes.reset();
   // Ended before the server, because late responses still need the server's io_context.
   services.restore_check = {};
   cluster->reset();
+  // Likewise, late responses to webhooks still need their sender.
+  services.webhooks.reset();
+  services.changes.reset();
   spdlog::info("stopped");
   return EXIT_SUCCESS;
 }

@@ -26,21 +26,6 @@ struct SettingsChange {
   std::optional<std::int64_t> keep_bytes;
 };
 
-Result<std::vector<std::string>> expect_tables(const JsonPointer& place, JsonValue& value) {
-  auto* const list = value.as<JsonValue::Array>();
-  if (list == nullptr)
-    return wrong_type(place, value, R"(an array of names (for all, send "all_tables": true))");
-  if (list->size() > kMaxHistoryTables)
-    return too_large(place, "has too many tables", kMaxHistoryTables);
-  std::vector<std::string> names;
-  for (JsonValue& item : *list) {
-    Result<std::string> name = expect_string(place.at(names.size()), item);
-    if (!name) return fail(name);
-    names.push_back(std::move(*name));
-  }
-  return names;
-}
-
 Result<SettingsChange> decode_settings_change(const Services& services, std::string_view text) {
   Result<JsonValue> body = read_json(text, services.json_limits);
   if (!body) return fail(body);
@@ -52,7 +37,8 @@ Result<SettingsChange> decode_settings_change(const Services& services, std::str
   for (auto& [name, value] : **object) {
     const JsonPointer place = root.at(name);
     if (name == "tables") {
-      store(expect_tables(place, value), change.tables, error);
+      constexpr std::string_view kList = R"(an array of names (for all, send "all_tables": true))";
+      store(expect_tables(place, value, kMaxHistoryTables, kList), change.tables, error);
     } else if (name == "all_tables") {
       store(expect_boolean(place, value), change.all_tables, error);
     } else if (name == "keep_seconds") {

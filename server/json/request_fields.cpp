@@ -80,6 +80,20 @@ Result<std::string> expect_string(const JsonPointer& place, JsonValue& value) {
   return wrong_type(place, value, "a string");
 }
 
+Result<std::vector<std::string>> expect_tables(const JsonPointer& place, JsonValue& value,
+                                               std::size_t most, std::string_view wanted) {
+  auto* const list = value.as<JsonValue::Array>();
+  if (list == nullptr) return wrong_type(place, value, wanted);
+  if (list->size() > most) return too_large(place, "has too many tables", most);
+  std::vector<std::string> names;
+  for (JsonValue& item : *list) {
+    Result<std::string> name = expect_string(place.at(names.size()), item);
+    if (!name) return fail(name);
+    names.push_back(std::move(*name));
+  }
+  return names;
+}
+
 Result<std::string> expect_sql(const JsonPointer& place, JsonValue& value,
                                const CoreLimits& limits) {
   Result<std::string> sql = expect_string(place, value);

@@ -33,6 +33,9 @@ Result<bool> expect_flag(const JsonPointer& place, JsonValue& value);
 // Moves the string out of `value`.
 Result<std::string> expect_string(const JsonPointer& place, JsonValue& value);
 
+// Moves at most `most` names of tables out of an array. `wanted` describes it for an error.
+Result<std::vector<std::string>> expect_tables(const JsonPointer& place, JsonValue& value,
+                                               std::size_t most, std::string_view wanted);
 // Decodes the text of an SQL statement. Errors: also limit_exceeded, if it is longer than
 // limits.sql_bytes.
 Result<std::string> expect_sql(const JsonPointer& place, JsonValue& value,

@@ -45,8 +45,16 @@ std::vector<RowFilter> ShapeCondition::equalities() const {
   return found;
 }
 
+std::size_t ShapeCondition::cost_per_byte() const {
+  std::size_t cost = 0;
+  const bool is_pattern = filter.comparison == "LIKE" || filter.comparison == "GLOB";
+  for (const Value& value : filter.values) cost += is_pattern ? 1 + size_of(value) / 8 : 1;
+  for (const ShapeCondition& part : parts) cost += part.cost_per_byte();
+  return cost;
+}
+
 bool ShapeCondition::bind(const HistoryTable& table) {
-  if (kind != Kind::test || pattern)
+  if (kind != Kind::test)
     return std::ranges::all_of(parts, [&table](ShapeCondition& part) { return part.bind(table); });
   matcher = std::make_shared<const RowMatcher>(std::vector{filter});
   Result<BoundFilters> filters = matcher->bind(table);
@@ -58,7 +66,7 @@ std::optional<bool> ShapeCondition::evaluate(const RowImage& row) const {
   if (kind == Kind::test) {
     // No constant is NULL.
     if (std::holds_alternative<Null>(row[column]) && !filter.values.empty()) return std::nullopt;
-    return pattern ? pattern->matches(row[column]) : bound.matches(row);
+    return bound.matches(row);
   }
   if (kind == Kind::negation) return parts.front().evaluate(row).transform(std::logical_not());
   const bool decisive = kind == Kind::any;

@@ -11,7 +11,6 @@
 
 #include "core/data/query.hpp"
 #include "server/changes/row_matcher.hpp"
-#include "server/shape/where_pattern.hpp"
 
 namespace quorate {
 
@@ -25,8 +24,7 @@ struct ShapeCondition {
   // Of a test: the place of its column, and the comparison in SQLite's SQL.
   std::size_t column = 0;
   RowFilter filter = {};
-  // A test has a pattern, or else a matcher once it is bound.
-  std::shared_ptr<const WherePattern> pattern = {};
+  // Of a test, once it is bound.
   std::shared_ptr<const RowMatcher> matcher = {};
   BoundFilters bound = {};
 
@@ -34,6 +32,8 @@ struct ShapeCondition {
   void append_sql(Query& query, const std::string& table) const;
   // Returns tests for equality that every row of the shape passes.
   std::vector<RowFilter> equalities() const;
+  // See Interest::cost_per_byte.
+  std::size_t cost_per_byte() const;
 
   // Takes affinities and collations from a table of the history. Returns false if it lacks a
   // column.

@@ -1,129 +1,127 @@
 #include "server/shape/shape_follower.hpp"
 
 #include <algorithm>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
-#include "server/history/history_access.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::size_t kShapePageBytes = 48UL * 1024;
-// While the subscribers' memory is used up.
-constexpr std::chrono::milliseconds kShapeMemoryPause{50};
+using ShapeStep = boost::asio::awaitable<OrProblem<ShapeFollower::Step>>;
+
+// A response ends with the block that reaches this size.
+constexpr std::size_t kShapeResponseBytes = 4UL * 1024 * 1024;
+
+// How long a live request stays silent at most. Electric's client gives up after 45 s.
+std::chrono::milliseconds shape_silence(const Services& services) {
+  constexpr std::chrono::milliseconds kLongest{20'000};
+  return std::min(services.history.progress_every, kLongest);
+}
 
 }  // namespace
 
-ShapeFollower::ShapeFollower(const Services& services, const HttpRequest& request, Shape shape,
-                             HistoryPlace offset, std::uint64_t known_index,
-                             Subscription* subscription, bool as_events)
-    : services_(services),
-      request_(request),
-      subscription_(subscription),
+ShapeFollower::ShapeFollower(const ShapeCall& call, Shape shape,
+                             std::unique_ptr<Subscription> given)
+    : CountedBody(call.services, call.http, std::move(given)),
       shape_(std::move(shape)),
-      messages_(shape_, as_events),
-      next_(offset),
-      known_index_(known_index) {}
+      interest_{.tables = {shape_.table.name}, .cost_per_byte = 1 + shape_.where.cost_per_byte()},
+      messages_(shape_, call.request.wants_events),
+      cursor_({.services = call.services,
+               .interest = interest_,
+               .sink = *this,
+               .request = &call.http,
+               .subscription = subscription(),
+               .goal = call.options.min_index,
+               .checked_index = call.request.offset->index - 1,
+               .needs_continuity = true},
+              {.next = *call.request.offset, .position = {}}) {}
 
-boost::asio::awaitable<Result<ShapeFollower::Step>> ShapeFollower::read(std::string& out) {
-  if (!services_.changes->sending().has_room()) {
-    boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor, kShapeMemoryPause);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-    co_return Step::more;
-  }
-  if (subscription_ == nullptr) co_return co_await read_stored(out);
-  const News news = subscription_->look(next_);
-  // Only the settings count here: what has expired since the hub read it was not skipped.
-  if (news.head && news.head->through >= next_.index) {
-    const std::optional<std::uint64_t> since = news.head->settings.since(shape_.table.name);
-    if (!since || *since >= next_.index) co_return Step::must_refetch;
-  }
-  next_ = std::max(next_, news.from);
-  // The hub may be behind what the request has seen.
-  if (news.must_read || (news.blocks.empty() && next_.index <= known_index_))
-    co_return co_await read_stored(out);
-  const Result<Step> step = read_news(news, out);
-  if (step == Step::more) co_await boost::asio::post(boost::asio::use_awaitable);
+ShapeStep ShapeFollower::read(Deadline wait_until) {
+  OrProblem<Step> step = co_await cursor_.read_for_client(wait_until);
+  if (!fits_) step = Step::stopped;
   co_return step;
 }
 
-Result<ShapeFollower::Step> ShapeFollower::read_news(const News& news, std::string& out) {
-  if (news.blocks.empty()) return next_.part == 0 ? Step::caught_up : Step::more;
-  for (const auto& block : news.blocks) {
-    if (Result<Step> step = write(*block, out); step != Step::more) return step;
-  }
-  next_ = std::max(next_, news.next);
-  return Step::more;
+ShapeStep ShapeFollower::look_ahead(Deadline deadline) {
+  is_looking_ahead_ = true;
+  OrProblem<Step> step = Step::more;
+  while (step == Step::more && std::chrono::steady_clock::now() < deadline)
+    step = co_await read(deadline);
+  co_return step;
 }
 
-boost::asio::awaitable<Result<ShapeFollower::Step>> ShapeFollower::read_stored(std::string& out) {
-  SubscriberMemory& memory = services_.changes->sending();
-  SubscriberMemory::Charge reading(memory);
-  reading.set(kShapePageBytes + HistoryBlockWriter::kBlockBytes);
-  const ReadOptions options{.consistency = ReadConsistency::local,
-                            .min_index = std::max(known_index_, seen_index(next_)),
-                            .deadline = deadline_after(services_.limits.default_timeout),
-                            .context = {.id = request_.context.id}};
-  const HistoryQuery query{.from = next_, .max_bytes = kShapePageBytes};
-  Result<HistoryPage> page = co_await read_history(services_, query, options);
-  if (!page) co_return fail(page);
-  if (find_gap(*page, shape_.table.name, next_.index - 1)) co_return Step::must_refetch;
-  for (HistoryBlock& block : page->blocks) {
-    const Result<Step> step = write(DecodedBlock(std::move(block), memory, false), out);
-    if (step != Step::more) co_return step;
-  }
-  if (page->has_more) co_return Step::more;
-  next_ = HistoryPlace::after(page->through);
-  co_return Step::caught_up;
-}
-
-Result<ShapeFollower::Step> ShapeFollower::write(const DecodedBlock& block, std::string& out) {
-  using Kind = DecodedBlock::Kind;
-  const std::uint64_t index = block.stored().place.index;
-  const HistoryTable* checked = nullptr;
-  RowImages images;
-  for (const DecodedBlock::Record& record : block.records()) {
-    if (record.kind == Kind::malformed) {
-      return fail(ErrorCode::corrupt,
-                  "The history of this node is malformed at index " + std::to_string(index) + ".");
+ShapeStep ShapeFollower::poll() {
+  const Deadline deadline = deadline_after(
+      subscription() == nullptr ? services().limits.default_timeout : shape_silence(services()));
+  messages_.open(text().own);
+  OrProblem<Step> step;
+  for (bool is_complete = false; !is_complete;) {
+    step = co_await read(std::min(deadline, deadline_after(kPollLookEvery)));
+    if (!step || step == Step::stopped) co_return step;
+    const bool is_over = std::chrono::steady_clock::now() >= deadline;
+    // No offset stands for a place within a block, where it may have to wait for memory.
+    const bool is_at_offset = cursor_.spot().record == 0;
+    if (is_over && !is_at_offset) {
+      const std::string why = "The subscribers' memory is used up. Retry shortly.";
+      co_return problem_of({.code = ErrorCode::overloaded, .message = why}, request());
     }
-    const bool is_redefined =
-        record.kind == Kind::definition && equal_ignoring_case(record.first, shape_.table.name);
-    if (is_redefined || record.kind == Kind::restore) return Step::must_refetch;
-    if (record.kind != Kind::row || !equal_ignoring_case(record.table->name, shape_.table.name))
-      continue;
-    if (std::exchange(checked, record.table) != record.table && !fits(*checked))
-      return Step::must_refetch;
-    images.decode(record);
-    messages_.change(out, images.before, images.after, index);
+    const bool has_messages = messages_.count() != 0;
+    const bool is_long = text().size() >= kShapeResponseBytes || !text().splices.empty() ||
+                         (has_messages && !hub().sending().has_room());
+    const bool has_all = step == Step::caught_up && (has_messages || subscription() == nullptr);
+    is_complete = is_at_offset && (is_over || is_long || has_all);
   }
-  next_ = block.next_place();
-  return Step::more;
+  OrProblem<void> permitted = co_await cursor_.check_rights();
+  if (!permitted) co_return std::unexpected(std::move(permitted.error()));
+  if (step == Step::caught_up) messages_.up_to_date(text().own, offset().index - 1);
+  messages_.close(text().own);
+  co_return step;
+}
+
+// Changes as Server-Sent Events. Electric's client takes them at each `up-to-date`, and knows no
+// event for errors. So on any problem the stream just ends, and the next request gets the status.
+boost::asio::awaitable<BodyStream::Progress> ShapeFollower::produce() {
+  const OrProblem<Step> step = co_await read(confirm_at_);
+  const OrProblem<void> permitted = co_await cursor_.check_rights();
+  if (!step || step == Step::stopped || !permitted) {
+    text() = {};
+    co_return Progress::end;
+  }
+  const bool is_due = step == Step::caught_up && std::chrono::steady_clock::now() >= confirm_at_;
+  if (cursor_.is_between_entries() && (messages_.count() != confirmed_ || is_due)) {
+    messages_.up_to_date(text().own, offset().index - 1);
+    confirmed_ = messages_.count();
+    confirm_at_ = deadline_after(shape_silence(services()));
+  }
+  co_return Progress::more;
 }
 
 // The history may have one more column: a row id that SQL has no name for.
-bool ShapeFollower::fits(const HistoryTable& table) {
+bool ShapeFollower::consider(const HistoryTable& table, RowImages& images) {
   const std::vector<HistoryColumn>& columns = shape_.table.columns;
   const auto first_other =
       std::ranges::mismatch(columns, table.columns, {}, &HistoryColumn::name, &HistoryColumn::name);
-  if (first_other.in1 != columns.end()) return false;
-  is_bound_ = is_bound_ || shape_.where.bind(table);
-  return is_bound_;
+  fits_ = is_bound_ = first_other.in1 == columns.end() && (is_bound_ || shape_.where.bind(table));
+  for (RowImage* const image : {&images.before, &images.after}) {
+    if (!fits_ || is_looking_ahead_ || image->empty() || !shape_.where.holds_for(*image))
+      image->clear();
+  }
+  return fits_;
 }
 
-boost::asio::awaitable<OrProblem<void>> ShapeFollower::check_rights() const {
-  OrProblem<SharedValue<Rights>> rights = co_await current_rights(services_, request_);
-  if (!rights) co_return std::unexpected(std::move(rights.error()));
-  const Result<void> may = check_may_read(*rights, shape_.table.name);
-  if (!may) co_return problem_of(may.error(), request_);
-  co_return OrProblem<void>();
+void ShapeFollower::render(const DecodedBlock& block, std::size_t, const RowImages& images,
+                           std::string& out) {
+  messages_.render_change(out, images.before, images.after, block.stored().place.index);
+}
+
+bool ShapeFollower::take_change(const DecidedEvent&, const OutgoingText& change) {
+  messages_.separate(text().own);
+  text().append(change);
+  count_text();
+  return true;
 }
 
 }  // namespace quorate

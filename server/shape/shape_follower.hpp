@@ -1,57 +1,61 @@
-// Turns the history after an offset into the messages of a shape. Runs on the connection's strand.
+// The messages of a shape after an offset, as the body of a response. Runs on the connection's
+// strand.
 #pragma once
 
-#include <boost/asio/awaitable.hpp>
-#include <cstdint>
-#include <string>
-
 #include "server/changes/event_stream.hpp"
+#include "server/changes/history_cursor.hpp"
+#include "server/rows/row_options.hpp"
 #include "server/shape/shape_messages.hpp"
 
 namespace quorate {
 
-class ShapeFollower {
+struct ShapeCall {
+  const Services& services;
+  const HttpRequest& http;
+  const ShapeRequest& request;
+  // Its min_index is that at which the shape was defined.
+  RowOptions options;
+};
+
+class ShapeFollower final : public CountedBody, private ChangeSink {
  public:
-  enum class Step : std::uint8_t {
-    more,
-    // The offset is between two transactions, and at the end of what this process knows.
-    caught_up,
-    // The changes do not lead from the client's rows to the table's.
-    must_refetch,
-  };
+  // Step::stopped means that the changes do not lead from the client's rows to the table's.
+  using Step = HistoryCursor::Step;
 
-  // A node of this process has applied `known_index`, or will soon. With a subscription to the
-  // shape's rows, it shares the recent blocks with other subscribers. The services, the request and
-  // the subscription must outlive it.
-  ShapeFollower(const Services& services, const HttpRequest& request, Shape shape,
-                HistoryPlace offset, std::uint64_t known_index, Subscription* subscription,
-                bool as_events);
-  ShapeFollower(const ShapeFollower&) = delete;
+  // The subscription, to the shape's rows, may be null.
+  ShapeFollower(const ShapeCall& call, Shape shape, std::unique_ptr<Subscription> subscription);
 
-  // Appends the messages of the next few blocks, without waiting for new ones. Errors: those of
-  // read_history(); corrupt.
-  boost::asio::awaitable<Result<Step>> read(std::string& out);
-  // Whether the client may still read the table. Call it before sending what was read.
-  boost::asio::awaitable<OrProblem<void>> check_rights() const;
+  // Writes a whole array of messages. With a subscription, it waits for a first one.
+  boost::asio::awaitable<OrProblem<Step>> poll();
+  // Reads what the history has, and writes nothing.
+  boost::asio::awaitable<OrProblem<Step>> look_ahead(Deadline deadline);
 
   const Shape& shape() const { return shape_; }
-  ShapeMessages& messages() { return messages_; }
-  HistoryPlace offset() const { return next_; }
+  HistoryPlace offset() const { return cursor_.spot().next; }
 
  private:
-  boost::asio::awaitable<Result<Step>> read_stored(std::string& out);
-  Result<Step> read_news(const News& news, std::string& out);
-  Result<Step> write(const DecodedBlock& block, std::string& out);
-  bool fits(const HistoryTable& table);
+  boost::asio::awaitable<OrProblem<Step>> read(Deadline wait_until);
+  boost::asio::awaitable<Progress> produce() override;
 
-  const Services& services_;
-  const HttpRequest& request_;
-  Subscription* const subscription_;
+  const OutgoingText& output() const override { return text(); }
+  bool is_full() const override { return !fits_; }
+  bool consider(const HistoryTable& table, RowImages& images) override;
+  std::string format() const override { return messages_.format(); }
+  void render(const DecodedBlock& block, std::size_t number, const RowImages& images,
+              std::string& out) override;
+  bool take_change(const DecidedEvent& transaction, const OutgoingText& change) override;
+
   Shape shape_;
+  const Interest interest_;
   ShapeMessages messages_;
-  HistoryPlace next_;
-  std::uint64_t known_index_;
+  HistoryCursor cursor_;
+  bool is_looking_ahead_ = false;
+  // Whether the history's rows have the shape's columns, and the condition is bound to them.
+  bool fits_ = true;
   bool is_bound_ = false;
+  // Of a stream: the number of messages up to the last `up-to-date`, and when the next one is due.
+  std::size_t confirmed_ = 0;
+  Deadline confirm_at_ = {};
 };
 
 }  // namespace quorate

@@ -1,9 +1,9 @@
 #include "server/shape/shape_messages.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/util/quoting.hpp"
-#include "server/changes/current_rows.hpp"
 #include "server/json/json_writer.hpp"
 
 namespace quorate {
@@ -29,13 +29,18 @@ void ShapeMessages::close(std::string& out) const {
   if (!as_events_) out += "]\n";
 }
 
+void ShapeMessages::separate(std::string& out) {
+  if (count_++ != 0 && !as_events_) out += ",\n";
+}
+
+std::string ShapeMessages::format() const {
+  return relation_ + shape_.schema + (shape_.sends_whole_rows ? "full" : "") +
+         (as_events_ ? "events" : "");
+}
+
 void ShapeMessages::begin(std::string& out) {
-  if (as_events_) {
-    out += "data: ";
-  } else if (count_ != 0) {
-    out += ",\n";
-  }
-  ++count_;
+  separate(out);
+  if (as_events_) out += "data: ";
 }
 
 void ShapeMessages::end(std::string& out) const {
@@ -76,24 +81,25 @@ void ShapeMessages::end_row(std::string& out, RowOperation operation, std::uint6
   end(out);
 }
 
-void ShapeMessages::initial_row(std::string& out, const Row& row) {
-  begin_row(out, image_of(row), shape_.sent);
+void ShapeMessages::initial_row(std::string& out, const RowImage& row) {
+  begin_row(out, row, shape_.sent);
   end_row(out, RowOperation::insert, kNoIndex);
 }
 
-void ShapeMessages::change(std::string& out, const RowImage& before, const RowImage& after,
-                           std::uint64_t index) {
-  const bool was_in = !before.empty() && shape_.where.holds_for(before);
-  const bool is_in = !after.empty() && shape_.where.holds_for(after);
-  if (was_in && is_in && key(before) == key(after)) return update(out, before, after, index);
-  if (was_in) {
+void ShapeMessages::render_change(std::string& out, const RowImage& before, const RowImage& after,
+                                  std::uint64_t index) {
+  const std::size_t count = std::exchange(count_, 0);
+  const bool is_update = !before.empty() && !after.empty() && key(before) == key(after);
+  if (is_update) update(out, before, after, index);
+  if (!is_update && !before.empty()) {
     begin_row(out, before, shape_.sends_whole_rows ? shape_.sent : shape_.key);
     end_row(out, RowOperation::remove, index);
   }
-  if (is_in) {
+  if (!is_update && !after.empty()) {
     begin_row(out, after, shape_.sent);
     end_row(out, RowOperation::insert, index);
   }
+  count_ = count;
 }
 
 void ShapeMessages::update(std::string& out, const RowImage& before, const RowImage& after,

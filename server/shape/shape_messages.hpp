@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "server/shape/shape_definition.hpp"
@@ -20,9 +19,15 @@ class ShapeMessages {
   void close(std::string& out) const;
 
   // A row that shape_query() has returned.
-  void initial_row(std::string& out, const Row& row);
-  // Appends what the change means to the shape, which may be nothing. One of the rows may be empty.
-  void change(std::string& out, const RowImage& before, const RowImage& after, std::uint64_t index);
+  void initial_row(std::string& out, const RowImage& row);
+  // Writes what the change means to the shape, which may be nothing, as if no message came before.
+  // A row that is not in the shape is empty.
+  void render_change(std::string& out, const RowImage& before, const RowImage& after,
+                     std::uint64_t index);
+  // Counts a message, and appends what must come between it and the last one.
+  void separate(std::string& out);
+  // Writers of the same format render a change alike.
+  std::string format() const;
   // Tells that the client has seen all transactions up to this index, although not as changes.
   void snapshot_end(std::string& out, std::uint64_t index);
   void up_to_date(std::string& out, std::uint64_t index);

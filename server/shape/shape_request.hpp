@@ -1,7 +1,6 @@
 // The query parameters of GET /v1/shape, as Electric's clients send them.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -17,11 +16,6 @@ namespace quorate {
 // make INDEX_0 themselves from an `up-to-date` message.
 inline std::string offset_text(HistoryPlace next) {
   return std::to_string(next.index - 1) + '_' + std::to_string(next.part);
-}
-
-// The last entry of which a client at this offset has seen anything.
-inline std::uint64_t seen_index(HistoryPlace next) {
-  return next.part == 0 ? next.index - 1 : next.index;
 }
 
 // The values of $1, $2 and so on, by their number as text.

@@ -1,11 +1,11 @@
 #include "server/shape/shape_values.hpp"
 
-#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
 #include <utility>
 
+#include "core/text/utf8.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/hex.hpp"
 #include "core/util/quoting.hpp"
@@ -44,11 +44,6 @@ std::string plain_text(const ValueView& value) {
   if (const auto* real = std::get_if<double>(&value)) return real_text(*real);
   if (const auto* blob = std::get_if<BlobView>(&value)) return bytea_text(blob->bytes);
   return std::string(std::get<std::string_view>(value));
-}
-
-bool is_utf8_text(std::string_view text) {
-  std::string ignored;
-  return std::ranges::all_of(text, is_ascii) || try_append_json_string(ignored, text);
 }
 
 // The parser here skips a byte order mark and ends at a NUL, but JavaScript's throws on both.
@@ -91,7 +86,7 @@ void append_key_part(std::string& out, const ShapeType& type, const ValueView& v
     return;
   }
   const auto* const text = std::get_if<std::string_view>(&value);
-  const bool is_garbled = text != nullptr && !is_utf8_text(*text);
+  const bool is_garbled = text != nullptr && !is_utf8(*text);
   std::string part;
   for (const char c : is_garbled ? bytea_text(*text) : plain_text(value))
     part.append(c == '/' ? 2 : 1, c);

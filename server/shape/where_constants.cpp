@@ -11,6 +11,7 @@ namespace quorate {
 namespace {
 
 constexpr int kHexadecimal = 16;
+constexpr std::size_t kMaxPatternBytes = 255;
 
 // Reads PostgreSQL's '\x00ff'.
 std::optional<Blob> bytea_in(std::string_view text) {
@@ -72,15 +73,14 @@ Result<ShapeCondition> pattern_test(const std::string& column, bool ignores_case
   };
   const auto* const pattern = std::get_if<std::string>(&value);
   if (pattern == nullptr || pattern->contains('\0')) return refuse("is not text.");
-  if (pattern->size() > WherePattern::kMaxBytes)
-    return refuse("is longer than " + std::to_string(WherePattern::kMaxBytes) + " bytes.");
+  if (pattern->size() > kMaxPatternBytes)
+    return refuse("is longer than " + std::to_string(kMaxPatternBytes) + " bytes.");
   const std::size_t last_escapes = pattern->size() - (pattern->find_last_not_of('\\') + 1);
   if (last_escapes % 2 != 0) return refuse("ends with the escape character.");
   return ShapeCondition{.kind = ShapeCondition::Kind::test,
                         .filter = {.column = column,
                                    .comparison = ignores_case ? "LIKE" : "GLOB",
-                                   .values = {ignores_case ? *pattern : glob_of(*pattern)}},
-                        .pattern = std::make_shared<const WherePattern>(*pattern, ignores_case)};
+                                   .values = {ignores_case ? *pattern : glob_of(*pattern)}}};
 }
 
 }  // namespace

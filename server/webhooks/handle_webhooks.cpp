@@ -17,8 +17,6 @@
 namespace quorate {
 namespace {
 
-// Each has a thread on the leader.
-constexpr std::size_t kMaxWebhooks = 64;
 // Below what common proxies and frameworks accept by default.
 constexpr std::size_t kUsualPartBytes = 64UL * 1024;
 

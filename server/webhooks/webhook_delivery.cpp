@@ -10,13 +10,15 @@
 #include "core/util/unix_time.hpp"
 #include "core/util/version.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/webhooks/blocking_calls.hpp"
+#include "server/api/services.hpp"
+#include "server/changes/change_hub.hpp"
 #include "server/webhooks/webhook_signature.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::size_t kDeliveryPageBytes = 256UL * 1024;
+using boost::asio::awaitable;
+
 constexpr std::chrono::seconds kNewsTime{10};
 // While the node cannot be read, or does not lead.
 constexpr std::chrono::milliseconds kUnavailablePause{100};
@@ -52,27 +54,18 @@ std::string refusal_text(long status) {
 
 }  // namespace
 
-WebhookDelivery::WebhookDelivery(Database& database, const HistoryOptions& options, Webhook webhook,
-                                 WebhookProgress progress, std::uint64_t known_index,
-                                 std::function<void()> ask_to_save)
-    : database_(database),
-      options_(options),
-      webhook_(std::move(webhook)),
-      mark_(mark_of_cluster(database.known_cluster_id())),
-      ask_to_save_(std::move(ask_to_save)),
-      connection_(options.webhook_timeout, options.webhook_authorities, stop_.get_token()),
-      known_index_(known_index),
-      state_{.progress = std::move(progress)} {
-  if (state_.progress.is_stopped) return;
-  thread_ = std::jthread([this](const std::stop_token& ending) {
-    const std::stop_callback pass_on(ending, [this] { stop_.request_stop(); });
-    try {
-      run();
-    } catch (const std::exception& exception) {
-      give_up("Unexpected server error: " + std::string(exception.what()));
-    }
-  });
+bool is_leading(const ClusterStatus& status) {
+  return !status.leader.empty() && status.source == status.leader;
 }
+
+WebhookDelivery::WebhookDelivery(DeliveryContext& context, Webhook webhook,
+                                 WebhookProgress progress)
+    : WebhookMessages(std::move(webhook),
+                      mark_of_cluster(context.services.database.known_cluster_id())),
+      context_(context),
+      is_stopped_(progress.is_stopped),
+      signal_(std::make_shared<WakeSignal>(context.executor)),
+      state_{.progress = std::move(progress)} {}
 
 DeliveryState WebhookDelivery::state() const {
   const std::lock_guard lock(mutex_);
@@ -80,58 +73,73 @@ DeliveryState WebhookDelivery::state() const {
 }
 
 void WebhookDelivery::stop() {
-  thread_ = {};
+  is_stopped_ = true;
+  WakeSignal::wake(signal_);
+  context_.poster.wake();
 }
 
-void WebhookDelivery::run() {
+awaitable<void> WebhookDelivery::run(std::shared_ptr<WebhookDelivery> self,
+                                     std::uint64_t known_index) {
+  try {
+    co_await self->follow(known_index);
+  } catch (const std::exception& exception) {
+    self->give_up("Unexpected server error: " + std::string(exception.what()));
+  }
+  self->message_ = {};
+}
+
+// A message that has failed is dropped and made again, so that it takes no memory in between.
+awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
+  using Step = HistoryCursor::Step;
+  ChangeHub& hub = *context_.services.changes;
+  // It watches all tables: see pass().
+  Subscription subscription(
+      hub, nullptr, {.interest = {.has_all_tables = true}, .signal = signal_, .is_client = false},
+      known_index);
+  const Interest interest{.has_all_tables = webhook_.tables.empty(), .tables = webhook_.tables};
   const FeedPosition start = state().progress.position;
-  WebhookMessages messages(webhook_, start, mark_,
-                           [this](const auto& each) { return deliver(each); });
-  HistoryQuery query{.from = HistoryPlace::after(start.done()),
-                     .max_bytes = kDeliveryPageBytes,
-                     .wants_notes = true};
-  for (bool is_caught_up = false; !stop_.stop_requested();) {
-    const Result<HistoryPage> page = read(query, known_index_ + (is_caught_up ? 1 : 0));
-    if (!page) continue;
-    if (!may_continue(*page)) return;
-    const std::uint64_t delivered_before = delivered_;
-    for (const HistoryBlock& block : page->blocks) {
-      const WebhookMessages::Ending ending = messages.read(block);
-      if (ending == WebhookMessages::Ending::malformed)
-        give_up("The history is damaged at index " + std::to_string(block.place.index) + ".");
-      if (ending != WebhookMessages::Ending::done) return;
-      pass(block, page->settings);
-      query.from = block.place.next();
+  HistoryCursor::Spot message_start{.next = {.index = start.entry}, .position = start};
+  HistoryCursor cursor({.services = context_.services,
+                        .interest = interest,
+                        .sink = *this,
+                        .accepts = [this](const HistoryPage& head) { return accepts(head); },
+                        .subscription = &subscription,
+                        .goal = known_index},
+                       message_start);
+  SubscriberMemory::Charge charge(hub.large_texts().memory());
+  for (bool has_delivered = false; !is_stopped_;) {
+    if (std::chrono::steady_clock::now() < paused_until_) {
+      co_await signal_->wait(paused_until_);
+      continue;
     }
-    // A retry may have seen a later index than this page has.
-    is_caught_up = !page->has_more && page->through == known_index_;
-    if (!is_caught_up) continue;
+    if (message_.body.empty()) message_start = cursor.spot();
+    const Result<Step> step = co_await cursor.read(deadline_after(kNewsTime));
+    if (is_stopped_ || step == Step::stopped) co_return;
+    if (cursor.is_damaged()) co_return give_up(step.error().message);
+    if (!step && !is_retryable(step.error().code))
+      note_failure("The history cannot be read: " + step.error().message);
+    if (!step) paused_until_ = std::max(paused_until_, deadline_after(kUnavailablePause));
+    charge.set(message_.body.own.capacity());
+    if (is_full()) {
+      has_delivered = co_await deliver();
+      const WebhookMessage sent = std::exchange(message_, {});
+      charge.set(0);
+      if (!has_delivered) cursor.return_to(message_start);
+      if (!has_delivered || !sent.position)
+        message_.parts_before = sent.parts_before + (has_delivered ? 1 : 0);
+    }
+    pass(cursor.spot());
+    if (step != Step::caught_up) continue;
     note_success(std::nullopt);
-    if (delivered_ == delivered_before && page->settings.keep_bytes >= kAmpleHistoryBytes)
-      pause_unless_stopped(kUninterestedPause, stop_.get_token());
+    if (!std::exchange(has_delivered, false) && keep_bytes_ >= kAmpleHistoryBytes)
+      co_await pause_subscriber(kUninterestedPause);
   }
 }
 
-// Pauses after an error.
-Result<HistoryPage> WebhookDelivery::read(const HistoryQuery& query, std::uint64_t min_index) {
-  Result<HistoryPage> page = read_history_blocking(database_, query,
-                                                   {.consistency = ReadConsistency::local,
-                                                    .min_index = min_index,
-                                                    .deadline = deadline_after(kNewsTime)},
-                                                   stop_.get_token());
-  if (page) {
-    known_index_ = page->through;
-  } else if (!is_retryable(page.error().code) && !stop_.stop_requested()) {
-    fail_and_pause("The history cannot be read: " + page.error().message);
-  } else if (page.error().code != ErrorCode::stale_read) {
-    pause_unless_stopped(kUnavailablePause, stop_.get_token());
-  }
-  return page;
-}
-
-// The notes are of the same moment as the blocks, so nothing that is committed after a webhook was
+// The notes are no older than the blocks, so nothing that is committed after a webhook was
 // changed or deleted goes to its former URL.
-bool WebhookDelivery::may_continue(const HistoryPage& page) {
+bool WebhookDelivery::accepts(const HistoryPage& page) {
+  keep_bytes_ = page.settings.keep_bytes;
   const std::optional<Webhook> current = find_webhook(page.notes, webhook_.name);
   if (!current || current->revision != webhook_.revision) return false;
   const auto gap = find_webhook_gap(page, webhook_, state().progress.position);
@@ -141,64 +149,64 @@ bool WebhookDelivery::may_continue(const HistoryPage& page) {
 
 // The position also moves past the blocks of other tables, or their expiry would look like a gap.
 // It does not move past entries without blocks, or saving it would move it again.
-void WebhookDelivery::pass(const HistoryBlock& block, const HistorySettings& settings) {
-  passed_bytes_ += block.bytes.size();
-  if (!block.is_last) return;
+void WebhookDelivery::pass(const HistoryCursor::Spot& spot) {
+  std::unique_lock lock(mutex_);
+  FeedPosition& position = state_.progress.position;
+  if (FeedPosition::after(spot.passed_index) < position) return;
+  position = FeedPosition::after(spot.passed_index);
+  lock.unlock();
+  if (spot.passed_bytes <= saved_bytes_ + keep_bytes_ / kUnsavedShare) return;
+  saved_bytes_ = spot.passed_bytes;
+  context_.ask_to_save();
+}
+
+// Makes one attempt. Returns true if the receiver has accepted the message.
+awaitable<bool> WebhookDelivery::deliver() {
+  if (!is_leading(context_.services.database.known_status())) {
+    paused_until_ = deadline_after(kUnavailablePause);
+    co_return false;
+  }
   {
     const std::lock_guard lock(mutex_);
-    state_.progress.position = FeedPosition::after(block.place.index);
+    state_.pending_since_us = message_.time_us;
   }
-  if (passed_bytes_ < settings.keep_bytes / kUnsavedShare) return;
-  passed_bytes_ = 0;
-  ask_to_save_();
+  const Result<ReceiverResponse> response = co_await attempt();
+  if (response && response->status / 100 == 2) {
+    ++context_.delivered;
+    note_success(message_.position);
+    co_return true;
+  }
+  if (is_stopped_) co_return false;
+  ++context_.failed;
+  if (!response) {
+    note_failure(response.error().message);
+  } else if (response->status == kContentTooLarge) {
+    note_failure(refusal_text(kContentTooLarge) + too_large_text(message_), response->retry_after);
+  } else if (response->status != kGone) {
+    note_failure(refusal_text(response->status), response->retry_after);
+  } else {
+    give_up(refusal_text(kGone) + " To continue, PUT the webhook again.");
+  }
+  co_return false;
 }
 
-// Returns false if the delivery has to end.
-bool WebhookDelivery::deliver(const WebhookMessage& message) {
-  for (bool is_retry = false; !stop_.stop_requested(); is_retry = true) {
-    if (is_retry) {
-      const Result<HistoryPage> page = read({.wants_notes = true}, known_index_);
-      if (!page) continue;
-      if (!may_continue(*page)) return false;
-    }
-    if (!is_leading(database_.known_status())) {
-      pause_unless_stopped(kUnavailablePause, stop_.get_token());
-      continue;
-    }
-    const Result<ReceiverResponse> response = attempt(message);
-    if (response && response->status / 100 == 2) {
-      ++delivered_;
-      note_success(message.position);
-      return true;
-    }
-    if (stop_.stop_requested()) return false;
-    if (!response) {
-      fail_and_pause(response.error().message);
-    } else if (response->status == kContentTooLarge) {
-      fail_and_pause(refusal_text(kContentTooLarge) + too_large_text(message),
-                     response->retry_after);
-    } else if (response->status != kGone) {
-      fail_and_pause(refusal_text(response->status), response->retry_after);
-    } else {
-      give_up(refusal_text(kGone) + " To continue, PUT the webhook again.");
-      return false;
-    }
-  }
-  return false;
-}
-
-Result<ReceiverResponse> WebhookDelivery::attempt(const WebhookMessage& message) {
-  const Result<WebhookTarget> target = allowed_target(webhook_.url, options_.webhook_hosts);
-  if (!target) return fail(target);
+awaitable<Result<ReceiverResponse>> WebhookDelivery::attempt() {
+  const Services& services = context_.services;
+  const Result<WebhookTarget> target = allowed_target(webhook_.url, services.history.webhook_hosts);
+  if (!target) co_return fail(target);
   const std::optional<std::string> key = webhook_key(webhook_.secret);
-  if (!key) return fail(ErrorCode::corrupt, "The stored secret is malformed. Set a new one.");
+  if (!key) co_return fail(ErrorCode::corrupt, "The stored secret is malformed. Set a new one.");
   const std::int64_t now_s = unix_ms() / 1'000;
-  return connection_.post(
-      *target,
-      {"Content-Type: application/json", "User-Agent: quorate/" + std::string(kVersion),
-       "webhook-id: " + message.id, "webhook-timestamp: " + std::to_string(now_s),
-       "webhook-signature: " + webhook_signature(*key, message.id, now_s, message.body)},
-      message.body);
+  std::vector<std::string> headers{
+      "Content-Type: application/json", "User-Agent: quorate/" + std::string(kVersion),
+      "webhook-id: " + message_.id, "webhook-timestamp: " + std::to_string(now_s),
+      "webhook-signature: "};
+  const auto sign = [&] {
+    headers.back() += webhook_signature(*key, message_.id, now_s, message_.body);
+  };
+  co_await services.changes->lanes().run(message_.body.size(), sign);
+  if (is_stopped_) co_return fail(server_is_stopping());
+  co_return co_await context_.poster.post(*target, headers, message_.body, is_stopped_);
 }
 
 void WebhookDelivery::note_success(const std::optional<FeedPosition>& position) {
@@ -208,18 +216,17 @@ void WebhookDelivery::note_success(const std::optional<FeedPosition>& position) 
                          .revision = webhook_.revision}};
 }
 
-void WebhookDelivery::fail_and_pause(const std::string& why, std::chrono::seconds retry_after) {
-  std::unique_lock lock(mutex_);
+void WebhookDelivery::note_failure(const std::string& why, std::chrono::seconds retry_after) {
+  const std::lock_guard lock(mutex_);
   const std::uint64_t attempts = ++state_.attempts;
   state_.last_error = why;
   if (state_.progress.error.empty()) {
     state_.progress.error = why;
     state_.progress.failing_since_us = unix_ms() * 1'000;
   }
-  lock.unlock();
   if (attempts == 1) spdlog::warn("webhook {} has failed and is retried: {}", webhook_.name, why);
-  pause_unless_stopped(retry_pause(attempts, retry_after, options_.webhook_longest_pause),
-                       stop_.get_token());
+  const std::chrono::milliseconds longest = context_.services.history.webhook_longest_pause;
+  paused_until_ = deadline_after(retry_pause(attempts, retry_after, longest));
 }
 
 void WebhookDelivery::give_up(const std::string& why) {
@@ -230,7 +237,8 @@ void WebhookDelivery::give_up(const std::string& why) {
     state_.progress.is_stopped = true;
     if (state_.progress.failing_since_us == 0) state_.progress.failing_since_us = unix_ms() * 1'000;
   }
-  ask_to_save_();
+  is_stopped_ = true;
+  context_.ask_to_save();
 }
 
 }  // namespace quorate

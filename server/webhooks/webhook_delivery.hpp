@@ -1,20 +1,12 @@
-// Follows the history for one webhook and delivers its messages in order, on a thread of its own,
-// so that a slow receiver holds up nothing else. It stores nothing. Thread-safe.
+// Delivers the messages of one webhook in order. It is a coroutine, so a slow receiver holds up
+// nothing else. It stores nothing. Runs on the sender's thread, except for state().
 #pragma once
 
-#include <chrono>
-#include <cstdint>
-#include <functional>
+#include <atomic>
 #include <mutex>
-#include <stop_token>
-#include <string>
-#include <thread>
 
-#include "config/history_options.hpp"
-#include "core/coordinator/database.hpp"
-#include "server/webhooks/webhook_connection.hpp"
 #include "server/webhooks/webhook_messages.hpp"
-#include "server/webhooks/webhook_notes.hpp"
+#include "server/webhooks/webhook_poster.hpp"
 
 namespace quorate {
 
@@ -23,51 +15,60 @@ struct DeliveryState {
   // Of the current series of failures. They are not saved, because they change with each attempt.
   std::uint64_t attempts = 0;
   std::string last_error = {};
+  // The time of the change that is being sent or retried, as Unix time; 0 if there is none.
+  std::int64_t pending_since_us = 0;
 };
 
-class WebhookDelivery {
- public:
-  // The notes had this webhook at `known_index`. `ask_to_save` is called on the delivery's thread
-  // when the progress should be saved soon. The database and the options must outlive this.
-  WebhookDelivery(Database& database, const HistoryOptions& options, Webhook webhook,
-                  WebhookProgress progress, std::uint64_t known_index,
-                  std::function<void()> ask_to_save);
+// What the deliveries of a process share.
+struct DeliveryContext {
+  const Services& services;
+  boost::asio::any_io_executor executor;
+  WebhookPoster poster;
+  // Has the progress saved soon.
+  std::function<void()> ask_to_save;
+  // Attempts, by their result.
+  std::atomic<std::uint64_t> delivered = 0;
+  std::atomic<std::uint64_t> failed = 0;
+};
 
+// Whether a node of this process is the leader, as far as it knows.
+bool is_leading(const ClusterStatus& status);
+
+class WebhookDelivery final : private WebhookMessages {
+ public:
+  // The context must outlive it.
+  WebhookDelivery(DeliveryContext& context, Webhook webhook, WebhookProgress progress);
+
+  // Delivers until it is stopped or gives up. The notes had this webhook at `known_index`.
+  static boost::asio::awaitable<void> run(std::shared_ptr<WebhookDelivery> self,
+                                          std::uint64_t known_index);
+  // Breaks off the current attempt, and begins no other.
+  void stop();
   const Webhook& webhook() const { return webhook_; }
   DeliveryState state() const;
-  // Breaks off the current attempt. Returns once nothing is sent any more. Not from two threads.
-  void stop();
 
  private:
-  void run();
-  Result<HistoryPage> read(const HistoryQuery& query, std::uint64_t min_index);
-  bool may_continue(const HistoryPage& page);
-  void pass(const HistoryBlock& block, const HistorySettings& settings);
-  bool deliver(const WebhookMessage& message);
-  Result<ReceiverResponse> attempt(const WebhookMessage& message);
+  boost::asio::awaitable<void> follow(std::uint64_t known_index);
+  bool accepts(const HistoryPage& page);
+  boost::asio::awaitable<bool> deliver();
+  boost::asio::awaitable<Result<ReceiverResponse>> attempt();
+  void pass(const HistoryCursor::Spot& spot);
   void note_success(const std::optional<FeedPosition>& position);
-  void fail_and_pause(const std::string& why, std::chrono::seconds retry_after = {});
+  void note_failure(const std::string& why, std::chrono::seconds retry_after = {});
   void give_up(const std::string& why);
 
-  Database& database_;
-  const HistoryOptions& options_;
-  const Webhook webhook_;
-  const std::string mark_;
-  const std::function<void()> ask_to_save_;
-  std::stop_source stop_;
-
-  // Used only by the thread.
-  WebhookConnection connection_;
-  std::uint64_t known_index_;
-  // Of the blocks passed since it last asked to save.
-  std::uint64_t passed_bytes_ = 0;
-  std::uint64_t delivered_ = 0;
+  DeliveryContext& context_;
+  std::atomic<bool> is_stopped_ = false;
+  const std::shared_ptr<WakeSignal> signal_;
+  // It reads and sends nothing before then.
+  Deadline paused_until_;
+  std::uint64_t keep_bytes_ = 0;
+  // The cursor's Spot::passed_bytes when it last asked to save.
+  std::uint64_t saved_bytes_ = 0;
 
   mutable std::mutex mutex_;
   // Guarded by mutex_.
   DeliveryState state_;
-
-  std::jthread thread_;
 };
 
 }  // namespace quorate

@@ -1,77 +1,48 @@
-// Makes the messages of one webhook from blocks of the history. Bodies and ids depend only on the
+// Makes the messages of one webhook from what its cursor finds. Bodies and ids depend only on the
 // history and the webhook, so every leader makes the same. It holds one message at a time.
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
-#include <functional>
-#include <optional>
-#include <set>
-#include <string>
-#include <vector>
-
-#include "core/history/history_block.hpp"
+#include "server/changes/history_cursor.hpp"
 #include "server/webhooks/webhook_notes.hpp"
 
 namespace quorate {
 
 struct WebhookMessage {
-  std::string id;
-  std::string body;
+  // Empty until the message is complete. The body has only changes until then.
+  std::string id = {};
+  OutgoingText body = {};
   // Reached once it is delivered. nullopt if more parts follow.
-  std::optional<FeedPosition> position;
+  std::optional<FeedPosition> position = {};
+  // Of the current transaction, before this message.
+  std::uint32_t parts_before = 0;
+  // When the transaction was committed, as Unix time.
+  std::int64_t time_us = 0;
 };
 
-class WebhookMessages {
- public:
-  // Returns false to give up.
-  using Deliver = std::function<bool(const WebhookMessage&)>;
-  enum class Ending : std::uint8_t { done, given_up, malformed };
+class WebhookMessages : public ChangeSink {
+ protected:
+  // Positions and ids get `mark`: see mark_of_cluster().
+  WebhookMessages(Webhook webhook, std::string mark)
+      : ChangeSink(webhook.integers), webhook_(std::move(webhook)), mark_(std::move(mark)) {}
 
-  // Leaves out all events up to `after`. The webhook must outlive this. Positions and ids get
-  // `mark`: see mark_of_cluster().
-  WebhookMessages(const Webhook& webhook, FeedPosition after, std::string mark, Deliver deliver);
+  bool is_full() const final { return !message_.id.empty(); }
 
-  // Delivers the messages that this block completes. Blocks must come in order, from the first of
-  // an entry on.
-  Ending read(const HistoryBlock& block);
+  const Webhook webhook_;
+  WebhookMessage message_;
 
  private:
-  struct Definition {
-    // Counts all definitions of the transaction, from 1.
-    std::uint32_t number;
-    // As JSON.
-    std::string members;
-  };
+  const OutgoingText& output() const final { return message_.body; }
+  bool consider(const HistoryTable&, RowImages&) final { return make_room_for(0); }
+  bool take_change(const DecidedEvent& transaction, const OutgoingText& change) final;
+  void take_event(const DecidedEvent& event, FeedPosition position) final;
+  bool make_room_for(std::size_t bytes);
+  void begin(const DecidedEvent& event);
+  void complete(std::string_view type, std::optional<FeedPosition> position);
 
-  bool is_wanted(std::string_view table) const;
-  // Whether the current transaction's message may have changes of this size.
-  bool has_room_for(std::size_t bytes) const;
-  void begin(const HistoryTransaction& transaction);
-  bool add_change(HistoryBlockReader& reader);
-  void add_definition(const HistoryBlockReader& reader);
-  bool commit(bool ends_entry);
-  bool send_changes(std::optional<FeedPosition> position);
-  bool send_restore();
-  bool send(std::string_view type, std::string_view members, const std::string& name,
-            std::optional<FeedPosition> position);
-
-  const Webhook& webhook_;
-  const std::set<std::string, TableNameOrder> tables_;
-  const FeedPosition after_;
   const std::string mark_;
-  const Deliver deliver_;
-
-  // Of the current entry.
-  std::uint64_t index_ = 0;
-  std::int64_t time_us_ = 0;
-  // Of the current transaction.
-  std::uint32_t ordinal_ = 0;
-  std::string transaction_members_;
-  std::string unsent_changes_;
-  std::uint32_t parts_sent_ = 0;
-  std::uint32_t definition_count_ = 0;
-  std::vector<Definition> definitions_;
+  // Of the message's event: its members, and its index and number within the entry.
+  std::string members_;
+  std::string transaction_name_;
 };
 
 }  // namespace quorate

@@ -18,18 +18,11 @@ constexpr std::int64_t kMinPartBytes = 1024;
 constexpr std::int64_t kMaxPartBytes = 16L * 1024 * 1024;
 
 Result<std::vector<std::string>> expect_table_names(const JsonPointer& place, JsonValue& value) {
-  auto* const list = value.as<JsonValue::Array>();
-  if (list == nullptr) return wrong_type(place, value, "an array of names");
-  if (list->size() > kMaxWebhookTables)
-    return too_large(place, "has too many tables", kMaxWebhookTables);
-  std::vector<std::string> names;
-  for (JsonValue& item : *list) {
-    const JsonPointer at = place.at(names.size());
-    Result<std::string> name = expect_string(at, item);
-    if (!name) return fail(name);
-    if (name->empty()) return malformed(at, "must not be empty.");
-    if (name->size() > kMaxTableNameBytes) return too_large(at, "is too long", kMaxTableNameBytes);
-    names.push_back(std::move(*name));
+  auto names = expect_tables(place, value, kMaxWebhookTables, "an array of names");
+  for (std::size_t i = 0; names && i < names->size(); ++i) {
+    const std::size_t size = (*names)[i].size();
+    if (size == 0) return malformed(place.at(i), "must not be empty.");
+    if (size > kMaxTableNameBytes) return too_large(place.at(i), "is too long", kMaxTableNameBytes);
   }
   return names;
 }

@@ -3,15 +3,16 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
 #include <exception>
 #include <set>
 #include <utility>
 
 #include "core/history/history_commands.hpp"
+#include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
-#include "server/webhooks/blocking_calls.hpp"
-#include "server/webhooks/webhook_handlers.hpp"
 
 namespace quorate {
 namespace {
@@ -23,15 +24,18 @@ constexpr std::chrono::seconds kLastSaveTime{1};
 
 }  // namespace
 
-WebhookSender::WebhookSender(Database& database, const HistoryOptions& options)
-    : database_(database),
-      options_(options),
-      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+WebhookSender::WebhookSender(const Services& services)
+    : context_{.services = services,
+               .executor = io_.get_executor(),
+               .poster = WebhookPoster(services.history),
+               .ask_to_save = [this] { wake(); }} {
+  boost::asio::co_spawn(context_.executor, run(), boost::asio::detached);
+  thread_ = std::jthread([this] { io_.run(); });
+}
 
 void WebhookSender::wake() {
-  const std::lock_guard lock(mutex_);
   is_woken_ = true;
-  woken_.notify_one();
+  WakeSignal::wake(signal_);
 }
 
 std::optional<DeliveryState> WebhookSender::state_of(const Webhook& webhook) const {
@@ -42,94 +46,101 @@ std::optional<DeliveryState> WebhookSender::state_of(const Webhook& webhook) con
   return found->second->state();
 }
 
+WebhookCounts WebhookSender::counts() const {
+  WebhookCounts counts{.delivered = context_.delivered, .failed = context_.failed};
+  const std::lock_guard lock(mutex_);
+  for (const auto& [name, delivery] : deliveries_) {
+    const DeliveryState state = delivery->state();
+    std::size_t& running = state.progress.error.empty() ? counts.delivering : counts.retrying;
+    ++(state.progress.is_stopped ? counts.stopped : running);
+    if (state.pending_since_us != 0 && !state.progress.is_stopped)
+      counts.delay_ms = std::max(counts.delay_ms, unix_ms() - state.pending_since_us / 1'000);
+  }
+  return counts;
+}
+
 void WebhookSender::stop() {
+  is_stopping_ = true;
+  wake();
   thread_ = {};
 }
 
-void WebhookSender::run(const std::stop_token& stop) {
+boost::asio::awaitable<void> WebhookSender::run() {
   while (true) {
-    std::unique_lock lock(mutex_);
-    woken_.wait_for(lock, stop, kLookEvery, [this] { return is_woken_; });
-    if (stop.stop_requested()) break;
-    const bool is_woken = std::exchange(is_woken_, false);
-    lock.unlock();
+    co_await signal_->wait(deadline_after(kLookEvery));
+    if (is_stopping_) break;
     try {
-      look(is_woken, stop);
+      co_await look();
     } catch (const std::exception& exception) {
       spdlog::error("webhooks: {}", exception.what());
     }
   }
   for (const auto& [name, delivery] : deliveries_) delivery->stop();
-  if (!deliveries_.empty()) save(deadline_after(kLastSaveTime), {});
-  replace_deliveries({});
+  if (!deliveries_.empty()) co_await save(kLastSaveTime);
+  follow_notes({});
 }
 
-void WebhookSender::look(bool is_woken, const std::stop_token& stop) {
-  const ClusterStatus status = database_.known_status();
+boost::asio::awaitable<void> WebhookSender::look() {
+  const bool is_woken = is_woken_.exchange(false);
+  const ClusterStatus status = context_.services.database.known_status();
   // In between two terms of this process, another leader may have come further.
   if (!is_leading(status) || status.term != notes_term_) {
-    for (const auto& [name, delivery] : deliveries_) retire(*delivery);
-    replace_deliveries({});
+    follow_notes({});
     notes_term_ = 0;
   }
-  if (!is_leading(status) || !read_notes(status, stop)) return;
-  follow_notes();
-  if (is_woken || std::chrono::steady_clock::now() >= next_save_)
-    save(deadline_after(kNotesTime), stop);
+  if (!is_leading(status)) co_return;
+  const bool has_notes = co_await read_notes(status.term);
+  if (!has_notes) co_return;
+  follow_notes(webhooks_in(notes_));
+  reached_.clear();
+  if (is_woken || std::chrono::steady_clock::now() >= next_save_) co_await save(kNotesTime);
 }
 
-bool WebhookSender::read_notes(const ClusterStatus& status, const std::stop_token& stop) {
-  const bool is_new_term = status.term != notes_term_;
-  const std::uint64_t applied = database_.applied_index();
-  if (!is_new_term && applied == notes_index_) return true;
-  Result<HistoryPage> page = read_history_blocking(
-      database_, {.wants_notes = true},
-      {.consistency = is_new_term ? ReadConsistency::linearizable : ReadConsistency::local,
-       .min_index = applied,
-       .deadline = deadline_after(kNotesTime)},
-      stop);
-  if (!page) return false;
+boost::asio::awaitable<bool> WebhookSender::read_notes(std::uint64_t term) {
+  const bool is_new_term = term != notes_term_;
+  const std::uint64_t applied = context_.services.database.applied_index();
+  if (!is_new_term && applied == notes_index_) co_return true;
+  const HistoryQuery query{.wants_notes = true};
+  const ReadOptions options{
+      .consistency = is_new_term ? ReadConsistency::linearizable : ReadConsistency::local,
+      .min_index = applied,
+      .deadline = deadline_after(kNotesTime)};
+  Result<HistoryPage> page = co_await read_history(context_.services, query, options);
+  if (!page) co_return false;
   notes_ = std::move(page->notes);
   notes_index_ = page->through;
-  notes_term_ = status.term;
-  return true;
+  notes_term_ = term;
+  co_return true;
 }
 
-void WebhookSender::follow_notes() {
-  for (const auto& [name, delivery] : deliveries_) {
-    const std::optional<Webhook> current = find_webhook(notes_, name);
-    if (!current || current->revision != delivery->webhook().revision) retire(*delivery);
-  }
-  Deliveries wanted;
-  for (const Webhook& webhook : webhooks_in(notes_)) {
-    if (state_of(webhook)) {
-      wanted[webhook.name] = deliveries_.at(webhook.name);
-      continue;
-    }
+// Runs a delivery for each of these, and no other.
+void WebhookSender::follow_notes(const std::vector<Webhook>& webhooks) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(deliveries_, [&](const auto& each) {
+    const Webhook& webhook = each.second->webhook();
+    if (std::ranges::count(webhooks, webhook.revision, &Webhook::revision) != 0) return false;
+    each.second->stop();
+    reached_[progress_key(webhook)] = each.second->state().progress.position;
+    return true;
+  });
+  for (const Webhook& webhook : webhooks) {
+    if (deliveries_.contains(webhook.name)) continue;
     WebhookProgress progress = progress_in(notes_, webhook);
     if (const auto reached = reached_.find(progress_key(webhook)); reached != reached_.end())
       progress.position = std::max(progress.position, reached->second);
-    wanted[webhook.name] = std::make_shared<WebhookDelivery>(
-        database_, options_, webhook, std::move(progress), notes_index_, [this] { wake(); });
+    auto delivery = std::make_shared<WebhookDelivery>(context_, webhook, std::move(progress));
+    deliveries_[webhook.name] = delivery;
+    // Posted, because a coroutine that began here would run under the lock.
+    boost::asio::post(io_, [this, delivery, index = notes_index_] {
+      boost::asio::co_spawn(context_.executor, WebhookDelivery::run(delivery, index),
+                            boost::asio::detached);
+    });
   }
-  reached_.clear();
-  replace_deliveries(std::move(wanted));
-}
-
-void WebhookSender::retire(WebhookDelivery& delivery) {
-  delivery.stop();
-  reached_[progress_key(delivery.webhook())] = delivery.state().progress.position;
-}
-
-// The former ones end after the lock is released, because their threads may call wake().
-void WebhookSender::replace_deliveries(Deliveries deliveries) {
-  const std::lock_guard lock(mutex_);
-  deliveries_.swap(deliveries);
 }
 
 // Compares with the notes, not with what it wrote last. That repeats a write that was lost, and
 // repairs a late one of an earlier leader.
-void WebhookSender::save(Deadline deadline, const std::stop_token& stop) {
+boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time) {
   std::optional<Transaction> changes;
   const auto add = [&changes](const std::string& key, std::optional<std::string> value) {
     Transaction command = note_command(key, std::move(value));
@@ -146,19 +157,11 @@ void WebhookSender::save(Deadline deadline, const std::stop_token& stop) {
   for (const auto& [key, note] : notes_) {
     if (is_progress_key(key) && !used.contains(key)) add(key, std::nullopt);
   }
-  if (!changes) return;
-  const Result<WriteReceipt> saved = write_blocking(database_, std::move(*changes), deadline, stop);
+  if (!changes) co_return;
+  const WriteOptions options{.deadline = deadline_after(time)};
+  const auto saved = co_await write_transaction(context_.services, std::move(*changes), options);
   if (!saved) spdlog::debug("webhooks: cannot save their positions: {}", saved.error().message);
   next_save_ = deadline_after(kSaveEvery);
-}
-
-std::shared_ptr<WebhookSender> start_webhooks(const Services& services) {
-  if (!check_history_engine(services)) return nullptr;
-  return std::make_shared<WebhookSender>(services.database, services.history);
-}
-
-void stop_webhooks(const Services& services) {
-  if (services.webhooks) services.webhooks->stop();
 }
 
 }  // namespace quorate

@@ -34,12 +34,16 @@ std::optional<std::string> webhook_key(std::string_view secret) {
 }
 
 std::string webhook_signature(std::string_view key, std::string_view id, std::int64_t time_s,
-                              std::string_view body) {
+                              const OutgoingText& body) {
   const std::string head = std::string(id) + '.' + std::to_string(time_s) + '.';
   crypto_auth_hmacsha256_state state;
   crypto_auth_hmacsha256_init(&state, unsigned_bytes(key), key.size());
   crypto_auth_hmacsha256_update(&state, unsigned_bytes(head), head.size());
-  crypto_auth_hmacsha256_update(&state, unsigned_bytes(body), body.size());
+  for (std::size_t offset = 0; offset < body.size();) {
+    const std::string_view piece = body.piece_at(offset);
+    crypto_auth_hmacsha256_update(&state, unsigned_bytes(piece), piece.size());
+    offset += piece.size();
+  }
   std::string code(crypto_auth_hmacsha256_BYTES, '\0');
   crypto_auth_hmacsha256_final(&state, reinterpret_cast<unsigned char*>(code.data()));
   std::string signature = "v1,";

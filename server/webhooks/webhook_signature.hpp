@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "server/changes/outgoing_text.hpp"
+
 namespace quorate {
 
 // Returns "whsec_" and 32 random bytes in base64.
@@ -16,6 +18,6 @@ std::optional<std::string> webhook_key(std::string_view secret);
 
 // Returns the value of the header webhook-signature. The time is Unix time.
 std::string webhook_signature(std::string_view key, std::string_view id, std::int64_t time_s,
-                              std::string_view body);
+                              const OutgoingText& body);
 
 }  // namespace quorate

@@ -17,9 +17,10 @@
 #include "core/util/version.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/services.hpp"
-#include "server/changes/subscriber_counts.hpp"
+#include "server/changes/change_hub.hpp"
 #include "server/health/health.hpp"
 #include "server/tls/tls_context.hpp"
+#include "server/webhooks/webhook_sender.hpp"
 
 namespace quorate {
 namespace {
@@ -180,16 +181,33 @@ void append_writes(std::string& out) {
   append_histogram(out, "quorate_batch_transactions", "", writes.batches);
 }
 
-void append_subscribers(std::string& out, const SubscriberCounts& counts) {
+// Without a hub, all are 0.
+void append_subscribers(std::string& out, ChangeHub* hub) {
   append_gauge(out, "quorate_subscribers", "Open feeds, live queries and long polls.",
-               static_cast<double>(counts.subscribers));
+               hub == nullptr ? 0 : static_cast<double>(hub->recent().clients()));
   append_gauge(out, "quorate_subscriber_memory_bytes",
                "Changes and results that are held for subscribers.",
-               static_cast<double>(counts.bytes));
+               hub == nullptr ? 0 : static_cast<double>(hub->bytes()));
   append_gauge(out, "quorate_live_queries", "Different live queries that have subscribers.",
-               static_cast<double>(counts.live_queries));
+               hub == nullptr ? 0 : static_cast<double>(hub->live().count()));
   append_gauge(out, "quorate_live_query_runs_total", "Runs of live queries.",
-               static_cast<double>(counts.live_runs));
+               hub == nullptr ? 0 : static_cast<double>(hub->live().runs()));
+}
+
+void append_webhooks(std::string& out, const WebhookCounts& counts) {
+  append_metric_head(out, "quorate_webhooks", "gauge",
+                     "Webhooks that this process sends: delivering, retrying or stopped.");
+  for (const auto& [state, count] :
+       {std::pair("delivering", counts.delivering), std::pair("retrying", counts.retrying),
+        std::pair("stopped", counts.stopped)})
+    fmt::format_to(std::back_inserter(out), "quorate_webhooks{{state=\"{}\"}} {}\n", state, count);
+  append_gauge(out, "quorate_webhook_deliveries_total", "Messages that a receiver has accepted.",
+               static_cast<double>(counts.delivered));
+  append_gauge(out, "quorate_webhook_failures_total", "Attempts to deliver a message that failed.",
+               static_cast<double>(counts.failed));
+  append_gauge(out, "quorate_webhook_delay_seconds",
+               "Age of the oldest change that a webhook is sending or retrying; 0 if none.",
+               static_cast<double>(counts.delay_ms) / 1'000);
 }
 
 void append_backup(std::string& out, const BackupKeeper& keeper) {
@@ -275,7 +293,8 @@ HandlerResult get_metrics(const Services& services, const HttpRequest& request) 
   append_cluster(out, health.cluster, counts.nodes);
   append_health(out, health);
   append_writes(out);
-  append_subscribers(out, count_subscribers(services));
+  append_subscribers(out, services.changes.get());
+  append_webhooks(out, services.webhooks ? services.webhooks->counts() : WebhookCounts());
   append_statements(out, request.context.rights);
   append_certificates(out, services.certificates);
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);
