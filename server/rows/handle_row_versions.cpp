@@ -19,7 +19,9 @@ namespace {
 // A key, as each definition of its table compares it.
 class WantedKey {
  public:
-  explicit WantedKey(const Row& key) : key_(key) {}
+  explicit WantedKey(Row key) : key_(std::move(key)) {}
+
+  bool was_found() const { return was_found_; }
 
   bool is_key_of(const std::shared_ptr<const HistoryTable>& table, const RowImage& row) {
     if (table != table_) bind(table);
@@ -28,6 +30,7 @@ class WantedKey {
       if (!equals_key_part(row[places_[i]], compared_[i], table->columns[places_[i]].collation))
         return false;
     }
+    was_found_ = true;
     return true;
   }
 
@@ -42,7 +45,8 @@ class WantedKey {
     }
   }
 
-  const Row& key_;
+  Row key_;
+  bool was_found_ = false;
   std::shared_ptr<const HistoryTable> table_;
   std::vector<std::size_t> places_;
   Row compared_;
@@ -103,15 +107,24 @@ HandlerResult get_row_versions(const Services& services, const HttpRequest& requ
                      .context = request.context};
   const Result<RowTable> table = co_await find_row_table(services, options, request);
   if (!table) co_return fail(table);
-  const Result<Row> key = parse_row_id(request.path_arguments.back(), table->layout.key.size());
+  const Result<RowKey> key = parse_row_key(request.path_arguments.back(), table->description);
   if (!key) co_return fail(key);
   const std::string& name = table->layout.table;
   Listing listing{.name = "versions",
                   .table = name,
-                  .row = HistoryRowKey{.table = name, .key = *key},
+                  .row = HistoryRowKey{.table = name, .key = key->values},
                   .summarize = {}};
-  WantedKey wanted(*key);
+  WantedKey wanted(key->values);
   listing.summarize = [&wanted] { return std::make_unique<RowVersion>(wanted); };
+  // The path names the text only if no row has ever had the number, whichever page is asked for.
+  if (key->values != key->as_text) {
+    HttpRequest newest;
+    newest.query.push_back({.name = "limit", .value = "1"});
+    newest.context = request.context;
+    const Result<HttpResponse> listed = co_await list_backwards(services, newest, listing);
+    if (!listed) co_return fail(listed);
+    if (!wanted.was_found()) wanted = WantedKey(key->as_text);
+  }
   co_return co_await list_backwards(services, request, std::move(listing));
 }
 

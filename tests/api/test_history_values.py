@@ -62,6 +62,15 @@ def test_versions_are_of_the_row_that_sqlite_finds(server: Server, column: str) 
             assert found == oracle.execute("SELECT n FROM keyed WHERE k = ?", [key]).fetchall(), path
 
 
+def test_a_fraction_names_the_text_only_if_no_row_had_that_number(server: Server) -> None:
+    keep_history(server)
+    server.must_write("CREATE TABLE price (k PRIMARY KEY)", "INSERT INTO price VALUES (9.99), ('9.99'), ('1.5')")
+    server.must_write("DELETE FROM price")
+    for path, key in (("9.99", 9.99), ("text:9.99", "9.99"), ("1.5", "1.5")):
+        versions = server.get(f"/v1/tables/price/rows/{path}/versions").json()["versions"]
+        assert [version["key"]["k"] for version in versions] == [key, key]
+
+
 def test_the_past_has_a_null_that_its_column_forbids(make_server: Any, tmp_path: pathlib.Path) -> None:
     file = sqlite3.connect(tmp_path / "old.db")
     file.executescript("""
