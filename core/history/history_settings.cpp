@@ -20,15 +20,6 @@ std::optional<std::uint64_t> HistorySettings::since(std::string_view table) cons
   return found == tables.end() ? all_since : found->second;
 }
 
-bool HistorySettings::shows(const Rights& rights, std::string_view table,
-                            std::uint64_t index) const {
-  if (rights.on(table) < Access::read) return false;
-  if (rights.tables.contains(table) || rights.everywhere(Access::read)) return true;
-  const auto found = gone.find(table);
-  return since(table).value_or(index + 1) <= index &&
-         (found == gone.end() || found->second < index);
-}
-
 HistorySettings HistorySettings::changed_to(HistorySettings wanted, std::uint64_t index) const {
   wanted.gone = gone;
   if (wanted.all_since) {

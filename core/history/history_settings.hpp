@@ -36,10 +36,6 @@ struct HistorySettings {
   bool is_on() const { return all_since || !tables.empty(); }
   // Returns nullopt if the table has no history.
   std::optional<std::uint64_t> since(std::string_view table) const;
-  // Whether these rights allow reading what was recorded under this name at this index. Somebody
-  // who may read all tables but some does not see the past of a name that is gone, because its rows
-  // may now be in one of those.
-  bool shows(const Rights& rights, std::string_view table, std::uint64_t index) const;
   // Returns the settings once `wanted` is committed at this index. Its own indexes do not count.
   HistorySettings changed_to(HistorySettings wanted, std::uint64_t index) const;
 };

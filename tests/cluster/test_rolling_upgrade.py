@@ -4,6 +4,7 @@ import os
 import pathlib
 import sqlite3
 import subprocess
+from typing import Any
 
 import pytest
 
@@ -88,3 +89,35 @@ def test_a_node_of_one_release_takes_a_restore_from_the_other(make_cluster, last
     assert response.status_code == 200, response.text
     cluster.check_equal()
     assert joining.rows("SELECT count(*) FROM item", consistency="local") == [[500]]
+
+
+def test_both_releases_keep_one_history_while_tables_move(make_cluster: Any, last_release: pathlib.Path) -> None:
+    cluster = start_all(make_cluster(flags=PATIENT, start=False), [last_release] * 3)
+    old = cluster.leader()
+    create = "CREATE TABLE {} (id INTEGER PRIMARY KEY, body)"
+    old.must_write(*map(create.format, ("a", "b", "kept", "filler")))
+    start = old.request("PUT", "/v1/history", {"all_tables": True}).json()["index"]
+    old.must_write("INSERT INTO a VALUES (1, 'unknown')", "INSERT INTO kept VALUES (1, 'early')")
+    old.must_write("INSERT INTO filler VALUES (1, zeroblob(400000))", "ALTER TABLE a RENAME TO c", create.format("a"))
+    new, other = cluster.others(old)
+    upgrade(cluster, new)
+    assert wait_until(lambda: new.request("POST", "/v1/cluster/leader", {"node": new.name}).ok, PATIENCE_S)
+    cluster.wait_leader(new.name)
+    new.must_write("INSERT INTO a VALUES (1, 'hush')", "ALTER TABLE a RENAME TO secret", "ALTER TABLE kept RENAME TO a",
+                   "UPDATE a SET body = 'late'", "DROP TABLE b")
+    cluster.check_equal()
+    feeds = [node.request("GET", f"/v1/changes?after={start}").json()["events"] for node in cluster]
+    assert feeds[0] == feeds[1] == feeds[2]
+    # These derive from what the last release has stored.
+    for node in (old, other):
+        upgrade(cluster, node)
+    cluster.check_equal()
+    password = "correct horse battery staple"
+    assert new.request("PUT", "/v1/users/root", {"role": "admin", "password": password}).ok
+    user = {"role": "read", "tables": {"secret": "none"}, "password": password}
+    assert new.session.put(new.url + "/v1/users/ann", json=user, auth=("root", password), timeout=60).ok
+    for node in cluster:
+        feed, versions = (node.session.get(node.url + path, auth=("ann", password), timeout=60)
+                          for path in (f"/v1/changes?after={start}", "/v1/tables/a/rows/1/versions"))
+        assert [word for word in ("unknown", "early", "hush", "late") if word in feed.text] == ["early", "late"]
+        assert [version["after"]["body"] for version in versions.json()["versions"]] == ["late", "early"]
