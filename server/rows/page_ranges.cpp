@@ -120,7 +120,9 @@ class RangeWriter {
     for (std::size_t i = at; i < terms_.size(); ++i) {
       const PageTerm& term = terms_[i];
       text += (i == at ? " ORDER BY " : ", ") + term.sql + (term.order.descending ? " DESC" : "");
-      if (!has_usual_nulls(term) && (i != at || first_has_nulls))
+      // Unless NULLs are named, SQLite takes a UNIQUE NOT NULL column to have no ties among them.
+      const bool names_nulls = is_sqlite_ ? term.order.may_be_null : !has_usual_nulls(term);
+      if (names_nulls && (i != at || first_has_nulls))
         text += term.order.nulls_first ? " NULLS FIRST" : " NULLS LAST";
     }
     return text;

@@ -16,6 +16,9 @@ CREATE INDEX by_name ON person (name);
 INSERT INTO person VALUES (1, 'Ann', 'a', 30, 0), (2, NULL, NULL, -1, 0), (3, 'Cy', 'c', 40, 0), (4, NULL, NULL, 5, 0);
 CREATE TABLE pair (a /*2*/, b /*2*/, note, PRIMARY KEY (a, b));
 INSERT INTO pair VALUES (NULL, 1, 'y'), (NULL, 1, 'x'), (1, 1, 'z');
+CREATE TABLE tied (id INTEGER PRIMARY KEY, code /*2*/ UNIQUE, a /*2*/, b /*2*/, n, UNIQUE (a, b));
+INSERT INTO tied VALUES (1, NULL, 1, NULL, 5), (2, NULL, 1, NULL, 9), (3, NULL, 1, NULL, 2), (4, 'x', 1, 1, 0),
+  (5, 'y', 0, 1, 0);
 CREATE TABLE sound (a NOT NULL CHECK (a > 0));
 INSERT INTO sound VALUES (1);
 """
@@ -27,10 +30,9 @@ QUERIES = [
     "SELECT id FROM person WHERE name IS NOT NULL ORDER BY id",
     "SELECT id FROM person INDEXED BY by_name WHERE name < 'B'",
     "SELECT count(name), min(name), 'x' NOT IN (SELECT name FROM person) FROM person",
-    "SELECT DISTINCT mail FROM person ORDER BY 1",
-    "SELECT id FROM person ORDER BY mail, age DESC",
+    "SELECT id FROM person ORDER BY mail NULLS FIRST, age DESC",
     "SELECT note FROM pair WHERE a IS NULL AND b = 1 ORDER BY note",
-    "SELECT note FROM pair ORDER BY a, b, note",
+    "SELECT note FROM pair ORDER BY a NULLS FIRST, b, note",
 ]
 
 
@@ -81,6 +83,18 @@ def test_filters_and_pages_find_the_rows(old):
         assert ids(old, order=column) == [2, 4, 1, 3]
         descending = ids(old, order=column + ".desc")
         assert descending[:2] == [3, 1] and sorted(descending[2:]) == [2, 4]
+
+
+@pytest.mark.parametrize("limit", [1, 2, 9])
+@pytest.mark.parametrize("order", ["code,n", "code.desc,n.desc", "code.nullslast,n", "a,b,n", "a.desc,b.desc,n.desc"])
+def test_pages_order_the_nulls_of_a_unique_column(old, order, limit):
+    found, options = [], {"order": order, "limit": limit}
+    while options.get("cursor", True):
+        page = old.get("/v1/tables/tied/rows", params=options).json()
+        found += [[row["id"]] for row in page["rows"]]
+        options["cursor"] = page.get("next_cursor")
+    terms = order.replace(".desc", " DESC").replace(".nullslast", " NULLS LAST")
+    assert found == old.rows(f"SELECT id FROM tied NOT INDEXED ORDER BY {terms}") and len(found) == 5
 
 
 def test_their_dump_loads(old, make_server, tmp_path):

@@ -3,15 +3,17 @@
 
 # libSQL's ALTER COLUMN leaves NULLs in a NOT NULL column, and so did release 0.3. SQLite's planner would take such rows
 # for impossible: IS NULL misses them, a range includes them, and a unique index loses the wrong entry when one is
-# deleted. With this, it relies on NOT NULL only for the key by which a table is stored. Writes are checked as before.
+# deleted. With this, only the key by which a table is stored is taken to have no NULL when rows are searched for. Writes
+# are checked as before. ORDER BY, GROUP BY and DISTINCT still rely on NOT NULL, or a join would be sorted as a whole.
 function(distrust_not_null)
   set(PLACE "SQLITE_PRIVATE int sqlite3ExprCanBeNull(const Expr *p){")
   replace_once("${PLACE}" "static int quorateIsNeverNull(const Table *t, int i){ return t->aCol[i].notNull \
 && (i==t->iPKey || (!HasRowid(t) && (t->aCol[i].colFlags & COLFLAG_PRIMKEY))); } ${PLACE}")
   replace_once("p->y.pTab->aCol[p->iColumn].notNull==0" "!quorateIsNeverNull(p->y.pTab, p->iColumn)")
   replace_once("pIdx->pTable->aCol[j].notNull==0" "!quorateIsNeverNull(pIdx->pTable, j)")
-  replace_once("return pIdx->pTable->aCol[j].notNull;" "return quorateIsNeverNull(pIdx->pTable, j);")
-  replace_once("pIndex->pTable->aCol[iColumn].notNull==0" "!quorateIsNeverNull(pIndex->pTable, iColumn)")
+  set(PLACE "&& indexColumnNotNull(pProbe, saved_nEq)")
+  replace_once("${PLACE}" "${PLACE} && (eOp!=WO_ISNULL || pProbe->aiColumn[saved_nEq]<0 \
+|| quorateIsNeverNull(pProbe->pTable, pProbe->aiColumn[saved_nEq]))")
 
   # A unique index may have several entries with NULL.
   replace_once("pIdx->uniqNotNull = 1;" "pIdx->uniqNotNull = 0;")
@@ -19,11 +21,20 @@ function(distrust_not_null)
   replace_once("iCol>=0 && pTab->aCol[iCol].notNull )" "iCol>=0 && quorateIsNeverNull(pTab, iCol) )")
 
   # It still has at most one row for "=" on all its columns, which no NULL matches.
+  set(PLACE "static int isDistinctRedundant(")
+  replace_once("${PLACE}" "static int quorateFindsOneRow(Index *x, const WhereLoop *p){ int i; \
+for(i=0; i<p->nLTerm; i++){ if( p->aLTerm[i]==0 || (p->aLTerm[i]->eOperator & WO_EQ)==0 \
+|| !indexColumnNotNull(x, i) ) return 0; } return x->onError!=OE_None; } ${PLACE}")
+  set(PLACE "(pProbe->nKeyCol==1 && pProbe->onError && (eOp & WO_EQ))")
+  replace_once("${PLACE}" "${PLACE} || quorateFindsOneRow(pProbe, pNew)")
+
+  # A query of one table that says NULLS FIRST or NULLS LAST gets those entries in its exact order, as pages need them.
   set(PLACE "static int indexColumnNotNull(Index *pIdx, int iCol){")
-  replace_once("${PLACE}" "static int quorateHasOnlyEquals(const WhereLoop *p){ int i; for(i=0; i<p->nLTerm; i++){ \
-if( p->aLTerm[i]==0 || (p->aLTerm[i]->eOperator & WO_EQ)==0 ) return 0; } return 1; } ${PLACE}")
-  replace_once("(pProbe->nKeyCol==1 && pProbe->onError && (eOp & WO_EQ))"
-               "(pProbe->onError && quorateHasOnlyEquals(pNew))")
+  replace_once("${PLACE}" "static int quorateOrdersNulls(const WhereInfo *w, const ExprList *p){ int i; \
+for(i=0; i<p->nExpr; i++){ if( p->a[i].fg.bNulls ) return w->pTabList->nSrc==1; } return 0; } ${PLACE}")
+  set(PLACE "pIndex->pTable->aCol[iColumn].notNull==0")
+  replace_once("${PLACE}"
+               "(${PLACE} || (quorateOrdersNulls(pWInfo, pOrderBy) && !quorateIsNeverNull(pIndex->pTable, iColumn)))")
   set(TEXT "${TEXT}" PARENT_SCOPE)
 endfunction()
 
