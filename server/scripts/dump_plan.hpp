@@ -25,6 +25,8 @@ struct DumpPlan {
   // The statements that begin within this many bytes are a dump's. Others may follow a dump of the
   // sqlite3 shell.
   std::uint64_t dump_bytes = 0;
+  // Whether those statements create a table or view.
+  bool has_tables = false;
   // It is a dump that is cut off.
   bool lacks_commit = false;
   // It says that its foreign keys are not to be checked, and it drops no table.

@@ -96,7 +96,8 @@ DumpPlan DumpSurvey::finish(std::string_view last_piece) {
     const std::optional<std::string> mended = with_lines_ended_by_lf(text);
     read(mended ? *mended : text, true);
   }
-  DumpPlan plan{.dump_bytes = has_pragma_ && !lacks_pragma_ ? bytes_ : 0};
+  DumpPlan plan{.dump_bytes = has_pragma_ && !lacks_pragma_ ? bytes_ : 0,
+                .has_tables = contents_.has_tables()};
   const bool has_form = has_pragma_ || contents_.has_tables();
   plan.lacks_commit = has_form && state_ == State::open;
   plan.is_dump = has_form && state_ == State::committed && contents_.replaces_all_dropped();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/sql/sql_lexer.hpp"
+#include "core/util/quoting.hpp"
 #include "server/scripts/carriage_returns.hpp"
 
 namespace quorate {
@@ -30,6 +32,14 @@ std::optional<bool> wanted_references(const SqlScan& scan, SqlDialect dialect) {
   if (words[1] == "FOREIGN_KEYS") return is_on;
   if (words[1] == "DEFER_FOREIGN_KEYS" && dialect == SqlDialect::postgres) return !is_on;
   return std::nullopt;
+}
+
+bool defines_counter(std::string_view definition) {
+  SqlLexer lexer(definition);
+  while (const SqlToken token = lexer.next()) {
+    if (token.is("AUTOINCREMENT")) return true;
+  }
+  return false;
 }
 
 std::size_t line_feeds_in(std::string_view text) {
@@ -72,7 +82,10 @@ void ScriptReader::add(const SqlScan& scan, std::string_view statement) {
     wants_references_ = !is_sqlite || *wanted;
     return;
   }
-  if (begins_or_ends(scan)) return;
+  if (begins_or_ends(scan)) {
+    counted_tables_.clear();
+    return;
+  }
   switch_references();
   if (is_sqlite && takes_over(scan, statement, dumped)) return;
   needs_company_ = !std::exchange(has_added_, true) &&
@@ -108,17 +121,31 @@ bool ScriptReader::takes_over(const SqlScan& scan, std::string_view statement,
     if (creates) postpone(virtual_tables_, as_schema_insert(statement, dumped));
     return creates || dumped.kind == DumpedStatement::Kind::insert;
   }
-  if (table == "sqlite_sequence" && scan.verb != "INSERT") {
-    // SQLite creates it with the first AUTOINCREMENT table, which may be long gone.
-    part_.add_own("CREATE TABLE \"before sqlite_sequence\" (a INTEGER PRIMARY KEY AUTOINCREMENT)",
-                  line_);
-    part_.add_own("DROP TABLE \"before sqlite_sequence\"", line_);
-    has_added_ = true;
-    return scan.verb == "CREATE";
-  }
+  if (table == "sqlite_sequence" && scan.verb != "INSERT")
+    return takes_over_counters(statement, dumped);
+  if (dumped.kind == DumpedStatement::Kind::table && defines_counter(statement))
+    counted_tables_ += (counted_tables_.empty() ? "" : ", ") + quoted_text(table);
   // Samples for another build's query planner, and what a node's own file has beside the data.
   return (table.starts_with("sqlite_stat") && table != "sqlite_stat1") ||
          table == "_cluster_meta" || table == "_cluster_keys";
+}
+
+// Handles a dump's CREATE and DELETE of sqlite_sequence.
+bool ScriptReader::takes_over_counters(std::string_view statement, const DumpedStatement& dumped) {
+  // SQLite creates it with the first AUTOINCREMENT table, which may be long gone.
+  part_.add_own("CREATE TABLE \"before sqlite_sequence\" (a INTEGER PRIMARY KEY AUTOINCREMENT)",
+                line_);
+  part_.add_own("DROP TABLE \"before sqlite_sequence\"", line_);
+  has_added_ = true;
+  if (dumped.kind != DumpedStatement::Kind::removal)
+    return dumped.kind != DumpedStatement::Kind::drop_table;
+  const SqlToken next = SqlLexer(statement.substr(dumped.name_end)).next();
+  if (!plan_.has_tables || (next && !next.is(";"))) return false;
+  // A dump expects an empty database. In this one, other tables would issue their ids again.
+  part_.add("DELETE FROM sqlite_sequence WHERE name COLLATE NOCASE IN (" + counted_tables_ + ")",
+            line_);
+  needs_company_ = false;
+  return true;
 }
 
 // Switches foreign keys on or off for the next statement, unless they are so already.

@@ -50,6 +50,7 @@ class ScriptReader {
   std::size_t read_statements(std::string_view text, bool is_last);
   void add(const SqlScan& scan, std::string_view statement);
   bool takes_over(const SqlScan& scan, std::string_view statement, const DumpedStatement& dumped);
+  bool takes_over_counters(std::string_view statement, const DumpedStatement& dumped);
   bool is_in_dump() const { return offset_ < plan_.dump_bytes; }
   void switch_references();
   void end_rows();
@@ -65,6 +66,8 @@ class ScriptReader {
   Waiting virtual_tables_;
   // Triggers and indexes that stand before their tables wait until the end.
   Waiting early_objects_;
+  // The tables with AUTOINCREMENT that the present dump has created, as a list in SQL.
+  std::string counted_tables_;
   std::uint64_t offset_ = 0;
   std::size_t line_ = 1;
   bool has_added_ = false;
