@@ -56,6 +56,13 @@ Result<void> check_same_storage(const ColumnStorage& before, const ColumnStorage
   };
   if (before.is_generated || after.is_generated) return refuse("a generated column, or make one");
   if (before.columns != after.columns) return refuse("the number of columns");
+  if ((before.is_in_primary_key && !after.is_in_primary_key) ||
+      (before.counts_up && !after.counts_up) || before.keys.size() > after.keys.size()) {
+    return fail(ErrorCode::sql_error,
+                "ALTER COLUMN cannot change a PRIMARY KEY or UNIQUE constraint. It replaces the "
+                "whole definition, so repeat the column's PRIMARY KEY, AUTOINCREMENT or UNIQUE in "
+                "the new one. To remove them, rebuild the table.");
+  }
   if (before.is_in_primary_key != after.is_in_primary_key || before.counts_up != after.counts_up ||
       before.keys != after.keys)
     return refuse("a PRIMARY KEY or UNIQUE constraint");
@@ -123,6 +130,11 @@ Result<void> replace_column(Connection& connection, const ColumnChange& change) 
   const std::string keep = table + " SET " + column + " = " + column;
   const bool converts = before.conversion != after->conversion;
   const bool changes_values = converts || before.collation != after->collation;
+  const std::string& type = after->conversion;
+  if (converts && (type == "NUMERIC" || type == "INTEGER" || type == "REAL")) {
+    if (auto exact = check_none_rounded(database, change.table, change.column, type); !exact)
+      return exact;
+  }
   std::optional<TableReferences> references;
   if (enforces_foreign_keys(database)) references.emplace(database, change.table, changes_values);
   // A row that is older than the column stores no value for it, and reads the default.

@@ -3,6 +3,10 @@
 #include <SQLiteCpp/Statement.h>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <limits>
 #include <optional>
 #include <set>
 #include <utility>
@@ -62,6 +66,32 @@ Result<void> check_condition(SQLite::Database& database, const std::string& tabl
                    {.kind = "check", .table = table});
 }
 
+// Returns the digits without leading zeros if the text is a whole number, such as " -012.0".
+std::optional<std::string_view> digits_of_whole_number(std::string_view text) {
+  constexpr std::string_view kSpaces = " \t\n\v\f\r";
+  const auto skip = [&text](std::string_view characters) {
+    const std::string_view skipped = text.substr(0, text.find_first_not_of(characters));
+    text.remove_prefix(skipped.size());
+    return skipped;
+  };
+  skip(kSpaces);
+  if (skip("+-").size() > 1) return std::nullopt;
+  skip("0");
+  const std::string_view digits = skip("0123456789");
+  if (skip(".").size() > 1) return std::nullopt;
+  skip("0");
+  skip(kSpaces);
+  return text.empty() && !digits.empty() ? std::optional(digits) : std::nullopt;
+}
+
+std::string digits_of_real(double real) {
+  std::array<char, std::numeric_limits<double>::max_exponent10 + 1> digits{};
+  char* const begin = digits.data();
+  return {
+      begin,
+      std::to_chars(begin, begin + digits.size(), std::abs(real), std::chars_format::fixed, 0).ptr};
+}
+
 struct OrphanQuery {
   std::string child;
   std::string parent;
@@ -115,6 +145,33 @@ Result<void> check_no_nulls(SQLite::Database& database, const std::string& table
   return unfit_row(
       "NOT NULL constraint failed: " + table + "." + column + " is NULL in the row with " + *row,
       {.kind = "not_null", .table = table, .columns = {column}});
+}
+
+Result<void> check_none_rounded(SQLite::Database& database, const std::string& table,
+                                const std::string& column, const std::string& type) {
+  const std::string name = quoted_name(column);
+  // A real holds every number of up to 15 digits.
+  SQLite::Statement values(database, "SELECT " + name + ", CAST(" + name + " AS " +
+                                         (type == "REAL" ? "REAL" : "NUMERIC") + ") FROM main." +
+                                         quoted_name(table) + " WHERE typeof(" + name +
+                                         ") IN ('text', 'integer') AND length(" + name + ") > 15");
+  while (values.executeStep()) {
+    const SQLite::Column converted = values.getColumn(1);
+    if (converted.isInteger()) continue;
+    const bool is_text = values.getColumn(0).isText();
+    const std::string value = values.getColumn(0).getString();
+    const std::optional<std::string_view> digits = digits_of_whole_number(value);
+    if (!digits || *digits == digits_of_real(converted.getDouble())) continue;
+    const std::optional<std::string> row = name_row_where(
+        database, table, name + " COLLATE BINARY = " + (is_text ? quoted_text(value) : value));
+    std::string what = "The new type of " + table;
+    what.append(".").append(column).append(" would round the whole number ");
+    what.append(value, 0, kLongestShownKey)
+        .append(" in the row with ")
+        .append(row.value_or("no key"));
+    return unfit_row(what, {.kind = "type", .table = table, .columns = {column}});
+  }
+  return {};
 }
 
 Result<void> check_conditions(SQLite::Database& database, const std::string& table,

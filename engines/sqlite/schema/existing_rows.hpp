@@ -18,6 +18,11 @@ namespace quorate {
 Result<void> check_no_nulls(SQLite::Database& database, const std::string& table,
                             const std::string& column);
 
+// Call this before the column's values are converted to `type`, which is NUMERIC, INTEGER or REAL.
+// Fails if that would change a whole number, also one that is stored as text.
+Result<void> check_none_rounded(SQLite::Database& database, const std::string& table,
+                                const std::string& column, const std::string& type);
+
 // Evaluates each CHECK in `definition`, which is that of the table or of one column.
 Result<void> check_conditions(SQLite::Database& database, const std::string& table,
                               std::string_view definition);
