@@ -1175,8 +1175,9 @@ paths:
         `lte`, `gt` and `gte` with a value, `like` with `*` for any text, `in` with values and commas between them,
         `is.null` and `is.not_null`. Generated clients, and columns named like another parameter, use `where`.
 
-        In the list of `in`, a value in double quotes is text and may contain commas: `name=in.("Ash, Upper",Elm)`. Inside
-        the quotes, write a quote as `\"` and a backslash as `\\`. The other conditions take their value as it stands.
+        In the list of `in`, a value in double quotes is text and may contain commas: `("Ash, Upper",Elm)`, which in a URL
+        is `name=in.(%22Ash,%20Upper%22,Elm)`. Inside the quotes, write a quote as `\"` and a backslash as `\\`.
+        The other conditions take their value as it stands.
 
         A value is a number if it is written like one (`42`, `-9.99`, `1e3`, but not `01067` or `+49`), and text otherwise.
         A text column sees it as it is written. The database compares as in SQL, with the column's affinity and collation.
@@ -5666,7 +5667,8 @@ components:
           enum: [fail, skip, update]
           description: |
             What to do with a row whose key exists: `fail` (the default), leave it as it is (`skip`), or set the columns that
-            are sent and count up its version (`update`).
+            are sent and count up its version (`update`). In each case the row must be one that could be inserted, so it needs
+            every `NOT NULL` column that has no default. PATCH changes a row without them.
         key:
           type: array
           description: The columns that say whether a row exists; without them, the primary key. Others must be unique.

@@ -16,7 +16,8 @@ constexpr JsonLimits kCursorLimits{.depth = 3, .values = 10'000};
 std::unexpected<Error> bad_cursor() {
   return fail(
       ErrorCode::malformed_request,
-      "The query parameter cursor must be the next_cursor of an earlier page of this table.");
+      "The query parameter cursor must be the next_cursor of an earlier page of this table, "
+      "with the same order.");
 }
 
 // No cursor is written with padding.
