@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "core/storage/space_reserve.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 
 namespace quorate {
@@ -11,6 +13,9 @@ namespace {
 
 // The file is small, unless clients send many keys.
 constexpr int kGrowthBytes = 32 * 1024;
+// An index that is behind gains this much history after an entry, and in each check_health().
+constexpr std::uint64_t kIndexedPerEntryBytes = 256UL * 1024;
+constexpr std::uint64_t kIndexedPerCheckBytes = 4UL * 1024 * 1024;
 
 // Returns 0 if the file cannot tell by itself, as after an interrupted checkpoint.
 std::uint64_t index_without_log(const std::filesystem::path& file) {
@@ -51,13 +56,30 @@ void CopyState::write_history(const std::function<void(HistoryKeeper&)>& writes)
   }
 }
 
+bool CopyState::try_write_history(const std::function<void(HistoryKeeper&)>& writes) {
+  try {
+    write_history(writes);
+    return true;
+  } catch (const SQLite::Exception& failure) {
+    if (to_error(failure).code != ErrorCode::disk_full) throw;
+    return false;
+  }
+}
+
 void CopyState::open_history() {
   holds_expired_ = history().oldest() != 0;
-  try {
-    if (!history().is_empty()) write_history([](HistoryKeeper&) {});
-  } catch (const SQLite::Exception& failure) {
-    if (failure.getErrorCode() != SQLITE_FULL) throw;
-  }
+  if (!history().is_empty()) try_write_history([](HistoryKeeper&) {});
+}
+
+// The last of the disk is for entries.
+bool CopyState::index_history(std::uint64_t more_bytes) {
+  if (is_index_paused_ || !history().is_index_behind()) return false;
+  std::error_code ignored;
+  is_index_paused_ =
+      std::filesystem::space(database_.database().getFilename(), ignored).available <
+          SpaceReserve::kPlentyBytes ||
+      !try_write_history([more_bytes](HistoryKeeper& keeper) { keeper.index_keys(more_bytes); });
+  return !is_index_paused_;
 }
 
 // Deleting overwrites the rows only in new frames of the write-ahead log. The file and the earlier
@@ -87,6 +109,7 @@ Result<void> CopyState::apply(const CopyProgress& after, const MetaChange& chang
   applied_index_ = after.applied.index;
   const bool has_removed = history().oldest() != oldest;
   holds_expired_ |= has_removed;
+  index_history(kIndexedPerEntryBytes);
   return has_removed && history().is_empty() ? erase_expired() : log_.maintain();
 }
 
@@ -119,6 +142,11 @@ Result<void> CopyState::check_health() {
                                             " does not match its checksum.");
   }
   if (auto unchanged = watch_.check_unchanged(); !unchanged) return unchanged;
+  is_index_paused_ = false;
+  if (index_history(kIndexedPerCheckBytes)) {
+    if (auto kept = log_.maintain(); !kept && kept.error().code != ErrorCode::disk_full)
+      return kept;
+  }
   // While entries keep coming, the usual checkpoints overwrite the log.
   const bool is_quiet = std::exchange(checked_index_, applied_index_) == applied_index_;
   return holds_expired_ && (is_quiet || history().is_empty()) ? erase_expired() : Result<void>();

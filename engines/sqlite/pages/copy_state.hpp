@@ -28,7 +28,7 @@ class CopyState {
   Result<void> apply(const CopyProgress& after, const MetaChange& change, HeldHistory* added);
   // Runs writes to the history in one transaction.
   void write_history(const std::function<void(HistoryKeeper&)>& writes);
-  // Derives what is missing from the history that is stored. On a full disk, the next write does.
+  // Derives the lineage of the history that is stored. On a full disk, the next write does.
   void open_history();
   // Stores the checkpoint, and makes everything durable.
   Result<void> save(const Checkpoint& checkpoint, Checksums& checksums);
@@ -36,11 +36,16 @@ class CopyState {
   Result<void> reset(const Checkpoint& checkpoint, Checksums& checksums, const MetaChange& change);
 
   Result<void> free_space() { return log_.shrink(); }
-  // Must be called now and then. It also ends the erasure of history that has expired.
+  // Must be called now and then. It also ends the erasure of history that has expired, and adds to
+  // an index of the history that is behind.
   Result<void> check_health();
 
  private:
   Result<void> erase_expired();
+  // Returns false if the disk is full.
+  bool try_write_history(const std::function<void(HistoryKeeper&)>& writes);
+  // Takes a step in a transaction of its own, unless space is short. Returns whether it has.
+  bool index_history(std::uint64_t more_bytes);
 
   StateDatabase database_;
   WriteAheadLog log_;
@@ -49,6 +54,8 @@ class CopyState {
   std::uint64_t applied_index_;
   // The file or its write-ahead log may still have the bytes of history that has expired.
   bool holds_expired_ = false;
+  // The index has found no space since the last check_health().
+  bool is_index_paused_ = false;
   // applied_index_ at the last check_health().
   std::uint64_t checked_index_ = 0;
 };

@@ -31,7 +31,7 @@ void HistoryIndexer::for_each_block_from(HistoryPlace place, const Visit& visit)
     HistoryPage page{.through = std::numeric_limits<std::int64_t>::max()};
     store_.read_blocks({.from = place, .max_bytes = kMostUnindexedBytes}, page);
     for (const HistoryBlock& block : page.blocks) {
-      visit(block);
+      if (!visit(block)) return;
       place = block.place.next();
     }
     has_more = page.has_more;
@@ -44,18 +44,26 @@ HistoryIndexer::HistoryIndexer(SQLite::Database& state, HistoryStore& store)
   marks_ = store_.marks();
   lineage_ = *store_.lineage();
   forget(store_.head().oldest, store_.first_from({}));
-  for_each_block_from(marks_.unfollowed,
-                      [this](const HistoryBlock& block) { follow(block.place, block.bytes); });
+  for_each_block_from(marks_.unfollowed, [this](const HistoryBlock& block) {
+    follow(block.place, block.bytes);
+    return true;
+  });
+  new_bytes_ = 0;
+  count_unindexed();
+}
+
+void HistoryIndexer::count_unindexed() {
   const auto first = store_.first_from(marks_.unindexed);
   const auto last = store_.last_until(HistoryPlace::end_of(~std::uint64_t{0}));
   unindexed_bytes_ = first && last ? last->end - first->begin : 0;
-  save();
 }
 
 void HistoryIndexer::follow(HistoryPlace place, std::string_view block) {
   if (lineage_.follow(place.index, block)) is_saved_ = false;
   marks_.unfollowed = place.next();
   unindexed_bytes_ += block.size();
+  new_bytes_ += block.size();
+  unsaved_bytes_ += block.size();
 }
 
 void HistoryIndexer::forget(std::uint64_t oldest, const std::optional<StoredBlock>& first) {
@@ -68,8 +76,8 @@ void HistoryIndexer::forget(std::uint64_t oldest, const std::optional<StoredBloc
 }
 
 void HistoryIndexer::save() {
-  if (unindexed_bytes_ >= kMostUnindexedBytes) index_keys();
-  if (std::exchange(is_saved_, true)) return;
+  if (std::exchange(is_saved_, true) && unsaved_bytes_ < kMostUnindexedBytes) return;
+  unsaved_bytes_ = 0;
   const std::string lineage = lineage_.encode();
   RawStatement update(state_.getHandle(),
                       "UPDATE history_derived SET lineage = ?, unfollowed = ?, unindexed = ?");
@@ -79,7 +87,12 @@ void HistoryIndexer::save() {
   update.run();
 }
 
-void HistoryIndexer::index_keys() {
+bool HistoryIndexer::is_behind() const {
+  return unindexed_bytes_ >= kMostUnindexedBytes;
+}
+
+void HistoryIndexer::index_keys(std::uint64_t more_bytes) {
+  const std::uint64_t most_bytes = std::exchange(new_bytes_, 0) + more_bytes;
   unindexed_bytes_ = 0;
   const std::optional<StoredBlock> first = store_.first_from(marks_.unindexed);
   if (!first) return;
@@ -92,8 +105,10 @@ void HistoryIndexer::index_keys() {
     slots.add(block);
     begin += block.bytes.size();
     marks_.unindexed = block.place.next();
+    return begin - first->begin < most_bytes;
   });
   append(run, slots);
+  count_unindexed();
   is_saved_ = false;
 }
 

@@ -75,6 +75,11 @@ void HistoryKeeper::end_writing() {
   if (indexer_) indexer_->save();
 }
 
+void HistoryKeeper::index_keys(std::uint64_t more_bytes) {
+  create_tables();
+  if (indexer_ && indexer_->is_behind()) indexer_->index_keys(more_bytes);
+}
+
 void HistoryKeeper::store_head() {
   const std::string settings = encode(head_.settings);
   RawStatement update(state_.getHandle(),

@@ -30,8 +30,13 @@ class HistoryKeeper {
   std::uint64_t oldest() const { return head_.oldest; }
   bool is_empty() const { return !first_; }
 
-  // Must end each write transaction. It also derives what an earlier release has not.
+  // Must end each write transaction. It also derives the lineage if an earlier release has not.
   void end_writing();
+
+  // Whether index_keys() may have something to do. Cheap.
+  bool is_index_behind() const { return first_ && (!indexer_ || indexer_->is_behind()); }
+  // See HistoryIndexer::index_keys().
+  void index_keys(std::uint64_t more_bytes);
 
   // Stores what one part of an entry carries: see append_item().
   void add(std::string_view items, std::uint64_t index, std::int64_t now_us);

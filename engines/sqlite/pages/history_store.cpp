@@ -203,7 +203,11 @@ void HistoryStore::read_blocks_of_row(const HistoryQuery& query, const HistoryRo
   while (!page.has_more && blocks.step() && place_of_number(integer_at(blocks, 0)) >= unindexed) {
     HistoryBlock block = block_in(blocks);
     const std::vector<std::uint32_t> found = key_hashes_in(block.bytes);
-    if (std::ranges::find_first_of(found, hashes) != found.end()) take(std::move(block));
+    const std::size_t with_block = bytes + sizeof(HistoryBlock) + block.bytes.size();
+    // The block that fills the page is passed on in any case, because the next page begins there.
+    if (with_block >= query.max_bytes || std::ranges::find_first_of(found, hashes) != found.end())
+      take(std::move(block));
+    bytes = with_block;
   }
   for (std::int64_t run = first_slot_of_run(last->begin);
        !page.has_more && run >= first_slot_of_run(first->begin); run -= kSlotsInKeyRun) {
