@@ -102,24 +102,29 @@ void PastTable::hide_present(SQLite::Database& database) const {
   const std::string row_id = quoted_name(last.name);
   const std::string select = last.is_row_id ? "SELECT *, " + row_id + " AS " + row_id : "SELECT *";
   database.exec("CREATE TEMP VIEW " + quoted_name(name()) + " AS " +
-                (is_whole_ ? "" : select + unchanged_rows() + " UNION ALL ") + select +
+                (progress_.is_whole ? "" : select + unchanged_rows() + " UNION ALL ") + select +
                 " FROM temp." + former_);
 }
 
+bool PastTable::is_worth_preparing() const {
+  return progress_.changed_keys >= kManyChangedKeys &&
+         progress_.changed_keys >= 2 * progress_.prepared_keys;
+}
+
 void PastTable::prepare_for_queries(SQLite::Database& database) {
-  if (changed_keys_ < kManyChangedKeys || changed_keys_ < 2 * prepared_keys_) return;
-  const std::string most = std::to_string(changed_keys_ * kCopiedRowsPerChange);
-  is_whole_ = database
-                  .execAndGet("SELECT count(*) < " + most + " FROM (SELECT 1 FROM main." +
-                              quoted_name(name()) + " LIMIT " + most + ")")
-                  .getInt() != 0;
-  if (is_whole_) {
+  if (!is_worth_preparing()) return;
+  const std::string most = std::to_string(progress_.changed_keys * kCopiedRowsPerChange);
+  progress_.is_whole = database
+                           .execAndGet("SELECT count(*) < " + most + " FROM (SELECT 1 FROM main." +
+                                       quoted_name(name()) + " LIMIT " + most + ")")
+                           .getInt() != 0;
+  if (progress_.is_whole) {
     database.exec("INSERT OR IGNORE INTO temp." + former_ + " (" + written_columns() + ") SELECT " +
                   written_columns() + unchanged_rows());
     database.exec("DROP VIEW temp." + quoted_name(name()));
     hide_present(database);
   }
-  if (std::exchange(prepared_keys_, changed_keys_) == 0) copy_indexes(database);
+  if (std::exchange(progress_.prepared_keys, progress_.changed_keys) == 0) copy_indexes(database);
 }
 
 // Those of constraints have come with the definition. Filters and orders name only columns, so an
@@ -151,12 +156,12 @@ bool PastTable::note_key(const RowImage& row) {
   for (const std::size_t place : key_) add_key_->bind(++position, row.at(place));
   add_key_->run();
   const bool is_new = sqlite3_changes(sqlite3_db_handle(add_key_->handle())) != 0;
-  if (is_new) ++changed_keys_;
+  if (is_new) ++progress_.changed_keys;
   return is_new;
 }
 
 void PastTable::note_change(const RowImage& before, const RowImage& after) {
-  if (is_whole_) return;
+  if (progress_.is_whole) return;
   if (!before.empty() && note_key(before)) {
     int position = 0;
     for (const std::size_t place : written_) add_row_->bind(++position, before.at(place));

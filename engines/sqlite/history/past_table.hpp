@@ -38,11 +38,26 @@ class PastTable {
   bool has_layout(const std::shared_ptr<const HistoryTable>& layout);
   // Takes the changes since that index, in their order. One of the rows may be empty.
   void note_change(const RowImage& before, const RowImage& after);
+  // Whether prepare_for_queries() has something to do.
+  bool is_worth_preparing() const;
   // Makes queries cheap after many changes. All that the read transaction sees must have been
   // noted.
   void prepare_for_queries(SQLite::Database& database);
 
+  // See PastTables.
+  void note_commit() { committed_ = progress_; }
+  void note_rollback() { progress_ = committed_; }
+
  private:
+  // What the temporary tables hold.
+  struct Progress {
+    std::uint64_t changed_keys = 0;
+    // The same when prepare_for_queries() last did something.
+    std::uint64_t prepared_keys = 0;
+    // The temporary table has all rows.
+    bool is_whole = false;
+  };
+
   // Returns a FROM clause with the rows that have not changed.
   std::string unchanged_rows() const;
   std::string written_columns() const;
@@ -58,11 +73,8 @@ class PastTable {
   std::string changed_;
   std::optional<RawStatement> add_key_;
   std::optional<RawStatement> add_row_;
-  std::uint64_t changed_keys_ = 0;
-  // The same when prepare_for_queries() last did something.
-  std::uint64_t prepared_keys_ = 0;
-  // The temporary table has all rows.
-  bool is_whole_ = false;
+  Progress progress_;
+  Progress committed_;
 };
 
 }  // namespace quorate

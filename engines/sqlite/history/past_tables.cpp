@@ -92,8 +92,25 @@ Result<void> PastTables::follow(std::uint64_t present, const ReadHistory& read) 
   }
   next_ = std::max(next_, HistoryPlace::after(present));
   if (obstacle_) return std::unexpected(*obstacle_);
-  for (PastTable& table : tables_) table.prepare_for_queries(database_);
   return {};
+}
+
+bool PastTables::is_worth_preparing() const {
+  return std::ranges::any_of(tables_, &PastTable::is_worth_preparing);
+}
+
+void PastTables::prepare_for_queries() {
+  for (PastTable& table : tables_) table.prepare_for_queries(database_);
+}
+
+void PastTables::note_commit() {
+  committed_next_ = next_;
+  for (PastTable& table : tables_) table.note_commit();
+}
+
+void PastTables::note_rollback() {
+  next_ = committed_next_;
+  for (PastTable& table : tables_) table.note_rollback();
 }
 
 }  // namespace quorate

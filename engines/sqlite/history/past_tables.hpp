@@ -1,8 +1,8 @@
 // Keeps a connection's view of some tables at an earlier index, while the database goes on: see
 // Query::as_of. Each change is looked at once, so further pages of the same past are cheap.
 //
-// Threads: the connection's. Everything here may throw SQLite::Exception. After any failure, the
-// connection must be closed.
+// Threads: the connection's. Everything here may throw SQLite::Exception. After any failure but
+// that of prepare_for_queries(), the connection must be closed.
 #pragma once
 
 #include <SQLiteCpp/Database.h>
@@ -32,6 +32,15 @@ class PastTables {
   // read. Errors: see AsOf; not_found, and those of `read`.
   Result<void> follow(std::uint64_t present, const ReadHistory& read);
 
+  bool is_worth_preparing() const;
+  // Makes further queries cheap, which may take long. Must come after follow(), in its transaction.
+  // If it fails, that must be rolled back.
+  void prepare_for_queries();
+
+  // The connection's transaction has ended. A rollback returns to the last commit that was noted.
+  void note_commit();
+  void note_rollback();
+
  private:
   Result<void> open_tables();
   Result<void> check_reach(const HistoryPage& page) const;
@@ -42,6 +51,7 @@ class PastTables {
   const AsOf as_of_;
   std::list<PastTable> tables_;
   HistoryPlace next_;
+  HistoryPlace committed_next_;
   // The last thing that has changed rows without recording them.
   std::optional<Error> obstacle_;
 };

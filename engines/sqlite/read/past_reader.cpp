@@ -1,9 +1,12 @@
 #include "engines/sqlite/read/past_reader.hpp"
 
+#include <sqlite3.h>
+
 #include <thread>
 #include <utility>
 
 #include "engines/common/statement_reach.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
 namespace {
@@ -36,6 +39,46 @@ Result<HistoryPage> PastReader::read_until(std::uint64_t index, const HistoryQue
   }
 }
 
+Result<void> PastReader::catch_up(Deadline deadline) {
+  // The reader would replace the connection that has the temporary tables.
+  if (generation_ != file_->generation)
+    return fail(ErrorCode::overloaded, "The database was restored while the query ran. Retry.");
+  const Result<Position> present = reader_.pin();
+  if (!present) return fail(present);
+  return tables_.follow(present->index, [&](const HistoryQuery& next) {
+    return read_until(present->index, next, deadline);
+  });
+}
+
+void PastReader::commit() {
+  reader_.connection().database().exec("COMMIT");
+  tables_.note_commit();
+}
+
+// SQLite rolls back the whole transaction of a write that is interrupted, so this has its own.
+Result<void> PastReader::try_to_prepare(RequestLimits limits) {
+  const Deadline deadline = limits.deadline;
+  commit();
+  if (auto followed = catch_up(deadline); !followed) return followed;
+  // The other half is for the answer.
+  const Deadline now = std::chrono::steady_clock::now();
+  limits.deadline = now + (deadline - now) / 2;
+  Connection& connection = reader_.connection();
+  has_given_up_ = !guarded([&]() -> Result<void> {
+    {
+      const GuardedRequest request(connection.guard(), std::move(limits));
+      tables_.prepare_for_queries();
+    }
+    commit();
+    return {};
+  });
+  if (has_given_up_) {
+    if (sqlite3_get_autocommit(connection.handle()) == 0) connection.database().exec("ROLLBACK");
+    tables_.note_rollback();
+  }
+  return catch_up(deadline);
+}
+
 Result<QueryResult> PastReader::query(Query query) {
   const AsOf as_of = std::exchange(query.as_of, std::nullopt).value_or(AsOf());
   if (auto permitted = check_rights(query.rights, {.reads = as_of.tables}); !permitted)
@@ -45,14 +88,15 @@ Result<QueryResult> PastReader::query(Query query) {
     query.rights =
         Rights{.others = Access::read, .statement_time_ms = query.rights->statement_time_ms};
   }
-  const Result<Position> present = reader_.pin();
-  if (!present) return fail(present);
-  const Deadline deadline = file_->limits_of(query).deadline;
-  const Result<void> followed = tables_.follow(present->index, [&](const HistoryQuery& next) {
-    return read_until(present->index, next, deadline);
-  });
+  const RequestLimits limits = file_->limits_of(query);
+  Result<void> followed = catch_up(limits.deadline);
+  // It does not pay for a single query.
+  if (followed && has_answered_ && !has_given_up_ && tables_.is_worth_preparing())
+    followed = try_to_prepare(limits);
   Result<QueryResult> result = followed ? reader_.query(query) : fail(followed);
+  if (result) commit();
   reader_.unpin();
+  has_answered_ = true;
   if (result) result->index = as_of.index;
   last_used_ = std::chrono::steady_clock::now();
   return result;

@@ -24,6 +24,11 @@ class PastReader {
 
  private:
   Result<HistoryPage> read_until(std::uint64_t index, const HistoryQuery& query, Deadline deadline);
+  // Begins a transaction, and follows the history up to what it sees.
+  Result<void> catch_up(Deadline deadline);
+  void commit();
+  // Takes the place of the open transaction. Only an error in catching up is returned.
+  Result<void> try_to_prepare(RequestLimits limits);
 
   std::shared_ptr<const DatabaseFile> file_;
   // DatabaseFile::generation before the connection was opened.
@@ -31,6 +36,9 @@ class PastReader {
   SqliteReader reader_;
   PastTables tables_;
   std::chrono::steady_clock::time_point last_used_;
+  bool has_answered_ = false;
+  // Preparing has failed, and would only do so again.
+  bool has_given_up_ = false;
 };
 
 }  // namespace quorate
