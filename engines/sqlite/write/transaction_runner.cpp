@@ -382,6 +382,9 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
     if (*has_run) {
       sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
       if (is_vacuum(statement.sql)) rows_.note_definition("VACUUM");
+      // It may vacuum, which renumbers sqlite_schema.
+      if (const auto pragma = pragma_of(statement.sql); pragma && pragma->name == "auto_vacuum")
+        recorder_.forget_schema();
       if (const auto table = dumped_virtual_table_of(statement.sql)) {
         if (limits.definitions) return std::unexpected(*limits.definitions);
         ++definitions_;
