@@ -18,15 +18,22 @@ void search_block(const HistoryBlock& block, SearchOutcome& outcome, LaterDefini
   using Record = HistoryBlockReader::Record;
   UndoTarget& target = outcome.target;
   if (block.is_last) target.definitions.add(std::exchange(of_entry, {}));
+  bool is_target = false;
+  bool begins_here = false;
+  bool has_changes = false;
   HistoryBlockReader reader(block.bytes);
   for (Record record = reader.next(); record != Record::end && record != Record::malformed;
        record = reader.next()) {
     target.is_before_restore |= record == Record::restore;
     if (record == Record::definition) of_entry.note(reader);
-    if (record != Record::begin || reader.transaction().id != target.transaction_id) continue;
-    ++outcome.blocks;
-    if (!reader.transaction().is_continued) target.place = block.place;
+    has_changes |= is_target && (record == Record::row || record == Record::definition);
+    if (record != Record::begin) continue;
+    is_target = reader.transaction().id == target.transaction_id;
+    begins_here |= is_target && !reader.transaction().is_continued;
   }
+  if (has_changes) ++outcome.blocks;
+  // One without changes is only there to note that a key was freed.
+  if (begins_here && outcome.blocks != 0) target.place = block.place;
 }
 
 }  // namespace

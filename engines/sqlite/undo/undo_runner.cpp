@@ -30,6 +30,7 @@ Recorded read_transaction(const UndoTarget& target, const UndoContext& context,
                           NetChanges& changes) {
   Recorded recorded;
   bool has_begun = false;
+  bool has_changes = false;
   for_each_block(context, target.place, target.place.index, [&](const HistoryBlock& block) {
     HistoryBlockReader reader(block.bytes);
     for (Record record = reader.next(); record != Record::end; record = reader.next()) {
@@ -41,7 +42,10 @@ Recorded read_transaction(const UndoTarget& target, const UndoContext& context,
       if (record == Record::row && !changes.add(reader))
         recorded.redefined.emplace(reader.table_name());
       if (record == Record::definition) recorded.redefined.emplace(reader.table_name());
+      has_changes |= record == Record::row || record == Record::definition;
       if (record != Record::commit) continue;
+      // It is only there to note that a key was freed.
+      if (!has_changes) return false;
       recorded.report = {
           .index = block.place.index,
           .time_us = block.time_us,
