@@ -35,22 +35,24 @@ def test_a_missing_index_is_built_in_steps(make_server: Any, tmp_path: pathlib.P
     server.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY, v)", "INSERT INTO t VALUES (1, 0)")
     keep_history(server)
     for number in range(1, 13):
-        server.must_write(f"UPDATE t SET v = {-number} WHERE id = 1", insert_many("t", 1000, "NULL, zeroblob(1000)"),
+        server.must_write(f"UPDATE t SET v = {-number} WHERE id = 1", insert_many("t", 200, "NULL, zeroblob(9000)"),
                           f"UPDATE t SET v = {number} WHERE id = 1")
     assert server.stop() == 0
     with contextlib.closing(sqlite3.connect(tmp_path / "data.db-state")) as state:
         state.executescript(EARLIER_STATE)
-    server.start()
-    left: list[int] = []
+    server.start(wait_ready=False)
+
+    def unindexed() -> int:
+        with contextlib.closing(sqlite3.connect(f"file:{tmp_path}/data.db-state?mode=ro", uri=True)) as state:
+            return state.execute(UNINDEXED).fetchone()[0]
 
     def is_indexed() -> bool:
-        with contextlib.closing(sqlite3.connect(f"file:{tmp_path}/data.db-state?mode=ro", uri=True)) as state:
-            left.append(state.execute(UNINDEXED).fetchone()[0])
         assert values_of_row_one(server) == list(range(12, 0, -1))
-        return left[-1] < MIB / 4
+        return unindexed() < MIB / 4
 
+    assert unindexed() > MIB
+    server.wait_ready()
     eventually(is_indexed)
-    assert left[0] > MIB
     server.must_write("UPDATE t SET v = 13 WHERE id = 1")
     assert values_of_row_one(server) == list(range(13, 0, -1))
 
