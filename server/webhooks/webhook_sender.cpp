@@ -6,6 +6,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <exception>
+#include <future>
 #include <set>
 #include <utility>
 
@@ -21,6 +22,23 @@ constexpr std::chrono::milliseconds kLookEvery{500};
 constexpr std::chrono::seconds kSaveEvery{1};
 constexpr std::chrono::seconds kNotesTime{5};
 constexpr std::chrono::seconds kLastSaveTime{1};
+
+// Like await_result(), but waits only for kLastSaveTime once the sender stops. The callback may
+// then outlive the sender's executor, so it cannot resume the coroutine.
+template <typename T, typename Start>
+boost::asio::awaitable<Result<T>> await_until_stop(const std::atomic<bool>& is_stopping,
+                                                   Deadline deadline, Start start) {
+  const auto promise = std::make_shared<std::promise<Result<T>>>();
+  auto result = promise->get_future();
+  start([promise](Result<T> got) { promise->set_value(std::move(got)); });
+  while (result.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
+    if (is_stopping) deadline = std::min(deadline, deadline_after(kLastSaveTime));
+    if (std::chrono::steady_clock::now() >= deadline)
+      co_return fail(ErrorCode::deadline_exceeded, "The database did not respond in time.");
+    co_await pause_subscriber(std::chrono::milliseconds(5));
+  }
+  co_return result.get();
+}
 
 }  // namespace
 
@@ -90,7 +108,7 @@ boost::asio::awaitable<void> WebhookSender::look() {
   }
   if (!is_leading(status)) co_return;
   const bool has_notes = co_await read_notes(status.term);
-  if (!has_notes) co_return;
+  if (!has_notes || is_stopping_) co_return;
   follow_notes(webhooks_in(notes_));
   reached_.clear();
   if (is_woken || std::chrono::steady_clock::now() >= next_save_) co_await save(kNotesTime);
@@ -105,7 +123,11 @@ boost::asio::awaitable<bool> WebhookSender::read_notes(std::uint64_t term) {
       .consistency = is_new_term ? ReadConsistency::linearizable : ReadConsistency::local,
       .min_index = applied,
       .deadline = deadline_after(kNotesTime)};
-  Result<HistoryPage> page = co_await read_history(context_.services, query, options);
+  const auto start = [&](Database::Callback<QueryResponse> done) {
+    context_.services.database.query(to_query(query), options, std::move(done));
+  };
+  auto read = co_await await_until_stop<QueryResponse>(is_stopping_, options.deadline, start);
+  Result<HistoryPage> page = read ? history_page_in(std::move(read->result)) : fail(read);
   if (!page) co_return false;
   notes_ = std::move(page->notes);
   notes_index_ = page->through;
@@ -159,7 +181,10 @@ boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time)
   }
   if (!changes) co_return;
   const WriteOptions options{.deadline = deadline_after(time)};
-  const auto saved = co_await write_transaction(context_.services, std::move(*changes), options);
+  const auto start = [&](Database::Callback<WriteReceipt> done) {
+    context_.services.database.write(std::move(*changes), options, std::move(done));
+  };
+  const auto saved = co_await await_until_stop<WriteReceipt>(is_stopping_, options.deadline, start);
   if (!saved) spdlog::debug("webhooks: cannot save their positions: {}", saved.error().message);
   next_save_ = deadline_after(kSaveEvery);
 }
