@@ -41,10 +41,13 @@ class ChangeHub {
   LiveQueries& live() { return live_; }
   // For what single subscribers have read, or have yet to send.
   SubscriberMemory& sending() { return sending_; }
+  // For the bodies that webhooks are sending. Nobody waits for it, because a receiver may hang.
+  SubscriberMemory& posting() { return posting_; }
   // For reads of current rows, whose size is unknown until they are in memory.
   SharedSlots& row_reads() { return row_reads_; }
   std::size_t bytes() {
-    return blocks_.bytes() + large_texts_.memory().used() + live_.bytes() + sending_.used();
+    return blocks_.bytes() + large_texts_.memory().used() + live_.bytes() + sending_.used() +
+           posting_.used();
   }
 
   // Returns a retryable error if subscribers should move to another process.
@@ -65,6 +68,7 @@ class ChangeHub {
   SharedSlots slots_;
   SharedSlots row_reads_;
   SubscriberMemory sending_;
+  SubscriberMemory posting_{0};
   BlockCache blocks_;
   LargeTexts large_texts_;
   RecentChanges recent_{blocks_};

@@ -106,7 +106,7 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
                         .subscription = &subscription,
                         .goal = known_index},
                        message_start);
-  SubscriberMemory::Charge charge(hub.large_texts().memory());
+  SubscriberMemory::Charge charge(hub.posting());
   for (bool has_delivered = false; !is_stopped_;) {
     if (std::chrono::steady_clock::now() < paused_until_) {
       co_await signal_->wait(paused_until_);

@@ -65,6 +65,7 @@ void WebhookMessages::take_event(const DecidedEvent& event, FeedPosition positio
 void WebhookMessages::complete(std::string_view type, std::optional<FeedPosition> position) {
   const OutgoingText changes = std::exchange(message_.body, {});
   std::string& body = message_.body.own;
+  body.reserve(kEnvelopeBytes + members_.size() + changes.own.size());
   append_json_string(body += R"({"type":)", type);
   append_json_string(body += R"(,"timestamp":)", history_time_text(message_.time_us));
   body.append(R"(,"data":{)").append(members_);

@@ -59,7 +59,7 @@ def test_webhooks_take_no_threads_and_have_metrics(make_server):
         eventually(lambda: states(server) == [2, 0, 1] and metric(server, "quorate_webhook_delay_seconds") == 0)
 
 
-def test_each_failed_part_is_made_again_as_it_was_and_takes_no_memory_meanwhile(make_server):
+def test_each_failed_part_is_made_again_as_it_was(make_server):
     server = make_server(*WEBHOOKS, "--max-subscriber-memory-bytes", 1 << 20)
     server.must_write(TABLE)
     keep_history(server)
@@ -73,3 +73,18 @@ def test_each_failed_part_is_made_again_as_it_was_and_takes_no_memory_meanwhile(
         assert [message.keys for message in messages] == [[1, 2], [3, 4], [5, 6], [7], [], []]
         assert [message.payload["data"].get("part") for message in messages] == [1, 2, 3, 4, None, None]
         assert [(each.id, each.body) for each in receiver.messages[::2]] == [(each.id, each.body) for each in messages]
+
+
+def test_a_failed_message_takes_no_memory_until_its_next_attempt(make_server):
+    server = make_server("--webhook-hosts", "127.0.0.1", "--webhook-max-pause-ms", 600_000)
+    server.must_write(TABLE)
+    keep_history(server)
+    with Receiver() as failing:
+        failing.respond = lambda _: 500
+        failing.retry_after = 600
+        assert server.put("/v1/webhooks/failing", {"url": failing.url, "part_bytes": 1_000_000}).ok
+        server.must_write(insert_many("item", 3, "i, hex(zeroblob(iif(i = 2, 200000, 100000)))"))
+        failing.wait(lambda: failing.messages)
+        assert len(failing.messages[0].body) > 600_000
+        eventually(lambda: metric(server, "quorate_subscriber_memory_bytes") < 100_000)
+        assert states(server) == [0, 1, 0]

@@ -58,6 +58,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return
         self.send_response(message.status)
         self.send_header("Location", self.server.url + "/moved")
+        if self.server.retry_after:
+            self.send_header("Retry-After", str(self.server.retry_after))
         self.send_header("Content-Length", str(len(self.server.response_body)))
         self.end_headers()
         self.wfile.write(self.server.response_body)
@@ -79,6 +81,7 @@ class Receiver(http.server.ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.respond: Callable[[Message], int] = lambda _: 200
         self.response_body = b""
+        self.retry_after = 0
         self.messages: list[Message] = []
         self.changed = threading.Condition()
         self.closing = threading.Event()
