@@ -134,7 +134,6 @@ add_library(quorate_server STATIC
   changes/handle_changes.cpp
   changes/handle_live.cpp
   changes/history_cursor.cpp
-  changes/like_pattern.cpp
   changes/live_queries.cpp
   changes/live_result.cpp
   changes/outgoing_text.cpp

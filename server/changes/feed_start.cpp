@@ -164,8 +164,7 @@ awaitable<OrProblem<FeedStart>> start_feed(const Services& services, const HttpR
   const auto filters = co_await read_feed_filters(services, options, feed);
   if (!filters) co_return problem_of(filters.error(), request);
   start.interest.matcher = RowMatcher(*filters);
-  for (const auto& filter : feed.filters)
-    start.interest.cost_per_byte += 1 + filter.second.size() / 8;
+  for (const RowFilter& filter : *filters) start.interest.cost_per_byte += cost_of_filter(filter);
   if (auto reach = check_reach(*head, start.interest, start.position.done(), request); !reach)
     co_return std::unexpected(std::move(reach.error()));
   if (!feed.wants_rows) co_return start;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/util/ascii.hpp"
+#include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/values/affinity.hpp"
 #include "engines/sqlite/values/conversions.hpp"
 
@@ -62,10 +63,22 @@ PreparedFilter prepare_filter(const RowFilter& given) {
     const auto* const text = std::get_if<std::string>(&value);
     filter.as_number.push_back(text == nullptr ? value : number_in_text(*text).value_or(value));
   }
-  const PatternStyle style = given.comparison == "GLOB" ? PatternStyle::glob : PatternStyle::like;
-  if (filter.test == FilterTest::like)
-    filter.pattern.emplace(std::get<std::string>(filter.as_text.at(0)), style);
+  if (given.comparison == "GLOB") filter.style = PatternStyle::glob;
   return filter;
+}
+
+// LIKE with ESCAPE '\', or GLOB, by the matcher of SQL. Numbers count as text. BLOBs never match.
+bool matches_filter_pattern(const PreparedFilter& filter, const ValueView& value) {
+  const auto* const given = std::get_if<std::string_view>(&value);
+  const auto text = given == nullptr ? text_of_number(value) : std::string(*given);
+  if (!text) return false;
+  RequestGuard unlimited;
+  GuardedWork work(pattern_guard == nullptr ? unlimited : *pattern_guard);
+  const Pattern pattern{.style = filter.style,
+                        .escape = filter.style == PatternStyle::like ? U'\\' : 0};
+  const auto& wanted = std::get<std::string>(filter.as_text.at(0));
+  return pattern.matches(reinterpret_cast<const unsigned char*>(wanted.c_str()),
+                         reinterpret_cast<const unsigned char*>(text->c_str()), work);
 }
 
 const Row& values_for(const PreparedFilter& filter, const HistoryColumn& column, bool is_strict) {
@@ -96,6 +109,12 @@ int storage_rank(const ValueView& value) {
 }
 
 }  // namespace
+
+// A comparison ends at the first difference, so only a pattern counts by its length.
+std::size_t cost_of_filter(const RowFilter& filter) {
+  if (test_of(filter.comparison) == FilterTest::like) return 1 + size_of(filter.values.at(0)) / 8;
+  return 1 + filter.values.size() / 32;
+}
 
 ValueView view_of_value(const Value& value) {
   if (const auto* integer = std::get_if<std::int64_t>(&value)) return *integer;
@@ -181,7 +200,7 @@ bool BoundFilters::passes(const Bound& bound, const ValueView& value) {
     case FilterTest::less_or_equal: return any(std::less_equal());
     case FilterTest::greater: return any(std::greater());
     case FilterTest::greater_or_equal: return any(std::greater_equal());
-    case FilterTest::like: return bound.filter->pattern->matches(value);
+    case FilterTest::like: return matches_filter_pattern(*bound.filter, value);
     case FilterTest::is_null: return false;
     case FilterTest::is_not_null: return true;
   }

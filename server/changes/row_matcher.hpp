@@ -10,10 +10,15 @@
 #include <vector>
 
 #include "core/history/history_block.hpp"
-#include "server/changes/like_pattern.hpp"
+#include "engines/sqlite/functions/pattern_match.hpp"
 #include "server/rows/row_filter.hpp"
 
 namespace quorate {
+
+class RequestGuard;
+
+// Interrupts the matches on this thread, which then mean nothing. Null: they run to their end.
+inline thread_local RequestGuard* pattern_guard = nullptr;
 
 // One filter, with its values in every form that a column's affinity may ask for.
 struct PreparedFilter {
@@ -34,11 +39,15 @@ struct PreparedFilter {
   Row as_given = {};
   Row as_text = {};
   Row as_number = {};
-  std::optional<LikePattern> pattern = {};
+  // For Test::like.
+  PatternStyle style = PatternStyle::like;
 
   // For Test::in: has the equality_key() of every value that passes, whatever the column is like.
   std::vector<std::uint64_t> equality_keys() const;
 };
+
+// See Interest::cost_per_byte.
+std::size_t cost_of_filter(const RowFilter& filter);
 
 // The result points into the value.
 ValueView view_of_value(const Value& value);

@@ -46,9 +46,7 @@ std::vector<RowFilter> ShapeCondition::equalities() const {
 }
 
 std::size_t ShapeCondition::cost_per_byte() const {
-  std::size_t cost = 0;
-  const bool is_pattern = filter.comparison == "LIKE" || filter.comparison == "GLOB";
-  for (const Value& value : filter.values) cost += is_pattern ? 1 + size_of(value) / 8 : 1;
+  std::size_t cost = kind == Kind::test ? cost_of_filter(filter) : 0;
   for (const ShapeCondition& part : parts) cost += part.cost_per_byte();
   return cost;
 }
