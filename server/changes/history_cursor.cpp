@@ -90,7 +90,7 @@ News HistoryCursor::look() {
     return stored;
   move_to(news.run.begin);
   // The tail may be behind the index that the request began at.
-  news.must_read = news.must_read || (blocks.empty() && spot_.next.index <= options_.goal);
+  news.must_read = news.must_read || (blocks.empty() && news.run.end.index <= options_.goal);
   return news;
 }
 
@@ -98,8 +98,10 @@ awaitable<Result<CursorStep>> HistoryCursor::try_read() {
   News news = look();
   head_ = std::move(news.head);
   const bool has_blocks = !news.run.blocks.empty();
+  // The cache also has what others have loaded, even before the tail has read a head.
   const bool needs_head =
-      news.must_read || options_.request == nullptr || (has_blocks && news.through < rights_index_);
+      news.must_read || options_.request == nullptr ||
+      (head_ ? has_blocks && news.through < rights_index_ : spot_.next < news.run.end);
   if (needs_head) {
     const bool is_behind = news.must_read && options_.subscription != nullptr;
     ReadOptions read{.consistency = ReadConsistency::local,
@@ -117,7 +119,10 @@ awaitable<Result<CursorStep>> HistoryCursor::try_read() {
   // The size of a page is unknown until it is loaded, so it may turn out to need a higher lane.
   if (news.must_read)
     co_return co_await read_blocks(head_->through, std::max(cost_, WorkLanes::kMedium));
-  if (!has_blocks) co_return Step::caught_up;
+  if (!has_blocks) {
+    move_to(news.run.end);
+    co_return Step::caught_up;
+  }
   const std::size_t cost = news.run.bytes * options_.interest.cost_per_byte;
   must_yield_ = cost <= WorkLanes::kTrivial;
   if (must_yield_) co_return walk(news.run, cost);
@@ -145,7 +150,15 @@ awaitable<Result<CursorStep>> HistoryCursor::read_blocks(std::uint64_t through, 
     const Result<BlockRun> run = hub_.blocks().read(spot_.next, through);
     step = run ? walk(*run, WorkLanes::ceiling_of(cost)) : fail(run);
   };
-  if (spot_.next.index <= through) co_await hub_.lanes().run(cost, work);
+  const Deadline limit = deadline_after(options_.services.limits.default_timeout);
+  bool has_run = true;
+  if (spot_.next.index <= through) has_run = co_await hub_.lanes().run(cost, work, limit);
+  if (!has_run) {
+    // It has waited long enough, so read() must not try again.
+    failing_since_ = deadline_after(-kStoredPatience);
+    co_return fail(ErrorCode::overloaded,
+                   "Other slow filters are running. Retry, or use fewer or simpler patterns.");
+  }
   const bool is_at_end = options_.subscription == nullptr && spot_.next.index > through;
   co_return step == Step::more&& is_at_end ? Step::caught_up : step;
 }

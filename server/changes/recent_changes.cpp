@@ -41,8 +41,7 @@ News RecentChanges::look(Watch& watch, HistoryPlace from) {
   }
   from = skip_rows(watch, from);
   News news{.run = cache_.find(from, end_), .head = head_, .through = seen_index(end_)};
-  BlockRun& run = news.run;
-  if (run.blocks.empty()) run.begin = run.end;
+  const BlockRun& run = news.run;
   // An entry is stored as a whole, even if the tail has read only a part of it.
   news.must_read = run.blocks.empty() && (run.end < end_ || run.end.part != 0);
   if (news.must_read || run.end < end_) return news;

@@ -1,5 +1,6 @@
 #include "server/changes/work_lanes.hpp"
 
+#include <boost/asio/steady_timer.hpp>
 #include <exception>
 #include <limits>
 
@@ -13,19 +14,35 @@ std::size_t WorkLanes::ceiling_of(std::size_t cost) {
   return cost <= kMedium ? kMedium : std::numeric_limits<std::size_t>::max();
 }
 
-boost::asio::awaitable<void> WorkLanes::run(std::size_t cost, std::function<void()> work) {
+boost::asio::awaitable<bool> WorkLanes::run(std::size_t cost, std::function<void()> work,
+                                            Deadline limit) {
   static constexpr std::chrono::milliseconds kPacingTime{100};
-  if (cost <= kTrivial) co_return work();
+  if (cost <= kTrivial) {
+    work();
+    co_return true;
+  }
+  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, limit);
   std::exception_ptr thrown;
   ThreadExecutor& lane = cost <= kLight ? lanes_[0] : lanes_.at(cost <= kMedium ? 1 : 2);
   auto start = [&](Database::Callback<bool> done) {
-    lane.post([this, &work, &thrown, done = std::move(done)]() mutable {
+    // The lane or the timer takes the callback, whichever is first.
+    using Done = std::shared_ptr<Database::Callback<bool>>;
+    const auto turn =
+        std::make_shared<std::atomic<Done>>(std::make_shared<Done::element_type>(std::move(done)));
+    if (cost > kMedium) {
+      timer.async_wait([turn](boost::system::error_code) {
+        if (const Done taken = turn->exchange(nullptr)) (*taken)(fail(ErrorCode::overloaded, ""));
+      });
+    }
+    lane.post([this, &work, &thrown, turn] {
+      const Done taken = turn->exchange(nullptr);
+      if (!taken) return;
       try {
         work();
       } catch (...) {
         thrown = std::current_exception();
       }
-      done(resumptions_.try_acquire_for(kPacingTime));
+      (*taken)(resumptions_.try_acquire_for(kPacingTime));
     });
   };
   // The work uses the caller's memory, so the caller must not give up. It has its own deadline.
@@ -33,6 +50,7 @@ boost::asio::awaitable<void> WorkLanes::run(std::size_t cost, std::function<void
       co_await await_result<bool>(deadline_after(std::chrono::years(1)), std::move(start));
   if (is_paced == true) resumptions_.release();
   if (thrown) std::rethrow_exception(thrown);
+  co_return is_paced.has_value();
 }
 
 }  // namespace quorate

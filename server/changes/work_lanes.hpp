@@ -7,6 +7,7 @@
 #include <functional>
 #include <semaphore>
 
+#include "core/data/query.hpp"
 #include "core/runtime/thread_executor.hpp"
 
 namespace quorate {
@@ -21,7 +22,9 @@ class WorkLanes {
   // Returns the highest cost of the lane that takes work of this cost.
   static std::size_t ceiling_of(std::size_t cost);
   // Resumes on the caller's strand once the work is done, and throws what that has thrown.
-  boost::asio::awaitable<void> run(std::size_t cost, std::function<void()> work);
+  // Returns false instead if the work is for the last lane, and has not begun by `limit`.
+  boost::asio::awaitable<bool> run(std::size_t cost, std::function<void()> work,
+                                   Deadline limit = Deadline::max());
 
  private:
   // Limits the callers that are about to resume, so that other requests never queue behind many.
