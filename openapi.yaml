@@ -6054,6 +6054,12 @@ components:
           description: Where the next page begins; null when there is none.
         index:
           $ref: '#/components/schemas/Index'
+        withheld_through:
+          type: integer
+          format: int64
+          description: |
+            Only if you may not see the past of the table that had this name until this index: it was dropped, built anew
+            or renamed.
     RowVersion:
       type: object
       description: A change of one row, with its transaction.
@@ -6120,6 +6126,12 @@ components:
           description: Where the next page begins; null when there is none.
         index:
           $ref: '#/components/schemas/Index'
+        withheld_through:
+          type: integer
+          format: int64
+          description: |
+            Only if you may not see the past of the table that had this name until this index: it was dropped, built anew
+            or renamed.
     UndoRequest:
       type: object
       description: The transaction to undo.

@@ -82,7 +82,7 @@ class HistoryCursor::BlockWalk {
     if (std::exchange(table_, row.table) != row.table) {
       is_wanted_ = options_.interest.has_table(table_->name);
       if (is_wanted_ && !may_see(cursor_.rights_, cursor_.head_->settings, *table_, index_)) {
-        if (options_.needs_continuity) return Step::stopped;
+        if (options_.needs_continuity || !may_leave_out()) return Step::stopped;
         is_wanted_ = false;
       }
       Result<BoundFilters> filters =
@@ -97,7 +97,9 @@ class HistoryCursor::BlockWalk {
       if (!filters_.matches(*image)) image->clear();
     }
     if (!images_.empty() && !options_.sink.consider(*table_, images_)) return Step::more;
-    if (const std::optional<Error>& refusal = guard_.refusal()) {
+    // A match in a short text never asks the guard by itself.
+    if (options_.interest.cost_per_byte > 1 && guard_.is_over_throttled()) {
+      const std::optional<Error>& refusal = guard_.refusal();
       if (refusal->code != ErrorCode::statement_timeout) return fail(*refusal);
       return fail(refusal->code, "The filters take longer than --statement-time-ms at index " +
                                      std::to_string(index_) + ". Use fewer or simpler patterns.");
@@ -108,6 +110,25 @@ class HistoryCursor::BlockWalk {
     if (!options_.sink.take_change(transaction, change_)) return Step::more;
     spot_.has_changes = true;
     return Step::caught_up;
+  }
+
+  // A client that was given this table by name counts on all of its rows. Sets the cursor's gap.
+  bool may_leave_out() {
+    const std::string& name = table_->name;
+    const SharedValue<Rights>& rights = cursor_.rights_;
+    if (!rights->tables.contains(name) || !check_may_read(rights, name)) return true;
+    const std::uint64_t through = withheld_through(rights, *cursor_.head_, name);
+    // It was waiting for the entry that ends the table, and gets the definition with it.
+    if (through == index_ && index_ > options_.goal && options_.subscription != nullptr)
+      return true;
+    const HistoryGap gap{
+        .detail = "The table " + name +
+                  " was dropped, built anew, renamed or restored "
+                  "since this position, or its history was switched off. Your permissions do "
+                  "not cover its earlier changes. Begin again with rows=true.",
+        .oldest = through >= index_ ? through : cursor_.head_->through};
+    cursor_.reach_ = std::unexpected(gap_response(gap, options_.request->context.id));
+    return false;
   }
 
   // Returns false if there is no room for it.

@@ -58,7 +58,7 @@ class BackwardList {
   bool is_full() const { return !open_ && (left_ == 0 || items_.size() >= kMostListedBytes); }
   // No transaction is half read, and at least one has been passed.
   bool can_end() const { return !open_ && has_moved_; }
-  std::string body(bool has_more, std::uint64_t index) const;
+  std::string body(bool has_more, std::uint64_t index, std::uint64_t withheld) const;
 
  private:
   struct Part {
@@ -146,12 +146,12 @@ void BackwardList::finish_transaction(std::uint64_t oldest) {
   --left_;
 }
 
-std::string BackwardList::body(bool has_more, std::uint64_t index) const {
+std::string BackwardList::body(bool has_more, std::uint64_t index, std::uint64_t withheld) const {
   const std::string next =
       '"' + std::to_string(reached_.first) + "-" + std::to_string(reached_.second) + '"';
   return "{\"" + std::string(listing_.name) + "\":[" + items_ +
          "],\"next_before\":" + (has_more ? next : "null") + ",\"index\":" + std::to_string(index) +
-         "}";
+         (withheld == 0 ? "" : ",\"withheld_through\":" + std::to_string(withheld)) + "}";
 }
 
 }  // namespace
@@ -188,8 +188,9 @@ boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& serv
     if (!page->has_more) list.finish_transaction(page->oldest);
     if (page->has_more && !list.is_full() && (scanned < kMostScannedBytes || !list.can_end()))
       continue;
-    co_return HttpResponse{.index = options.min_index,
-                           .body = list.body(page->has_more || list.is_full(), options.min_index)};
+    const std::uint64_t withheld = withheld_through(request.context.rights, *page, listing.table);
+    std::string body = list.body(page->has_more || list.is_full(), options.min_index, withheld);
+    co_return HttpResponse{.index = options.min_index, .body = std::move(body)};
   }
 }
 

@@ -52,6 +52,13 @@ bool may_see(const SharedValue<Rights>& rights, const HistorySettings& settings,
          rights->on(table.name) >= Access::read;
 }
 
+std::uint64_t withheld_through(const SharedValue<Rights>& rights, const HistoryPage& page,
+                               const std::string& name) {
+  const auto gone = page.settings.gone.find(name);
+  if (gone == page.settings.gone.end() || find_gap(page, name, gone->second - 1)) return 0;
+  return may_see(rights, page.settings, {.name = name}, gone->second) ? 0 : gone->second;
+}
+
 std::optional<HistoryGap> find_gap(const HistoryPage& page, std::string_view table,
                                    std::uint64_t after) {
   const std::string name(table);

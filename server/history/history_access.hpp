@@ -34,6 +34,10 @@ Result<void> check_may_read(const SharedValue<Rights>& rights, std::string_view 
 bool may_see(const SharedValue<Rights>& rights, const HistorySettings& settings,
              const HistoryTable& table, std::uint64_t index);
 
+// Returns the index at which a table last lost this name, if the client may not see its past; or 0.
+std::uint64_t withheld_through(const SharedValue<Rights>& rights, const HistoryPage& page,
+                               const std::string& name);
+
 // Why the history cannot answer: it is off, or does not reach back far enough.
 struct HistoryGap {
   std::string detail;

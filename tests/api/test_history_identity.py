@@ -146,7 +146,8 @@ class Reader:
     def __init__(self, world: World) -> None:
         self.world, self.server = world, world.server
         self.names = set(world.random.sample(NAMES, world.random.randint(1, 3)))
-        if world.random.random() < 0.5:
+        self.is_by_name = world.random.random() < 0.5
+        if self.is_by_name:
             set_user(self.server, "reader", role="none", tables=dict.fromkeys(self.names, "write"))
         else:
             set_user(self.server, "reader", role="write", tables=dict.fromkeys(set(NAMES) - self.names, "none"))
@@ -162,22 +163,37 @@ class Reader:
         assert values_in(response.text) <= self.values, (path, params, body)
         return response
 
-    def check_events(self, events: list[Json], name: str | None = None) -> None:
+    def check_events(self, events: list[Json], changes: list[Change]) -> None:
         found = [(event["transaction_id"], change["table"].lower(), change["key"]["id"],
                   change["before"] and change["before"]["v"], change["after"] and change["after"]["v"])
                  for event in events for change in event.get("changes", [])]
         assert found == [(change.transaction, change.name, change.key, change.before, change.after)
-                         for change in self.changes if name in (None, change.name)]
+                         for change in changes]
+
+    def check_feed(self, name: str | None) -> None:
+        """It has all that the user may see, up to the first withheld row of a table that they were given by name."""
+        followed = [change for change in self.world.changes if name in (None, change.name)]
+        shown = [change for change in followed if change in self.changes]
+        lost = [change for change in followed if self.is_by_name and change.name in self.names and change not in shown]
+        if lost:
+            end = [change.transaction for change in followed].index(lost[0].transaction)
+            shown = [change for change in followed[:end] if change in self.changes]
+        tables = {"tables": name} if name else {}
+        response = self.call("/v1/changes", after=self.world.start, limit=1000, **tables)
+        self.check_events(response.json().get("events", []), shown)
+        if response.ok:
+            response = self.call("/v1/changes", after=response.json()["next"], **tables)
+        assert response.status_code == (410 if lost else 200)
+        with stream(self.server, self.headers, after=self.world.start, **tables) as events:
+            self.check_events(events.until("error" if lost else "progress"), shown)
 
     def check_feeds(self) -> None:
-        self.check_events(self.call("/v1/changes", after=self.world.start, limit=1000).json()["events"])
-        with stream(self.server, self.headers, after=self.world.start) as events:
-            self.check_events(events.until("progress"))
+        self.check_feed(None)
         for name in self.world.recorded[:3]:
-            response = self.call("/v1/changes", after=self.world.start, limit=1000, tables=name)
-            assert response.status_code == (200 if name in self.names else 403)
-            if response.ok:
-                self.check_events(response.json()["events"], name)
+            if name in self.names:
+                self.check_feed(name)
+            else:
+                assert self.call("/v1/changes", after=self.world.start, tables=name).status_code == 403
 
     def check_timeline(self) -> None:
         found: collections.Counter[tuple[str, str]] = collections.Counter()
