@@ -82,7 +82,7 @@ awaitable<Result<CursorStep>> HistoryCursor::read(Deadline wait_until) {
 }
 
 News HistoryCursor::look() {
-  const News stored{.run = {.begin = spot_.next, .end = spot_.next}, .must_read = true};
+  News stored{.run = {.begin = spot_.next, .end = spot_.next}, .must_read = true};
   if (options_.subscription == nullptr) return stored;
   News news = options_.subscription->look(spot_.next);
   const auto& blocks = news.run.blocks;
