@@ -233,6 +233,7 @@ add_library(quorate_server STATIC
   http/session_web_socket.cpp
   http/url_text.cpp
   json/base64.cpp
+  json/json_column.cpp
   json/json_pointer.cpp
   json/json_fault.cpp
   json/json_reader.cpp

@@ -2,9 +2,7 @@
 
 #include <algorithm>
 
-#include "engines/sqlite/values/conversions.hpp"
-#include "server/json/json_document.hpp"
-#include "server/json/json_writer.hpp"
+#include "server/json/json_column.hpp"
 #include "server/json/parameters_json.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/rows/row_id.hpp"
@@ -17,26 +15,6 @@ std::string known_columns(const RowLayout& layout) {
   std::string names;
   for (const std::string& column : layout.columns) names += (names.empty() ? "" : ", ") + column;
   return names;
-}
-
-// Whether a JSON column stores this as an SQL value, and not as its JSON text. PostgreSQL parses a
-// string itself. SQLite keeps it, unless that would come back as something else.
-bool is_stored_bare(JsonValue& value, SqlDialect dialect) {
-  const bool is_sqlite = dialect == SqlDialect::sqlite;
-  if (const auto* const text = value.as<std::string>())
-    return !is_sqlite || (!is_json_document(*text) && !number_in_text(*text));
-  // As everywhere else, this means bytes.
-  if (const auto* const object = value.as<JsonValue::Object>())
-    return is_sqlite && object->size() == 1 && object->front().name == "base64";
-  return value.as<bool>() == nullptr && value.as<JsonValue::Array>() == nullptr;
-}
-
-Result<Value> decode_for_json_column(const JsonPointer& place, JsonValue& value,
-                                     SqlDialect dialect) {
-  if (is_stored_bare(value, dialect)) return decode_value(place, value);
-  std::string text;
-  append_json(text, value);
-  return Value(std::move(text));
 }
 
 // Returns the part of `key` that this column has, or null.

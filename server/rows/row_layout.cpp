@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/util/ascii.hpp"
 #include "server/http/header_map.hpp"
+#include "server/json/json_column.hpp"
 
 namespace quorate {
 
@@ -36,8 +36,7 @@ Result<RowLayout> layout_of(const TableDescription& table) {
   for (const ColumnDescription& column : table.columns) {
     if (column.hidden) continue;
     layout.columns.push_back(column.name);
-    if (equal_ignoring_case(column.type, "json") || equal_ignoring_case(column.type, "jsonb"))
-      layout.json_columns.push_back(column.name);
+    if (is_json_column_type(column.type)) layout.json_columns.push_back(column.name);
   }
   const auto position_of = [&](const std::string& column) {
     return static_cast<std::size_t>(std::ranges::find(layout.columns, column) -

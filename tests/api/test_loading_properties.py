@@ -37,6 +37,7 @@ VALUES = {
     "REAL": random_real,
     "BLOB": random_blob,
     "BOOLEAN": lambda rng: rng.randint(0, 1),
+    "JSON": lambda rng: rng.choice(['{"a": [1.10]}', '"01067"', "true", '"true"', "word", 7, 1.5]),
 }
 
 
@@ -70,10 +71,13 @@ def test_a_table_is_the_same_after_csv(server, tmp_path, way):
         data = export(way, server, tmp_path, "SELECT * FROM source ORDER BY rowid")
         loader = "shell" if seed % 4 == 0 else "api"
         is_done, said = load_csv(loader, server, tmp_path, data)
-        # If all values beside an apostrophe need quotes anyway, nothing tells whose it is.
-        if not is_done and "formulas=unescape" in said:
-            choice = "unescape" if way in ("shell", "console") else "keep"
-            is_done, said = load_csv(loader, server, tmp_path, data, formulas=choice)
+        # If values need quotes anyway, nothing tells a row from a repeated header, or whose an apostrophe is.
+        options = {}
+        for name, choice in (("repeated_headers", "keep"),
+                             ("formulas", "unescape" if way in ("shell", "console") else "keep")):
+            if not is_done and f"{name}={choice}" in said:
+                options[name] = choice
+                is_done, said = load_csv(loader, server, tmp_path, data, **options)
         assert is_done and contents(server, "t") == contents(server, "source"), (seed, data, said)
 
 

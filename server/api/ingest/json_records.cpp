@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/util/quoting.hpp"
+#include "server/json/json_column.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/json/parameters_json.hpp"
 
@@ -55,6 +56,14 @@ Result<void> JsonRecords::add(JsonValue& value, std::uint64_t line) {
   return refuse_record("The line must be an array or an object.");
 }
 
+Result<void> JsonRecords::add_batch(RowBatch batch) {
+  if (auto used = use_keys(batch.rows.names()); !used) return used;
+  rows_ += batch.lines.size();
+  closed_bytes_ += batch.rows.bytes().size();
+  chunk_.push_back({.sql = sql_, .batch = std::move(batch)});
+  return {};
+}
+
 bool JsonRecords::take_frame(JsonValue::Object& object) {
   const auto member = [&object](std::string_view name) -> JsonValue& {
     return std::ranges::find(object, name, &JsonMember::name)->value;
@@ -79,7 +88,7 @@ Result<void> JsonRecords::check_end() const {
   if (!result_columns_) return {};
   return refuse_record(
       "The result of a query lacks its last line, {\"end\":true,...}, so it was cut off. To load "
-      "it anyway, remove its first line.");
+      "it anyway, append {\"end\":true,\"rows\":0,\"truncated\":true}.");
 }
 
 Result<void> JsonRecords::add_array(JsonValue::Array& array, std::uint64_t line) {
@@ -128,6 +137,7 @@ Result<void> JsonRecords::use_keys(std::vector<std::string> keys) {
   for (std::size_t i = 0; i < keys_.size(); ++i) places_.emplace(keys_[i], i);
   values_.resize(keys_.size());
   is_written_.assign(keys_.size(), true);
+  is_json_.assign(keys_.size(), false);
   if (!target_.table.empty()) return plan_insert();
   sql_ = target_.pattern ? target_.pattern->with_only(keys_) : target_.sql;
   return {};
@@ -150,6 +160,7 @@ Result<void> JsonRecords::plan_insert() {
     }
     const std::string& name = names.emplace_back(quoted_name(target_.columns.names[*column]));
     if (!taken.insert(*column).second) return refuse_record("Two keys name " + name + ".");
+    is_json_[i] = is_json_column_type(target_.columns.types[*column]);
   }
   const std::vector<std::string> places(names.size(), "?");
   sql_ = "INSERT INTO " + quoted_name(target_.table);
@@ -167,13 +178,18 @@ Result<void> JsonRecords::write_row(std::uint64_t line) {
   const JsonPointer root;
   for (std::size_t i = 0; i < keys_.size(); ++i) {
     if (!is_written_[i]) continue;
-    if (is_nested(*values_[i])) {
+    // A result has the values as they are stored, so its JSON is text already.
+    const bool is_document = is_json_[i] && !result_columns_;
+    if (!is_document && is_nested(*values_[i])) {
       std::string text;
       append_json(text, *values_[i]);
       writer_.put_text(text);
       continue;
     }
-    const Result<Value> value = decode_value(root.at(keys_[i]), *values_[i]);
+    const JsonPointer place = root.at(keys_[i]);
+    const Result<Value> value =
+        is_document ? decode_for_json_column(place, *values_[i], target_.columns.dialect)
+                    : decode_value(place, *values_[i]);
     if (!value) return fail(value);
     writer_.put(*value);
   }

@@ -32,6 +32,8 @@ class JsonRecords {
   // Takes an object. For a table, also an array, and the first and last line of a streamed result.
   // Error: malformed_request, whose message does not name the line.
   Result<void> add(JsonValue& value, std::uint64_t line);
+  // Takes objects for a statement that are rows already. Error: limit_exceeded.
+  Result<void> add_batch(RowBatch batch);
   // Fails if a streamed result has begun and not ended.
   Result<void> check_end() const;
 
@@ -67,6 +69,7 @@ class JsonRecords {
   std::vector<std::string> keys_;
   std::unordered_map<std::string, std::size_t> places_;
   std::vector<bool> is_written_;
+  std::vector<bool> is_json_;
   std::string sql_;
   std::vector<JsonValue*> values_;
 

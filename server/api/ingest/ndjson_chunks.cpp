@@ -10,6 +10,7 @@ NdjsonChunks::NdjsonChunks(std::unique_ptr<UploadText> text, RecordTarget target
       input_(*text_),
       limits_(limits),
       sql_(target.sql),
+      form_(sql_.empty() ? Form::records : Form::unknown),
       builder_(limits.rows),
       records_(std::move(target)) {
   // A number within nested JSON is stored as it is written.
@@ -33,18 +34,46 @@ Result<std::optional<IngestChunk>> NdjsonChunks::take() {
     if (!*line) break;
     const std::size_t start = (*line)->find_first_not_of(" \t\r");
     if (start == std::string_view::npos) continue;
-    if (!has_parameter_lists_) has_parameter_lists_ = !sql_.empty() && (**line)[start] != '{';
-    const Result<void> added = *has_parameter_lists_ ? add_parameters(**line) : add_record(**line);
-    if (!added) return fail(added);
+    if (auto added = add_line(**line, (**line)[start]); !added) return fail(added);
   }
   if (Result<void> ended = input_.is_over() ? records_.check_end() : Result<void>(); !ended) {
     name_line(ended.error(), input_.number());
     return fail(ended);
   }
   if (rows() == 0 || (!is_full() && !input_.is_over())) return std::nullopt;
-  if (lines_.empty()) return records_.take();
+  if (form_ == Form::flat_objects) {
+    if (auto passed = pass_flat_objects(builder_.take()); !passed) return fail(passed);
+  }
+  if (form_ != Form::arrays) return records_.take();
   return IngestChunk{
       {.sql = sql_, .batch = {.rows = builder_.take(), .lines = std::exchange(lines_, {})}}};
+}
+
+Result<void> NdjsonChunks::add_line(std::string_view line, char first) {
+  if (form_ == Form::unknown) form_ = first == '{' ? Form::flat_objects : Form::arrays;
+  if (form_ == Form::arrays) return add_parameters(line);
+  return form_ == Form::flat_objects ? add_flat_object(line) : add_record(line);
+}
+
+Result<void> NdjsonChunks::add_flat_object(std::string_view line) {
+  const std::size_t whole_bytes = builder_.size_bytes();
+  if (read_json_row(line, limits_.json, builder_) && !builder_.failure()) {
+    lines_.push_back(input_.number());
+    return {};
+  }
+  form_ = Form::records;
+  // These end with a part of this line.
+  const ParameterRows built = builder_.take();
+  ParameterRowsWriter whole;
+  whole.bytes() = built.bytes().substr(0, whole_bytes);
+  while (whole.count() < lines_.size()) whole.end_row();
+  const Result<void> passed = pass_flat_objects(whole.take(built.width(), built.names()));
+  return passed ? add_record(line) : passed;
+}
+
+Result<void> NdjsonChunks::pass_flat_objects(ParameterRows rows) {
+  if (lines_.empty()) return {};
+  return records_.add_batch({.rows = std::move(rows), .lines = std::exchange(lines_, {})});
 }
 
 Result<void> NdjsonChunks::add_parameters(std::string_view line) {

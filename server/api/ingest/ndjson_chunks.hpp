@@ -31,17 +31,23 @@ class NdjsonChunks final : public IngestReader {
   std::optional<std::vector<std::string>> notes() const override;
 
  private:
+  // Lines for a statement go to the builder, which needs no tree: arrays always, and objects until
+  // one has a nested value or other keys.
+  enum class Form : std::uint8_t { unknown, arrays, flat_objects, records };
+
   std::size_t rows() const { return lines_.size() + records_.rows(); }
   bool is_full() const;
+  Result<void> add_line(std::string_view line, char first);
   Result<void> add_parameters(std::string_view line);
+  Result<void> add_flat_object(std::string_view line);
+  Result<void> pass_flat_objects(ParameterRows rows);
   Result<void> add_record(std::string_view line);
 
   const std::unique_ptr<UploadText> text_;
   LineReader input_;
   Limits limits_;
   const std::string sql_;
-  // Arrays for a statement go to the builder, which needs no tree. The first line decides.
-  std::optional<bool> has_parameter_lists_;
+  Form form_;
   ParameterRowsBuilder builder_;
   // Line numbers of the rows in the builder.
   std::vector<std::uint64_t> lines_;

@@ -1,0 +1,38 @@
+#include "server/json/json_column.hpp"
+
+#include "core/util/ascii.hpp"
+#include "engines/sqlite/values/conversions.hpp"
+#include "server/json/json_document.hpp"
+#include "server/json/json_writer.hpp"
+#include "server/json/parameters_json.hpp"
+
+namespace quorate {
+namespace {
+
+// Whether a JSON column stores this as an SQL value, and not as its JSON text. PostgreSQL parses a
+// string itself. SQLite keeps it, unless that would come back as something else.
+bool is_stored_bare(JsonValue& value, SqlDialect dialect) {
+  const bool is_sqlite = dialect == SqlDialect::sqlite;
+  if (const auto* const text = value.as<std::string>())
+    return !is_sqlite || (!is_json_document(*text) && !number_in_text(*text));
+  // As everywhere else, this means bytes.
+  if (const auto* const object = value.as<JsonValue::Object>())
+    return is_sqlite && object->size() == 1 && object->front().name == "base64";
+  return value.as<bool>() == nullptr && value.as<JsonValue::Array>() == nullptr;
+}
+
+}  // namespace
+
+bool is_json_column_type(std::string_view declared) {
+  return equal_ignoring_case(declared, "json") || equal_ignoring_case(declared, "jsonb");
+}
+
+Result<Value> decode_for_json_column(const JsonPointer& place, JsonValue& value,
+                                     SqlDialect dialect) {
+  if (is_stored_bare(value, dialect)) return decode_value(place, value);
+  std::string text;
+  append_json(text, value);
+  return Value(std::move(text));
+}
+
+}  // namespace quorate
