@@ -639,7 +639,8 @@ paths:
         - With `create=true`, a column is INTEGER or REAL only if that changes no value, so `007` stays text. A later
           value that would change is an error, which `types` avoids.
         - The response is always NDJSON, as for any `table`. Its last line also has `ignored`, the rows that a
-          constraint or trigger left out, and `notes`, sentences that say what was skipped or converted.
+          constraint or trigger left out, and `notes`, sentences that say what was skipped or converted. With
+          `create=true`, `columns` has the names that the new table got.
         - If an import with `create=true` and without an `Idempotency-Key` fails, its table is dropped. Otherwise the
           committed rows remain: send the corrected file with the same key, or with `skip_rows`.
         - `preview=true` changes nothing, and returns how the body would be read. The first 5 MiB of a file are enough
@@ -728,6 +729,13 @@ paths:
           schema:
             type: string
             enum: [base64, hex, text]
+        - name: conversions
+          in: query
+          description: CSV only. Whether a column's type may round an integer, or make a number of a text such as `01067`.
+          schema:
+            type: string
+            enum: [refuse, accept]
+            default: refuse
         - name: skip_rows
           in: query
           description: CSV only. Leaves out the first rows, such as the `rows` that a failed upload has committed.

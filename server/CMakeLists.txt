@@ -186,6 +186,7 @@ add_library(quorate_server STATIC
   cluster/restarted_nodes.cpp
   cluster/shared_cluster.cpp
   cluster/shared_witness.cpp
+  csv/column_guard.cpp
   csv/column_names.cpp
   csv/column_survey.cpp
   csv/csv_blob.cpp

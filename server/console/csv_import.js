@@ -10,7 +10,8 @@ import { FormDialog, html, plural, ProblemBox, useLoaded, Value } from "./ui.js"
  * @typedef {{columns: {name: string, header: string, type: string}[], rows: (string | null)[][], row_count: number,
  *            complete: boolean, notes: string[], encoding: string, separator: string, header_line: number}} Preview
  * @typedef {{encoding: string, separator: string, decimal: string, header_line: string, spaces?: string,
- *            empty_rows?: string, repeated_headers?: string, formulas?: string, blobs?: string}} Format
+ *            empty_rows?: string, repeated_headers?: string, formulas?: string, blobs?: string,
+ *            conversions?: string}} Format
  *          Empty: detected.
  * @typedef {{target: HTMLInputElement}} InputChange
  */
@@ -30,6 +31,7 @@ const RARE_CHOICES = /** @type {const} */ ([
   ["repeated_headers", "Repeated headers", ["keep", "skip"]],
   ["formulas", "Formulas", ["keep", "unescape"]],
   ["blobs", "BLOBs", ["base64", "hex", "text"]],
+  ["conversions", "Values that their column changes", ["refuse", "accept"]],
 ]);
 
 /** @type {(file: File) => string} */

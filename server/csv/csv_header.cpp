@@ -5,6 +5,7 @@
 #include <ranges>
 #include <vector>
 
+#include "core/util/ascii.hpp"
 #include "server/csv/csv_number.hpp"
 
 namespace quorate {
@@ -182,6 +183,33 @@ bool are_titles_evident(HeaderPlace place) {
          std::ranges::all_of(rows, has_number);
 }
 
+// Whether it is a number, a date, an amount or an address, and so hardly a name.
+bool looks_like_value(std::string_view cell) {
+  const auto is_letter = [](char c) { return lower_char(c) >= 'a' && lower_char(c) <= 'z'; };
+  cell = trim_blanks(cell);
+  if (cell.empty()) return false;
+  return is_digit(cell.front()) || is_csv_number(cell) || cell.substr(1).contains('@') ||
+         cell.contains("://") || (is_digit(cell.back()) && std::ranges::none_of(cell, is_letter));
+}
+
+// Whether the header may be the first row, and a title above it a header that lacks a name.
+bool may_be_first_row(HeaderPlace place) {
+  const std::span records(place.sample->records);
+  const SampleRecord& header = place.record();
+  bool has_name_above_values = false;
+  for (const SampleRecord& row : records.subspan(place.index + 1)) {
+    for (std::size_t i = 0; i < std::min(header.used, row.used); ++i) {
+      if (is_blank_cell(header.cells[i]) || !looks_like_value(row.cells[i])) continue;
+      if (looks_like_value(header.cells[i])) return true;
+      has_name_above_values = true;
+    }
+  }
+  const auto may_be_header = [](const SampleRecord& title) {
+    return title.filled > 1 && !title.cells.front().starts_with('#');
+  };
+  return !has_name_above_values && std::ranges::any_of(records.first(place.index), may_be_header);
+}
+
 Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace place,
                                  const CsvOptions& options) {
   const CsvSample& usual = samples.front();
@@ -189,7 +217,7 @@ Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace
   if (is_one_column(usual) && !is_evident) return HeaderPlace{.sample = &usual};
   const SampleRecord& first = place.sample->records.front();
   const SampleRecord& header = place.record();
-  if (is_evident && !is_one_column(usual)) {
+  if (is_evident && !is_one_column(usual) && !may_be_first_row(place)) {
     for (const CsvSample& sample : samples) {
       const std::optional<HeaderPlace> other = find_table_below_titles({&sample, 1});
       if (&sample != place.sample && other && other->record().line == header.line)

@@ -55,6 +55,11 @@ Result<bool> CsvOptions::set(std::string_view name, std::string_view value) {
     this->*each.member = value == each.word;
     return true;
   }
+  if (name == "conversions") {
+    if (value != "accept" && value != "refuse") return refuse("accept or refuse");
+    accepts_conversions = value == "accept";
+    return true;
+  }
   if (name == "blobs") {
     if (value != "base64" && value != "hex" && value != "text")
       return refuse("base64, hex or text");

@@ -32,6 +32,8 @@ struct CsvOptions {
   // Whether one apostrophe before a formula is removed.
   std::optional<bool> unescapes_formulas = {};
   std::optional<BlobForm> blobs = {};
+  // Whether the database may round an integer, or make a number of a text.
+  bool accepts_conversions = false;
   // Every field goes to the database as text, whatever its column.
   bool keeps_text = false;
   // Whether messages name the flags of the shell, or the parameters of the API.

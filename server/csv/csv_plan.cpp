@@ -1,5 +1,8 @@
 #include "server/csv/csv_plan.hpp"
 
+#include <algorithm>
+
+#include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
 
 namespace quorate {
@@ -24,6 +27,27 @@ std::string insert_sql(const CsvPlan& plan, const std::string& table) {
     places += places.empty() ? "?" : ", ?";
   }
   return "INSERT INTO " + quoted_name(table) + " (" + names + ") VALUES (" + places + ")";
+}
+
+bool presumes_decimal_point(const CsvSyntax& syntax, const CsvColumn& column) {
+  return syntax.separator != ';' && !to_upper(column.type).contains("INT");
+}
+
+std::string describe_new_columns(const CsvPlan& plan) {
+  std::string names;
+  for (const CsvColumn& column : plan.layout.columns)
+    names += (names.empty() ? "" : ", ") + quoted_name(column.name);
+  std::string note = "The columns of the new table are " + names + ".";
+  if (plan.options.header_line || !may_header_be_row(plan)) return note;
+  return note + " If these are values, drop the table and use " +
+         plan.options.spelled("header_line", "0") + ".";
+}
+
+bool may_header_be_row(const CsvPlan& plan) {
+  return !std::ranges::all_of(plan.layout.columns, [](const CsvColumn& column) {
+    return (column.type == "INTEGER" || column.type == "REAL") && !column.header.empty() &&
+           std::ranges::none_of(column.header, is_digit);
+  });
 }
 
 std::string explain_ambiguous(const CsvOptions& options, const CsvColumn& column,

@@ -47,10 +47,13 @@ std::string create_table_sql(const CsvPlan& plan, const std::string& table);
 std::string insert_sql(const CsvPlan& plan, const std::string& table);
 
 // Returns true if 1.234 has a decimal point unless the file shows otherwise. Files with semicolons
-// come from where it is a thousand.
-inline bool presumes_decimal_point(const CsvSyntax& syntax) {
-  return syntax.separator != ';';
-}
+// come from where it is a thousand, and a column of integers suggests that too.
+bool presumes_decimal_point(const CsvSyntax& syntax, const CsvColumn& column);
+
+// Returns a note that names the columns of a new table.
+std::string describe_new_columns(const CsvPlan& plan);
+// Returns false if the header is certainly no row: it has only words, and only numbers are below.
+bool may_header_be_row(const CsvPlan& plan);
 
 // Return sentences, without the line, about a value whose decimal mark is unknown or the wrong one.
 std::string explain_ambiguous(const CsvOptions& options, const CsvColumn& column,

@@ -21,7 +21,10 @@ CsvRows::CsvRows(CsvPlan plan)
       records_(plan_.layout, plan_.options),
       row_{.values = std::vector<CsvValue>(plan_.rules.size())},
       converted_(plan_.rules.size()),
-      strays_(plan_.rules.size()) {}
+      strays_(plan_.rules.size()) {
+  for (const CsvColumn& column : plan_.layout.columns)
+    guards_.emplace_back(column, plan_.layout, plan_.dialect, plan_.options);
+}
 
 Result<const CsvRow*> CsvRows::next() {
   const Result<const CsvRecord*> record = records_.next();
@@ -34,9 +37,10 @@ Result<const CsvRow*> CsvRows::next() {
   for (std::size_t i = 0; i < plan_.rules.size(); ++i) {
     const std::size_t place = plan_.layout.columns[i].field;
     const CsvField field = place < fields.size() ? fields[place] : CsvField{};
-    const Result<CsvValue> value = is_escaped && is_escaped_formula(field.text)
-                                       ? text_value(field.text.substr(1))
-                                       : to_value(i, field);
+    const bool is_formula = is_escaped && is_escaped_formula(field.text);
+    const std::string_view text = field.text.substr(is_formula ? 1 : 0);
+    if (auto kept = guards_[i].check(line(), text); !kept) return fail(kept);
+    const Result<CsvValue> value = is_formula ? text_value(text) : to_value(i, field);
     if (!value) return fail(value);
     row_.values[i] = *value;
   }
@@ -119,7 +123,8 @@ Result<std::optional<CsvNumber>> CsvRows::read_number(std::size_t column, std::s
   std::optional<CsvNumber> point = read_csv_number(text, '.');
   std::optional<CsvNumber> comma = read_csv_number(text, ',');
   if (point && comma ? point->plain == comma->plain : !point && !comma) return point;
-  if (point && comma && (text.contains(',') || !presumes_decimal_point(plan_.layout.syntax)))
+  if (point && comma &&
+      (text.contains(',') || !presumes_decimal_point(plan_.layout.syntax, described)))
     return csv_line_error(line(), ": " + explain_ambiguous(plan_.options, described, text));
   mark = point ? '.' : ',';
   return point ? std::move(point) : std::move(comma);

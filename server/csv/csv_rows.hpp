@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "server/csv/column_guard.hpp"
 #include "server/csv/column_survey.hpp"
 #include "server/csv/csv_plan.hpp"
 #include "server/csv/csv_records.hpp"
@@ -54,6 +55,7 @@ class CsvRows {
   // although the column is for something else.
   std::vector<std::string> converted_;
   std::vector<ColumnSurvey::Example> strays_;
+  std::vector<ColumnGuard> guards_;
 };
 
 }  // namespace quorate

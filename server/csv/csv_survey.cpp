@@ -1,25 +1,16 @@
 #include "server/csv/csv_survey.hpp"
 
-#include <algorithm>
-#include <array>
 #include <set>
 #include <utility>
 
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
+#include "server/csv/csv_formulas.hpp"
 
 namespace quorate {
 namespace {
 
 using Example = ColumnSurvey::Example;
-
-bool is_numeric_type(std::string_view declared) {
-  const std::string type = to_upper(declared);
-  const auto has = [&type](std::string_view part) { return type.contains(part); };
-  constexpr std::array kNumeric{"INT", "REAL", "FLOA", "DOUB", "NUM", "DEC"};
-  constexpr std::array kOthers{"POINT", "INTERVAL", "RANGE", "ENUM", "BLOB", "[", "TEXT", "CHAR"};
-  return std::ranges::any_of(kNumeric, has) && std::ranges::none_of(kOthers, has);
-}
 
 bool is_blob_type(std::string_view declared) {
   return to_upper(declared).contains("BLOB") || equal_ignoring_case(declared, "bytea");
@@ -52,7 +43,8 @@ Result<void> choose_mark(const CsvPlan& plan, const CsvColumn& column, const Col
   }
   if (!mark && survey.ambiguous) {
     mark = of_file;
-    if (!mark && !survey.ambiguous_comma && presumes_decimal_point(plan.layout.syntax)) mark = '.';
+    if (!mark && !survey.ambiguous_comma && presumes_decimal_point(plan.layout.syntax, column))
+      mark = '.';
     const Example& shown = survey.ambiguous_comma ? survey.ambiguous_comma : survey.ambiguous;
     if (!mark)
       return csv_line_error(shown.line, ": " + explain_ambiguous(plan.options, column, shown.text));
@@ -159,6 +151,7 @@ Result<void> CsvSurvey::begin(bool is_whole) {
     const std::string& type = layout_.columns[i].type;
     if (layout_.is_new_table || is_numeric_type(type)) numeric_columns_.push_back(i);
     if (layout_.is_new_table || is_blob_type(type)) blob_columns_.push_back(i);
+    guards_.emplace_back(layout_.columns[i], layout_, target_.dialect, options_);
   }
   return add_records(std::exchange(start_, {}), is_whole);
 }
@@ -170,12 +163,17 @@ Result<void> CsvSurvey::add_records(std::string_view text, bool is_last) {
     const Result<const CsvRecord*> record = records_->next();
     if (!record) return fail(record);
     if (*record == nullptr) return {};
-    escapes_.add(**record);
+    const bool is_escaped = escapes_.add(**record);
     const std::vector<CsvField>& fields = (*record)->fields;
     const auto field_of = [&](std::size_t column) {
       const std::size_t field = layout_.columns[column].field;
       return field < fields.size() ? fields[field] : CsvField{};
     };
+    for (std::size_t i = 0; i < guards_.size(); ++i) {
+      std::string_view value = field_of(i).text;
+      if (is_escaped && is_escaped_formula(value)) value.remove_prefix(1);
+      if (auto kept = guards_[i].check((*record)->line, value); !kept) return kept;
+    }
     for (const std::size_t i : numeric_columns_) columns_[i].add((*record)->line, field_of(i).text);
     for (const std::size_t i : blob_columns_) blobs_[i].add((*record)->line, field_of(i));
   }

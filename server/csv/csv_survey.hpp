@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "server/csv/column_guard.hpp"
 #include "server/csv/column_survey.hpp"
 #include "server/csv/csv_blob.hpp"
 #include "server/csv/csv_plan.hpp"
@@ -41,6 +42,7 @@ class CsvSurvey {
   // One of each for every column of the layout, and the indexes of the columns that they look at.
   std::vector<ColumnSurvey> columns_;
   std::vector<BlobSurvey> blobs_;
+  std::vector<ColumnGuard> guards_;
   std::vector<std::size_t> numeric_columns_;
   std::vector<std::size_t> blob_columns_;
 };

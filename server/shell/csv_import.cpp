@@ -1,5 +1,7 @@
 #include "server/shell/csv_import.hpp"
 
+#include <unistd.h>
+
 #include <future>
 #include <iostream>
 #include <utility>
@@ -144,6 +146,9 @@ Result<Imported> import_planned(ShellSession& session, CsvFile& file, const CsvP
                     .is_new_table = target.is_new(),
                     .is_view = target.is_view,
                     .notes = file.notes()};
+  // Scripts get no note that cannot matter to them.
+  if (target.is_new() && (may_header_be_row(plan) || ::isatty(STDERR_FILENO) != 0))
+    imported.notes.push_back(describe_new_columns(plan));
   if (!given && skipped->rows != 0) {
     imported.notes.push_back("Continued an earlier import of this file, after " +
                              rows_text(skipped->rows) + ".");

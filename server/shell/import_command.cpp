@@ -23,6 +23,7 @@ Inserts a CSV file, and creates the table if needed. What no option says is dete
                        keep or skip the rows that equal the header
   --formulas WHAT      keep or unescape the apostrophes before formulas
   --blobs FORM         What BLOB columns have: base64, hex or text
+  --conversions WHAT   accept or refuse values that their column's type changes, as DATE does 01.10
 )";
 
 CsvOptions default_options(const ShellSession& session) {

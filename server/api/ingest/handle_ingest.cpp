@@ -125,12 +125,18 @@ HandlerResult ingest_csv(const Services& services, const HttpRequest& request,
   if (!start) co_return fail(start);
   Result<CsvTarget> target = co_await find_csv_target(services, request, options);
   if (!target) co_return fail(target);
-  const Result<CsvPlan> plan = plan_csv_upload(*start, options.csv, std::move(*target));
+  Result<CsvPlan> plan = plan_csv_upload(*start, options.csv, std::move(*target));
   if (!plan) co_return fail(plan);
   if (options.is_preview) {
     Result<std::string> preview = preview_csv_upload(*plan, *start, text->encoding());
     if (!preview) co_return fail(preview);
     co_return HttpResponse{.body = std::move(*preview)};
+  }
+  NewTable created;
+  if (options.creates_table) {
+    created.sql = create_table_sql(*plan, options.table);
+    for (const CsvColumn& column : plan->layout.columns) created.columns.push_back(column.name);
+    if (may_header_be_row(*plan)) plan->notes.push_back(describe_new_columns(*plan));
   }
   const CsvLoader::Options loading{.limits = chunk_limits(options),
                                    .most_rows = services.limits.parameter_rows,
@@ -138,10 +144,9 @@ HandlerResult ingest_csv(const Services& services, const HttpRequest& request,
   auto reader = std::make_unique<CsvChunks>(
       std::move(text), *start, CsvLoader(*plan, loading),
       options.table.empty() ? options.statement.sql : insert_sql(*plan, options.table));
-  std::string create = options.creates_table ? create_table_sql(*plan, options.table) : "";
   const bool reports_progress = options.reports_progress;
   auto ingest = std::make_unique<Ingest>(services, request, std::move(options), std::move(key),
-                                         std::move(reader), std::move(create));
+                                         std::move(reader), std::move(created));
   co_return co_await run_ingest(request, std::move(ingest), std::move(turn), true, reports_progress,
                                 std::nullopt);
 }
@@ -182,7 +187,7 @@ HandlerResult post_ingest(const Services& services, const HttpRequest& request) 
   if (!options->rows_per_transaction && !has_table) receipt_style = *integers;
   const bool reports_progress = options->reports_progress;
   auto ingest = std::make_unique<Ingest>(services, request, std::move(*options), std::move(*key),
-                                         std::move(reader), "");
+                                         std::move(reader), NewTable());
   co_return co_await run_ingest(request, std::move(ingest), std::move(turn), has_table,
                                 reports_progress, receipt_style);
 }

@@ -12,13 +12,14 @@
 namespace quorate {
 
 Ingest::Ingest(const Services& services, const HttpRequest& request, IngestOptions options,
-               std::string key, std::unique_ptr<IngestReader> reader, std::string create_table)
+               std::string key, std::unique_ptr<IngestReader> reader, NewTable created)
     : services_(services),
       request_(request),
       options_(std::move(options)),
       key_(std::move(key)),
       reader_(std::move(reader)),
-      create_table_(std::move(create_table)) {}
+      create_table_(std::move(created.sql)),
+      new_columns_(std::move(created.columns)) {}
 
 // The client has gone, so nobody waits for the outcome.
 Ingest::~Ingest() {
@@ -160,6 +161,7 @@ std::string Ingest::end_members() const {
   std::string members = ",\"ignored\":";
   append_json_integer(members, ignored_);
   append_json_strings(members += ",\"notes\":", *notes);
+  if (!new_columns_.empty()) append_json_strings(members += ",\"columns\":", new_columns_);
   return members;
 }
 

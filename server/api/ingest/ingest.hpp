@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/data/answers.hpp"
 #include "server/api/ingest/ingest_options.hpp"
@@ -17,13 +18,19 @@
 
 namespace quorate {
 
+// The table that an upload creates. Empty if it creates none.
+struct NewTable {
+  std::string sql;
+  std::vector<std::string> columns;
+};
+
 // Runs on the connection's strand. The services and the request must outlive it.
 class Ingest {
  public:
-  // An empty key means that there is none. The first transaction begins with `create_table`, unless
-  // that is empty. Without a key, that table is dropped if the upload does not reach its end.
+  // An empty key means that there is none. The first transaction creates the new table, if any.
+  // Without a key, that table is dropped if the upload does not reach its end.
   Ingest(const Services& services, const HttpRequest& request, IngestOptions options,
-         std::string key, std::unique_ptr<IngestReader> reader, std::string create_table);
+         std::string key, std::unique_ptr<IngestReader> reader, NewTable created);
   ~Ingest();
   Ingest(const Ingest&) = delete;
   Ingest& operator=(const Ingest&) = delete;
@@ -56,6 +63,7 @@ class Ingest {
   const std::string key_;
   const std::unique_ptr<IngestReader> reader_;
   std::string create_table_;
+  const std::vector<std::string> new_columns_;
   bool must_undo_ = false;
   // The next chunk, if it has been read.
   std::optional<IngestChunk> chunk_;

@@ -62,6 +62,7 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
                                              "repeated_headers",
                                              "empty_rows",
                                              "formulas",
+                                             "conversions",
                                              "blobs"})
           : check_query_parameters(request, {"sql", "rows_per_transaction", "allow_no_rows", "mode",
                                              "timeout_ms", "integers", "progress", "table"});
