@@ -57,7 +57,7 @@ void ColumnSurvey::add(std::uint64_t line, std::string_view value) {
   comma.add(line, value, with_comma);
   if (!with_point || !with_comma || with_point->plain == with_comma->plain) return;
   ambiguous.note(line, value);
-  if (value.contains(',')) ambiguous_comma.note(line, value);
+  (value.contains(',') ? ambiguous_comma : ambiguous_point).note(line, value);
 }
 
 std::optional<char> ColumnSurvey::evident_mark() const {

@@ -48,9 +48,10 @@ struct ColumnSurvey {
   std::uint64_t numbers = 0;
   std::uint64_t texts = 0;
   Example text;
-  // Is a different number with each mark. The second has a comma.
+  // Is a different number with each mark. The second has a comma, and the third a point.
   Example ambiguous;
   Example ambiguous_comma;
+  Example ambiguous_point;
   Reading point;
   Reading comma;
 };

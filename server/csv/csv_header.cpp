@@ -192,9 +192,19 @@ bool looks_like_value(std::string_view cell) {
          cell.contains("://") || (is_digit(cell.back()) && std::ranges::none_of(cell, is_letter));
 }
 
-// Whether the header may be the first row, and a title above it a header that lacks a name.
-bool may_be_first_row(HeaderPlace place) {
+bool is_title_text(const SampleRecord& title) {
+  return title.filled != 0 && !title.cells.front().starts_with('#');
+}
+
+// Whether the titles may be data: a table of their own, or the first lines of one whose first row
+// is taken for the header.
+bool may_titles_be_data(HeaderPlace place) {
   const std::span records(place.sample->records);
+  const auto titles = records.first(place.index);
+  const auto are_rows = [](const SampleRecord& one, const SampleRecord& next) {
+    return is_title_text(one) && is_title_text(next) && one.filled > 1 && next.fits(one);
+  };
+  if (std::ranges::adjacent_find(titles, are_rows) != titles.end()) return true;
   const SampleRecord& header = place.record();
   bool has_name_above_values = false;
   for (const SampleRecord& row : records.subspan(place.index + 1)) {
@@ -205,9 +215,10 @@ bool may_be_first_row(HeaderPlace place) {
     }
   }
   const auto may_be_header = [](const SampleRecord& title) {
-    return title.filled > 1 && !title.cells.front().starts_with('#');
+    return title.filled > 1 && is_title_text(title);
   };
-  return !has_name_above_values && std::ranges::any_of(records.first(place.index), may_be_header);
+  return !has_name_above_values && (std::ranges::any_of(titles, may_be_header) ||
+                                    std::ranges::count_if(titles, is_title_text) > 1);
 }
 
 Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace place,
@@ -217,7 +228,7 @@ Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace
   if (is_one_column(usual) && !is_evident) return HeaderPlace{.sample = &usual};
   const SampleRecord& first = place.sample->records.front();
   const SampleRecord& header = place.record();
-  if (is_evident && !is_one_column(usual) && !may_be_first_row(place)) {
+  if (is_evident && !is_one_column(usual) && !may_titles_be_data(place)) {
     for (const CsvSample& sample : samples) {
       const std::optional<HeaderPlace> other = find_table_below_titles({&sample, 1});
       if (&sample != place.sample && other && other->record().line == header.line)

@@ -49,6 +49,10 @@ Result<void> choose_mark(const CsvPlan& plan, const CsvColumn& column, const Col
     if (!mark)
       return csv_line_error(shown.line, ": " + explain_ambiguous(plan.options, column, shown.text));
   }
+  // An export has 1.234 for a fraction, and may have a text such as 1,5 beside it.
+  if (const Example& shown = survey.ambiguous_point;
+      shown && mark == ',' && !plan.options.decimal_mark && plan.layout.syntax.separator == ',')
+    return csv_line_error(shown.line, ": " + explain_ambiguous(plan.options, column, shown.text));
   const Example& misfit = survey.with(mark.value_or('.')).misfit;
   if (!misfit) return {};
   return csv_line_error(misfit.line, ": " + explain_other_mark(column, misfit.text, *mark));

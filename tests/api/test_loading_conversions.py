@@ -72,6 +72,18 @@ def test_a_row_is_not_taken_for_the_header_below_a_title(server, load):
     assert load("Sales\n\ncity,2023\nRome,1\n", header_line=3)[0] and server.rows("SELECT * FROM t") == [["Rome", 1]]
 
 
+def test_rows_above_a_second_table_are_not_skipped_as_titles(server, load):
+    for data in ("id,name\n1,Ada\n2,Bob\n\nisbn,title,year\n123,Emma,1815\n", "name\nAda\n\nEve,new\nJo,new\n"):
+        is_done, said = load(data)
+        assert not is_done and "header_line=" in said and not has_table(server, "t"), (data, said)
+
+
+def test_a_text_with_a_comma_does_not_turn_a_fraction_into_thousands(server, load):
+    server.must_write("CREATE TABLE t (id INTEGER, price REAL)")
+    is_done, said = load('id,price\n1,1.234\n2,"1,5"\n')
+    assert not is_done and "Line 2" in said and "decimal=" in said
+
+
 def test_a_point_in_a_column_of_integers_may_separate_thousands(server, load):
     server.must_write("CREATE TABLE t (n TEXT, qty INTEGER)")
     data = "n,qty\nx,1.250\ny,980\n"
