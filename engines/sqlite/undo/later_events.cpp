@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
 #include "engines/sqlite/undo/stored_blocks.hpp"
 
@@ -49,9 +50,12 @@ Result<void> check_definitions(const HistoryTable& then, const LaterDefinitions:
       std::max(columns, then.columns.size()) - std::min(columns, then.columns.size());
   const bool has_key = std::ranges::any_of(then.columns, &HistoryColumn::key_position);
   if (later.count == difference || (later.count == 1 && has_key)) return {};
+  const bool is_child = pragma(database, "foreign_key_list", listed->name).executeStep();
   return fail(ErrorCode::precondition_failed,
               "The table " + then.name + (has_key ? " was altered" : " was altered or vacuumed") +
-                  " since. It is not certain where the earlier values belong.");
+                  " since" +
+                  (is_child ? ", or a table or a column that it refers to was renamed" : "") +
+                  ". It is not certain where the earlier values belong.");
 }
 
 }  // namespace
