@@ -142,12 +142,14 @@ add_library(quorate_engines STATIC
   sqlite/undo/reversal.cpp
   sqlite/undo/row_difference.cpp
   sqlite/undo/row_lineage.cpp
+  sqlite/undo/row_lives.cpp
   sqlite/undo/table_match.cpp
   sqlite/undo/table_state.cpp
   sqlite/undo/undo_writer.cpp
   sqlite/undo/text_indexes.cpp
   sqlite/undo/undo_report.cpp
   sqlite/undo/undo_runner.cpp
+  sqlite/undo/uploaded_ancestors.cpp
   sqlite/values/conversions.cpp
   sqlite/values/key_equality.cpp
   sqlite/vectors/nearest_vectors.cpp

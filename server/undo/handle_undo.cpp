@@ -2,6 +2,8 @@
 #include <limits>
 #include <utility>
 
+#include "core/util/random_number.hpp"
+#include "engines/sqlite/undo/undo_id.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/services.hpp"
@@ -102,7 +104,8 @@ HandlerResult post_undo(const Services& services, const HttpRequest& request) {
   if (!found->is_found() && !*key)
     co_return missing_transaction(*body, found->history, request.context.id);
   const UndoAttempt attempt = [&](UndoOptions options) {
-    Transaction command{.is_command = true};
+    Transaction command{.id = make_undo_id(body->undo.transaction_id, random_number()),
+                        .is_command = true};
     command.statements.push_back(undo_statement({.options = options, .target = found->target}));
     if (options.is_dry_run) only_try(command);
     if (!options.is_dry_run) command.key = *key;

@@ -1,5 +1,5 @@
 """Random schemas with foreign keys, and transactions that reuse keys. Each row has a tag that no other row ever gets,
-so the test knows which row is which. QUORATE_UNDO_PARENT_SEEDS sets the number of schemas."""
+so the tests know which row is which. QUORATE_UNDO_PARENT_SEEDS sets the number of schemas."""
 
 import contextlib
 import dataclasses
@@ -191,3 +191,118 @@ def test_every_row_keeps_its_parent(server: Server, seed: int) -> None:
     for transaction, before, _ in reversed(steps):
         must_undo(server, transaction)
         assert to_state(server.rows(state_sql(tables))) == before
+
+
+# The second test has four levels of rows that mostly look alike. Which row is which is known only here.
+LEVELS = 4
+Place = tuple[int, int]
+
+
+@dataclasses.dataclass(frozen=True)
+class Life:
+    tag: int
+    up: int | None
+    note: int
+
+
+# By level and key.
+World = dict[Place, Life]
+
+
+def parent_tag(world: World, place: Place) -> int | None:
+    up = world[place].up
+    return None if up is None else world[place[0] - 1, up].tag
+
+
+def looks(world: World) -> list[list[Any]]:
+    return sorted([*place, life.up, life.note] for place, life in world.items())
+
+
+class Model:
+    def __init__(self, server: Server, chance: random.Random) -> None:
+        self.server, self.chance, self.tags = server, chance, itertools.count(1)
+        self.now: World = {}
+        self.steps: list[tuple[str, World, World]] = []
+        # The rows that were deleted at a place with these values, under this parent.
+        self.deleted: dict[tuple[Any, ...], list[int]] = {}
+
+    def rows(self) -> list[list[Any]]:
+        selects = (f"SELECT {n}, id, up, note FROM l{n}" for n in range(LEVELS))
+        return sorted(self.server.rows(" UNION ALL ".join(selects)))
+
+    def change(self, world: World, place: Place) -> list[str]:
+        """Changes the world, and returns the statements that do the same."""
+        (level, key), note = place, self.chance.choice([0, 0, 0, 1])
+        if place not in world:
+            ups = [each for above, each in world if above == level - 1] if level else [None]
+            if not ups:
+                return []
+            world[place] = Life(next(self.tags), self.chance.choice(ups), note if level else self.chance.randint(0, 2))
+            return [f"INSERT INTO l{level} VALUES ({key}, {world[place].up or 'NULL'}, {world[place].note})"]
+        if self.chance.random() < 0.5:
+            world[place] = dataclasses.replace(world[place], note=int(not world[place].note))
+            return [f"UPDATE l{level} SET note = {world[place].note} WHERE id = {key}"]
+        del world[place]
+        for below, each in sorted(world):
+            if below > level and (below - 1, world[below, each].up) not in world:
+                del world[below, each]
+        return [f"DELETE FROM l{level} WHERE id = {key}"]
+
+    def write(self) -> None:
+        world, first = dict(self.now), self.chance.randrange(LEVELS)
+        sql = self.change(world, (first, self.chance.choice([1, 1, 1, 2])))
+        for level in range(self.chance.choice([0, first + 1, LEVELS]), LEVELS):
+            sql += [] if (level, 1) in world else self.change(world, (level, 1))
+        if not sql:
+            return
+        self.note_deleted(world)
+        known = {life.tag for life in self.now.values()}
+        for place, life in sorted(world.items()):
+            earlier = self.deleted.get((place, life.up, life.note, parent_tag(world, place)))
+            if life.tag not in known and earlier:
+                world[place] = dataclasses.replace(life, tag=earlier[-1])
+        self.arrive(write(self.server, *sql), world)
+
+    def note_deleted(self, world: World) -> None:
+        for place, life in self.now.items():
+            if place not in world or world[place].tag != life.tag:
+                self.deleted.setdefault((place, life.up, life.note, parent_tag(self.now, place)), []).append(life.tag)
+
+    def arrive(self, transaction: str, world: World) -> None:
+        assert self.rows() == looks(world)
+        if world != self.now:
+            self.steps.append((transaction, self.now, world))
+        self.now = world
+
+    def undo(self, step: tuple[str, World, World]) -> None:
+        transaction, before, after = step
+        report = must_undo(self.server, transaction, skip_conflicts=True)
+        world = dict(self.now)
+        done = [(int(each["table"][1:]), each["key"]["id"]) for each in report["changes"]]
+        for place in done:
+            assert world.pop(place, None) == after.get(place), (step, self.now, report)
+            world |= {place: before[place]} if place in before else {}
+        for place, life in world.items():
+            # A row whose reference neither the transaction nor its undo wrote stays with the parent that it has.
+            is_restored = place in done and (place not in after or after[place].tag != life.tag)
+            assert parent_tag(world, place) == parent_tag(before if is_restored else self.now, place), (step, self.now)
+        assert self.now != after or world == before, (step, report)
+        self.note_deleted(world)
+        self.arrive(report["transaction_id"], world)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_no_row_is_taken_for_one_that_looks_like_it(server: Server, seed: int) -> None:
+    chance = random.Random(seed)
+    drop_all(record_all(server))
+    write(server, *(f"CREATE TABLE l{n} (id INTEGER PRIMARY KEY, up" +
+                    (f" REFERENCES l{n - 1} ON DELETE CASCADE" if n else "") + ", note)" for n in range(LEVELS)))
+    model = Model(server, chance)
+    for _ in range(ROUNDS):
+        if len(model.steps) > 3 and chance.random() < 0.4:
+            model.undo(chance.choice(model.steps[-6:]))
+        else:
+            model.write()
+    for step in model.steps[::-1]:
+        model.undo(step)
+    assert model.now == {}

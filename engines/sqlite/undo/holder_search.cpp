@@ -5,9 +5,8 @@
 #include <utility>
 
 #include "core/util/ascii.hpp"
-#include "engines/sqlite/undo/row_lineage.hpp"
-#include "engines/sqlite/undo/stored_blocks.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
+#include "engines/sqlite/undo/uploaded_ancestors.hpp"
 #include "engines/sqlite/undo/value_filter.hpp"
 
 namespace quorate {
@@ -22,12 +21,23 @@ std::optional<std::size_t> place_among(const NetChanges& changes, const std::str
   return std::nullopt;
 }
 
-bool is_table_of(const KeyEnd& end, std::string_view name) {
-  return equal_ignoring_case(end.reader.table().name, name);
+// The transaction's tables, their children, and all ancestors of both.
+TableNames related_tables(const std::vector<ForeignKey>& keys, const NetChanges& changes) {
+  TableNames tables;
+  for (const auto& table : changes.tables()) tables.insert(table->name);
+  for (const ForeignKey& key : keys) {
+    if (place_among(changes, key.parent)) tables.insert(key.child);
+  }
+  for (std::size_t known = 0; std::exchange(known, tables.size()) != tables.size();) {
+    for (const ForeignKey& key : keys) {
+      if (tables.contains(key.child)) tables.insert(key.parent);
+    }
+  }
+  return tables;
 }
 
-RowTrace trace_of(ReferenceReader& reader, const RowImage& row, std::string value) {
-  return {.key = reader.key_of_row(row), .value = std::move(value), .print = reader.print_of(row)};
+bool is_table_of(const KeyEnd& end, std::string_view name) {
+  return equal_ignoring_case(end.reader.table().name, name);
 }
 
 // What the transaction did to the value of one row.
@@ -42,46 +52,24 @@ struct ValueChange {
 
 class HolderSearch {
  public:
-  HolderSearch(NetChanges& changes, const std::optional<UndoTarget>& target,
-               const UndoContext& context, KeyHolders& holders)
-      : changes_(changes),
-        target_(target),
-        context_(context),
-        holders_(holders),
-        lineage_(changes.scratch()) {}
+  HolderSearch(NetChanges& changes, RowLineage* lineage, KeyHolders& holders)
+      : changes_(changes), lineage_(lineage), holders_(holders) {}
 
   void run(std::vector<FollowedKey>& all) {
     for (FollowedKey& key : all) keys_.push_back(&key);
-    if (target_) note_coverage();
     each_change(&HolderSearch::note_values);
     std::erase_if(keys_, [this](const FollowedKey* key) {
       const std::int64_t track = key->parent.track;
       return !referring_.contains(track) && !(giving_.contains(track) && taking_.contains(track));
     });
-    each_change(&HolderSearch::begin_parent);
-    target_ ? follow_later(&FollowedKey::parent) : compare_witnesses();
-    std::erase_if(keys_, [this](FollowedKey* key) { return !store_parents(*key); });
-    if (target_) {
-      each_change(&HolderSearch::begin_child);
-      follow_later(&FollowedKey::child);
-    }
+    each_change(&HolderSearch::note_former);
+    lineage_ == nullptr ? compare_witnesses() : trace_parents();
+    std::erase_if(keys_, [this](auto* key) { return !contesting_.contains(key->parent.track); });
+    if (lineage_ != nullptr && !keys_.empty()) lineage_->trace(asked_for());
     for (FollowedKey* key : keys_) store_children(*key);
   }
 
  private:
-  using Side = KeyEnd FollowedKey::*;
-
-  void note_coverage() {
-    const HistorySettings settings = context_.stored.head().settings;
-    const std::uint64_t index = target_->place.index;
-    for (FollowedKey* key : keys_) {
-      for (KeyEnd* end : {&key->child, &key->parent}) {
-        if (end->table || settings.since(end->reader.table().name).value_or(index) < index)
-          end->coverage = Coverage::complete;
-      }
-    }
-  }
-
   void each_change(void (HolderSearch::*step)(FollowedKey&, const NetChange&)) {
     if (keys_.empty()) return;
     changes_.for_each(NetChanges::Rows::all, false, [&](const NetChange& change) {
@@ -94,8 +82,9 @@ class HolderSearch {
     reader.use(changes_.tables()[change.table]);
     return {.before = reader.value_of(change.before),
             .after = reader.value_of(change.after),
-            .is_other_row = change.is_replaced &&
-                            reader.print_of(change.before) != reader.print_of(change.after)};
+            .is_other_row = change.is_exchanged ||
+                            (change.is_replaced &&
+                             reader.print_of(change.before) != reader.print_of(change.after))};
   }
 
   void note_values(FollowedKey& key, const NetChange& change) {
@@ -108,7 +97,7 @@ class HolderSearch {
     if (key.child.table == change.table) {
       const ValueChange values = values_of(key.child, change);
       note(referred_, referring_, values.before);
-      if (target_) note(referred_, referring_, values.after);
+      if (lineage_ != nullptr) note(referred_, referring_, values.after);
     }
     if (key.parent.table != change.table) return;
     const ValueChange values = values_of(key.parent, change);
@@ -118,45 +107,25 @@ class HolderSearch {
   }
 
   // For a value that matters, every change to a row that has it is followed.
-  bool matters(const FollowedKey& key, Side side, std::string_view value) const {
-    const std::int64_t track = key.parent.track;
-    if (side == &FollowedKey::child) return contested_.may_have(track, value);
+  bool matters(std::int64_t track, std::string_view value) const {
+    if (!is_parent_track(track)) return contested_.may_have(track + 1, value);
     return referred_.may_have(track, value) ||
            (given_up_.may_have(track, value) && taken_.may_have(track, value));
   }
 
-  void begin_row(FollowedKey& key, Side side, const NetChange& change, const ValueChange& values) {
-    if (!matters(key, side, values.before) && !matters(key, side, values.after)) return;
-    KeyEnd& end = key.*side;
-    const RowTrace before = trace_of(end.reader, change.before, values.before);
-    const RowTrace after = trace_of(end.reader, change.after, values.after);
-    if (values.is_other_row) lineage_.begin(end.track, before, {});
-    lineage_.begin(end.track, values.is_other_row ? RowTrace{} : before, after);
-    followed_.insert(end.track);
-  }
-
-  void begin_child(FollowedKey& key, const NetChange& change) {
-    if (key.child.table == change.table)
-      begin_row(key, &FollowedKey::child, change, values_of(key.child, change));
-  }
-
-  void begin_parent(FollowedKey& key, const NetChange& change) {
+  void note_former(FollowedKey& key, const NetChange& change) {
     if (key.parent.table != change.table) return;
+    const std::int64_t track = key.parent.track;
     const ValueChange values = values_of(key.parent, change);
-    begin_row(key, &FollowedKey::parent, change, values);
-    if (!matters(key, &FollowedKey::parent, values.before)) return;
+    if (lineage_ == nullptr && !values.keeps_value() && matters(track, values.after))
+      store_parent(key, values.after,
+                   {.key = key.parent.reader.key_of_row(change.after), .had_after = true});
+    if (!matters(track, values.before)) return;
     FormerParent former{.change = change.id, .has_given_up = !values.keeps_value()};
-    if (!target_) former.is_present = is_present(key.parent.reader, change.before, values.before);
-    if (!target_ || former.has_given_up)
-      holders_.add_former(key.parent.track, values.before, former);
-  }
-
-  static bool is_present(ReferenceReader& reader, const RowImage& row, const std::string& value) {
-    const std::string print = reader.print_of(row);
-    bool is_found = false;
-    reader.find_present(value,
-                        [&](const RowImage& each) { is_found |= reader.print_of(each) == print; });
-    return is_found;
+    if (lineage_ == nullptr)
+      former.is_present = has_equal_row(key.parent.reader, change.before, values.before);
+    if (lineage_ == nullptr || former.has_given_up)
+      holders_.add_former(track, values.before, former);
   }
 
   void compare_witnesses() {
@@ -166,97 +135,47 @@ class HolderSearch {
         ReferenceReader& reader = key->parent.reader;
         reader.use(layout);
         const std::string value = reader.value_of(row);
-        if (!matters(*key, &FollowedKey::parent, value)) continue;
+        if (!matters(key->parent.track, value)) continue;
         holders_.add_former(key->parent.track, value,
-                            {.is_present = is_present(reader, row, value)});
+                            {.is_present = has_equal_row(reader, row, value)});
       }
     });
   }
 
-  void follow_later(Side side) {
-    using Kind = HistoryBlockReader::Record;
-    if (keys_.empty()) return;
-    TableNames defined;
-    bool has_gone = false;
-    for_each_later_record(context_, *target_, [&](Kind kind, HistoryBlockReader& record) {
-      if (kind == Kind::definition) {
-        defined.emplace(record.table_name());
-        has_gone |= record.definition().empty();
-      }
-      for (FollowedKey* key : keys_) {
-        KeyEnd& end = key->*side;
-        if (kind == Kind::row && is_table_of(end, record.table_name()))
-          follow_row(*key, side, record);
-        if ((kind == Kind::definition && loses_rows(end, record)) ||
-            (kind == Kind::commit &&
-             (was_unrecorded(end, record) || (has_gone && may_be_renamed(*key, end, defined)))))
-          end.coverage = Coverage::broken;
-      }
-      if (kind != Kind::commit) return;
-      defined.clear();
-      has_gone = false;
-    });
+  RowLineage::Matters asked_for() const {
+    if (keys_.empty()) return {};
+    return [this](std::int64_t track, std::string_view value) { return matters(track, value); };
   }
 
-  // The definition of a table without a primary key may be a VACUUM, which renumbers its rows.
-  bool loses_rows(const KeyEnd& end, const HistoryBlockReader& record) const {
-    if (!is_table_of(end, record.table_name())) return false;
-    return record.definition().empty() ||
-           (followed_.contains(end.track) &&
-            std::ranges::none_of(end.reader.table().columns, &HistoryColumn::key_position));
+  void trace_parents() {
+    lineage_->trace(asked_for());
+    for (FollowedKey* key : keys_) {
+      lineage_->for_each_present(key->parent, [&](std::string_view value, const KeyHolder& parent) {
+        store_parent(*key, value, parent);
+      });
+    }
   }
 
-  static bool was_unrecorded(const KeyEnd& end, const HistoryBlockReader& record) {
-    return std::ranges::any_of(record.unrecorded(),
-                               [&end](std::string_view name) { return is_table_of(end, name); });
-  }
-
-  // A renamed table is recorded as gone and as new. Renaming a parent also redefines its children.
-  static bool may_be_renamed(const FollowedKey& key, const KeyEnd& end, const TableNames& defined) {
-    return defined.contains(end.reader.table().name) &&
-           defined.contains(key.child.reader.table().name);
-  }
-
-  void follow_row(FollowedKey& key, Side side, HistoryBlockReader& record) {
-    KeyEnd& end = key.*side;
-    ReferenceReader& reader = end.reader;
-    reader.use(record.table());
-    std::string before = reader.value_of(record.before());
-    std::string after = reader.value_of(record.after());
-    const RowImage& first = record.before().empty() ? record.after() : record.before();
-    if (!matters(key, side, before) && !matters(key, side, after) &&
-        !(followed_.contains(end.track) && lineage_.may_know(end.track, reader.key_of_row(first))))
-      return;
-    lineage_.follow(end.track, trace_of(reader, record.before(), std::move(before)),
-                    trace_of(reader, record.after(), std::move(after)));
-    followed_.insert(end.track);
-  }
-
-  // Returns whether the children of any of them are needed.
-  bool store_parents(FollowedKey& key) {
+  void store_parent(FollowedKey& key, std::string_view value, const KeyHolder& parent) {
     const std::int64_t track = key.parent.track;
-    bool needs_children = false;
-    lineage_.for_each_present(track, [&](std::string_view value, const KeyHolder& parent) {
-      if ((parent.had_before && parent.had_after) || !matters(key, &FollowedKey::parent, value))
-        return;
-      holders_.add(track, value, parent);
-      key.has_other_parents = true;
-      const bool is_handed_over = given_up_.may_have(track, value) && taken_.may_have(track, value);
-      if (parent.had_after && !is_handed_over) return;
-      contested_.add(track, value);
-      needs_children = true;
-      key.has_handovers |= is_handed_over;
-    });
-    return needs_children;
+    if ((parent.had_before && parent.had_after && !parent.is_doubted) || !matters(track, value))
+      return;
+    holders_.add(track, value, parent);
+    key.has_other_parents = true;
+    const bool is_handed_over = given_up_.may_have(track, value) && taken_.may_have(track, value);
+    if (parent.had_after && !is_handed_over) return;
+    contested_.add(track, value);
+    contesting_.insert(track);
+    key.has_handovers |= is_handed_over;
   }
 
   void store_children(FollowedKey& key) {
     KeyEnd& end = key.child;
     const auto store = [&](std::string_view value, const KeyHolder& child) {
-      if (matters(key, &FollowedKey::child, value)) holders_.add(end.track, value, child);
+      if (matters(end.track, value)) holders_.add(end.track, value, child);
     };
     if (end.reader.has_failed()) end.coverage = Coverage::broken;
-    if (end.coverage == Coverage::complete) return lineage_.for_each_present(end.track, store);
+    if (end.coverage == Coverage::complete) return lineage_->for_each_present(end, store);
     const auto store_row = [&](const RowImage& row) {
       store(end.reader.value_of(row), {.key = end.reader.key_of_row(row)});
     };
@@ -268,10 +187,8 @@ class HolderSearch {
   }
 
   NetChanges& changes_;
-  const std::optional<UndoTarget>& target_;
-  const UndoContext& context_;
+  RowLineage* lineage_;
   KeyHolders& holders_;
-  RowLineage lineage_;
   // Those for which there is still something to find out.
   std::vector<FollowedKey*> keys_;
   // By the parent's track: the values that the transaction's rows refer to, that its parents have
@@ -280,11 +197,11 @@ class HolderSearch {
   ValueFilter given_up_;
   ValueFilter taken_;
   ValueFilter contested_;
-  // The tracks that have values in the first three filters, and rows in the lineage.
+  // The tracks that have values in these four filters.
   std::set<std::int64_t> referring_;
   std::set<std::int64_t> giving_;
   std::set<std::int64_t> taking_;
-  std::set<std::int64_t> followed_;
+  std::set<std::int64_t> contesting_;
 };
 
 }  // namespace
@@ -292,10 +209,13 @@ class HolderSearch {
 std::vector<FollowedKey> list_followed_keys(SQLite::Database& database, const NetChanges& changes) {
   using enum ReferenceReader::End;
   std::vector<FollowedKey> keys;
-  for (const ForeignKey& key : list_foreign_keys(database)) {
+  std::vector<ForeignKey> all = list_foreign_keys(database);
+  std::erase_if(all, [](const ForeignKey& key) { return key.parts.front().parent.empty(); });
+  const TableNames children = related_tables(all, changes);
+  for (const ForeignKey& key : all) {
+    if (!children.contains(key.child)) continue;
     const std::optional<std::size_t> from = place_among(changes, key.child);
     const std::optional<std::size_t> to = place_among(changes, key.parent);
-    if ((!from && !to) || key.parts.front().parent.empty()) continue;
     const auto track = static_cast<std::int64_t>(2 * keys.size());
     keys.push_back(
         {.child = {.reader = {database, key, child}, .track = track, .table = from},
@@ -304,10 +224,10 @@ std::vector<FollowedKey> list_followed_keys(SQLite::Database& database, const Ne
   return keys;
 }
 
-void search_holders(std::vector<FollowedKey>& keys, NetChanges& changes,
-                    const std::optional<UndoTarget>& target, const UndoContext& context,
+void search_holders(std::vector<FollowedKey>& keys, NetChanges& changes, RowLineage* lineage,
                     KeyHolders& holders) {
-  if (!keys.empty()) HolderSearch(changes, target, context, holders).run(keys);
+  HolderSearch(changes, lineage, holders).run(keys);
+  if (lineage == nullptr) check_uploaded_ancestors(keys, changes, holders);
 }
 
 }  // namespace quorate

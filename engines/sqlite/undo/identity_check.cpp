@@ -8,11 +8,11 @@ IdentityCheck::IdentityCheck(NetChanges& changes, const UndoCommand& command,
                              const UndoContext& context)
     : changes_(changes),
       rights_(context.rights),
-      is_uploaded_(!command.target),
       trusts_keys_(command.options.trusts_keys),
       keys_(list_followed_keys(context.connection.database(), changes)),
       holders_(changes.scratch()) {
-  search_holders(keys_, changes, command.target, context, holders_);
+  if (command.target) lineage_.emplace(keys_, changes, *command.target, context);
+  search_holders(keys_, changes, lineage_ ? &*lineage_ : nullptr, holders_);
 }
 
 bool IdentityCheck::is_parent(std::size_t table) const {
@@ -24,10 +24,10 @@ std::string IdentityCheck::shown(const FollowedKey::End& end) const {
   return !rights_ || rights_->on(table) >= Access::read ? table : "another table";
 }
 
-std::optional<RowConflict> IdentityCheck::doubt(const FollowedKey::End& end,
+std::optional<RowConflict> IdentityCheck::doubt(const std::string& table,
                                                 const std::string& question) {
   if (trusts_keys_) {
-    unverified_.insert(end.reader.table().name);
+    unverified_.insert(table);
     return std::nullopt;
   }
   return RowConflict{"uncertain", "It is not known whether " + question +
@@ -35,6 +35,21 @@ std::optional<RowConflict> IdentityCheck::doubt(const FollowedKey::End& end,
 }
 
 std::optional<RowConflict> IdentityCheck::check_present(const NetChange& change) {
+  if (!lineage_) return std::nullopt;
+  if (std::optional<RowConflict> conflict = check_rewritten(change)) return conflict;
+  const Sameness sameness = lineage_->compare_with_present(change);
+  if (sameness == Sameness::same) return std::nullopt;
+  if (sameness == Sameness::other) {
+    return RowConflict{"gone",
+                       "The row was deleted since, or has another key. Another row has its key and "
+                       "its values now."};
+  }
+  const std::string& table = changes_.tables()[change.table]->name;
+  if (trusts_keys_) unverified_present_.insert(table);
+  return doubt(table, "the row that was inserted with its key and its values is the same row");
+}
+
+std::optional<RowConflict> IdentityCheck::check_rewritten(const NetChange& change) {
   for (FollowedKey& key : keys_) {
     if (key.child.table != change.table || !key.has_other_parents ||
         key.parent.coverage == Coverage::broken)
@@ -78,12 +93,13 @@ std::optional<RowConflict> IdentityCheck::check_parent(FollowedKey& key, const N
   const bool is_same_row = !change.after.empty() && !change.is_replaced;
   if (!was_taken && is_same_row && !reader.has_failed() && reader.value_of(change.after) == value)
     return std::nullopt;
-  if (is_unreadable || key.parent.coverage == Coverage::broken || (former && !was_taken)) {
-    return doubt(key.parent,
+  const std::optional<KeyHolder> parent = holders_.find(key.parent.track, value);
+  if (is_unreadable || key.parent.coverage == Coverage::broken || (former && !was_taken) ||
+      (parent && parent->had_before && parent->is_doubted)) {
+    return doubt(key.parent.reader.table().name,
                  "the row of " + shown(key.parent) + " that it would refer to is the same as then");
   }
-  const std::optional<KeyHolder> parent = holders_.find(key.parent.track, value);
-  if (is_uploaded_ ? was_taken : parent && !parent->had_before) {
+  if (lineage_ ? parent && !parent->had_before : was_taken) {
     return RowConflict{"parent_replaced", "The row of " + shown(key.parent) +
                                               " that it referred to no longer has that key. "
                                               "Another row has it now."};
@@ -116,8 +132,9 @@ std::optional<RowConflict> IdentityCheck::check_handover(FollowedKey& key,
   if (!end.reader.has_failed() && !holders_.find(end.track, handover.value, would_move))
     return std::nullopt;
   if (end.coverage != Coverage::complete) {
-    return doubt(end, "the rows of " + shown(end) +
-                          " that refer to it belong to the row that would get its key back");
+    return doubt(end.reader.table().name,
+                 "the rows of " + shown(end) +
+                     " that refer to it belong to the row that would get its key back");
   }
   return RowConflict{"referenced", "A row of " + shown(end) +
                                        " refers to the row, and another row would get its key."};

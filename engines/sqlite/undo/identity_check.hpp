@@ -1,5 +1,6 @@
-// Finds the rows whose reversal would make a reference mean another row. A reference means the row
-// that had its value when it was written, and not whichever row has that value later.
+// Finds the rows that only look like those of the transaction, and those whose reversal would make
+// a reference mean another row. A reference means the row that had its value when it was written,
+// and not whichever row has that value later.
 //
 // Threads: the connection's. Everything here may throw SQLite::Exception and ThrownError.
 #pragma once
@@ -28,7 +29,7 @@ class IdentityCheck {
   bool is_parent(std::size_t table) const;
 
   // For a row that has the values that the transaction left: a conflict if it only looks the same,
-  // because it was written for another parent since.
+  // because it is another row, or was written for another parent since.
   std::optional<RowConflict> check_present(const NetChange& change);
 
   // These two judge the state in which all rows without a conflict are reversed.
@@ -40,21 +41,25 @@ class IdentityCheck {
 
   // The tables whose rows were told by their keys alone, in the checks since the last reset.
   const TableNames& unverified() const { return unverified_; }
-  void reset_unverified() { unverified_.clear(); }
+  void reset_unverified() { unverified_ = unverified_present_; }
 
  private:
+  std::optional<RowConflict> check_rewritten(const NetChange& change);
   std::optional<RowConflict> check_parent(FollowedKey& key, const NetChange& change);
   std::optional<RowConflict> check_handover(FollowedKey& key, const KeyHolders::Handover& handover);
-  std::optional<RowConflict> doubt(const FollowedKey::End& end, const std::string& question);
+  std::optional<RowConflict> doubt(const std::string& table, const std::string& question);
   std::string shown(const FollowedKey::End& end) const;
 
   NetChanges& changes_;
   const SharedValue<Rights>& rights_;
-  const bool is_uploaded_;
   const bool trusts_keys_;
   std::vector<FollowedKey> keys_;
   KeyHolders holders_;
+  // Uploaded changes have none.
+  std::optional<RowLineage> lineage_;
   TableNames unverified_;
+  // Those from check_present(), which no reset removes.
+  TableNames unverified_present_;
 };
 
 }  // namespace quorate

@@ -6,7 +6,7 @@ namespace {
 constexpr const char* kHoldersSchema = R"(
 CREATE TABLE former (track, value, change, has_given_up, is_present,
                      PRIMARY KEY (track, value)) WITHOUT ROWID;
-CREATE TABLE holders (track, value, key, had_before, had_after, is_touched,
+CREATE TABLE holders (track, value, key, had_before, had_after, is_touched, is_doubted,
                       PRIMARY KEY (track, value, key)) WITHOUT ROWID)";
 
 SQLite::Database& with_holder_tables(SQLite::Database& scratch) {
@@ -24,23 +24,26 @@ bool flag_at(const RawStatement& row, int column) {
   return sqlite3_column_int(row.handle(), column) != 0;
 }
 
-}  // namespace
-
-KeyHolder holder_in(const RawStatement& row, int column) {
-  return {.key = std::string(row.bytes(column)),
-          .had_before = flag_at(row, column + 1),
-          .had_after = flag_at(row, column + 2),
-          .is_touched = flag_at(row, column + 3)};
+KeyHolder holder_in(const RawStatement& row) {
+  return {.key = std::string(row.bytes(0)),
+          .had_before = flag_at(row, 1),
+          .had_after = flag_at(row, 2),
+          .is_touched = flag_at(row, 3),
+          .is_doubted = flag_at(row, 4)};
 }
+
+}  // namespace
 
 KeyHolders::KeyHolders(SQLite::Database& scratch)
     : scratch_(with_holder_tables(scratch)),
       add_former_(scratch.getHandle(), "INSERT OR IGNORE INTO former VALUES (?, ?, ?, ?, ?)"),
+      note_absent_(scratch.getHandle(),
+                   "UPDATE former SET is_present = 0 WHERE track = ? AND value = ?"),
       former_(scratch.getHandle(),
               "SELECT change, has_given_up, is_present FROM former WHERE track = ? AND value = ?"),
-      add_(scratch.getHandle(), "INSERT OR IGNORE INTO holders VALUES (?, ?, ?, ?, ?, ?)"),
+      add_(scratch.getHandle(), "INSERT OR IGNORE INTO holders VALUES (?, ?, ?, ?, ?, ?, ?)"),
       find_(scratch.getHandle(),
-            "SELECT key, had_before, had_after, is_touched FROM holders "
+            "SELECT key, had_before, had_after, is_touched, is_doubted FROM holders "
             "WHERE track = ? AND value = ? AND key >= ? ORDER BY key") {}
 
 void KeyHolders::add_former(std::int64_t track, std::string_view value,
@@ -49,6 +52,10 @@ void KeyHolders::add_former(std::int64_t track, std::string_view value,
   add_former_.bind(4, std::int64_t{parent.has_given_up});
   add_former_.bind(5, std::int64_t{parent.is_present});
   add_former_.run();
+}
+
+void KeyHolders::note_absent(std::int64_t track, std::string_view value) {
+  at_value(note_absent_, track, value).run();
 }
 
 std::optional<FormerParent> KeyHolders::former(std::int64_t track, std::string_view value) {
@@ -67,6 +74,7 @@ void KeyHolders::add(std::int64_t track, std::string_view value, const KeyHolder
   add_.bind(4, std::int64_t{holder.had_before});
   add_.bind(5, std::int64_t{holder.had_after});
   add_.bind(6, std::int64_t{holder.is_touched});
+  add_.bind(7, std::int64_t{holder.is_doubted});
   add_.run();
 }
 
@@ -76,7 +84,7 @@ std::optional<KeyHolder> KeyHolders::find(std::int64_t track, std::string_view v
   at_value(find_, track, value).bind(3, BlobView{from_key});
   std::optional<KeyHolder> holder;
   while (!holder && find_.step()) {
-    holder = holder_in(find_, 0);
+    holder = holder_in(find_);
     if (is_wanted && !is_wanted(*holder)) holder.reset();
   }
   find_.reset();

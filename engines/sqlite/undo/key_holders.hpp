@@ -34,10 +34,9 @@ struct KeyHolder {
   bool had_after = false;
   // A later transaction has written to it.
   bool is_touched = false;
+  // It was inserted again, and may be another row than the two flags above take it for.
+  bool is_doubted = false;
 };
-
-// Reads the four members from the statement's row, beginning at this column.
-KeyHolder holder_in(const RawStatement& row, int column);
 
 class KeyHolders {
  public:
@@ -46,6 +45,8 @@ class KeyHolders {
 
   // Keeps the first one for each value.
   void add_former(std::int64_t track, std::string_view value, const FormerParent& parent);
+  // Clears its `is_present`.
+  void note_absent(std::int64_t track, std::string_view value);
   std::optional<FormerParent> former(std::int64_t track, std::string_view value);
 
   void add(std::int64_t track, std::string_view value, const KeyHolder& holder);
@@ -66,6 +67,7 @@ class KeyHolders {
  private:
   SQLite::Database& scratch_;
   RawStatement add_former_;
+  RawStatement note_absent_;
   RawStatement former_;
   RawStatement add_;
   RawStatement find_;

@@ -7,7 +7,7 @@ namespace quorate {
 namespace {
 
 // `key` is the row's last one, and NULL once another row has moved there. A row that did not exist
-// is an empty BLOB.
+// is an empty BLOB. `is_replaced` is 2 for a row that was exchanged.
 constexpr const char* kScratchSchema = R"(
 CREATE TABLE changes (id INTEGER PRIMARY KEY, tbl, key, before, after, is_replaced DEFAULT 0,
                       UNIQUE (tbl, key));
@@ -17,7 +17,8 @@ CREATE TABLE aside (id INTEGER PRIMARY KEY, kept))";
 
 const std::string kChangeColumns = "SELECT c.id, c.tbl, c.before, c.after, c.is_replaced, ";
 const std::string kIsToBeUndone =
-    "c.before <> c.after AND NOT EXISTS (SELECT 1 FROM conflicts WHERE id = c.id)";
+    "(c.before <> c.after OR c.is_replaced = 2) AND "
+    "NOT EXISTS (SELECT 1 FROM conflicts WHERE id = c.id)";
 
 SQLite::Database open_guarded_scratch(RequestGuard& guard) {
   constexpr int kInstructionsBetweenLooks = 1'000;
@@ -36,6 +37,7 @@ std::string pass_sql(NetChanges::Rows rows) {
            kIsToBeUndone + " ORDER BY a.id";
   }
   std::string sql = kChangeColumns + "NULL FROM changes c WHERE ";
+  if (rows == replaced) return sql + "c.is_replaced AND length(c.before) AND length(c.after)";
   if (rows == inserted) sql += "length(c.before) = 0 AND ";
   if (rows == updated) sql += "length(c.before) > 0 AND ";
   if (rows == updated || rows == not_deleted) sql += "length(c.after) > 0 AND ";
@@ -84,6 +86,7 @@ NetChanges::NetChanges(RequestGuard& guard)
                  "SELECT id FROM changes c WHERE tbl = ? AND key = ? AND length(after) > 0 AND " +
                      kIsToBeUndone),
       add_witness_(scratch_.getHandle(), "INSERT INTO witnesses VALUES (?, ?)"),
+      note_exchanged_(scratch_.getHandle(), "UPDATE changes SET is_replaced = 2 WHERE id = ?"),
       add_conflict_(scratch_.getHandle(), "INSERT OR IGNORE INTO conflicts VALUES (?, ?, ?)"),
       set_aside_(scratch_.getHandle(), "INSERT INTO aside VALUES (?, ?)"),
       take_back_(scratch_.getHandle(), "DELETE FROM aside WHERE id = ?") {}
@@ -153,6 +156,7 @@ void NetChanges::read(const RawStatement& row, NetChange& change) const {
   change.after_bytes = row.bytes(3);
   change.is_replaced = sqlite3_column_int(row.handle(), 4) != 0 && !change.before_bytes.empty() &&
                        !change.after_bytes.empty();
+  change.is_exchanged = sqlite3_column_int(row.handle(), 4) == 2;
   change.kept = row.bytes(5);
   const std::size_t columns = tables_[change.table]->columns.size();
   decode_image(change.before_bytes, change.before_bytes.empty() ? 0 : columns, change.before);
@@ -190,6 +194,11 @@ std::optional<std::int64_t> NetChanges::undone_at(std::size_t table, std::string
   if (undone_at_.step()) id = sqlite3_column_int64(undone_at_.handle(), 0);
   undone_at_.reset();
   return id;
+}
+
+void NetChanges::note_exchanged(std::int64_t id) {
+  note_exchanged_.bind(1, id);
+  note_exchanged_.run();
 }
 
 void NetChanges::add_conflict(std::int64_t id, const RowConflict& conflict) {

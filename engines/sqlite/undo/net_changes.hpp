@@ -37,6 +37,8 @@ struct NetChange {
   std::string_view after_bytes;
   // Neither is empty, but the row was deleted, and another one inserted with its key.
   bool is_replaced = false;
+  // It was replaced by a row with the same values, which is another one all the same.
+  bool is_exchanged = false;
   // What the row was set aside with; see NetChanges::set_aside().
   std::string_view kept;
 };
@@ -56,8 +58,16 @@ SQLite::Database open_scratch(const char* schema);
 
 class NetChanges {
  public:
-  // Which rows a pass reads, by what was done to them.
-  enum class Rows : std::uint8_t { all, inserted, updated, deleted, not_deleted, set_aside };
+  // Which rows a pass reads, by what was done to them. `replaced` includes unchanged ones.
+  enum class Rows : std::uint8_t {
+    all,
+    inserted,
+    updated,
+    deleted,
+    not_deleted,
+    replaced,
+    set_aside
+  };
   using Visitor = std::function<void(const NetChange&)>;
 
   // The guard can interrupt everything here. It must outlive the changes.
@@ -80,7 +90,8 @@ class NetChanges {
   void for_each_witness(const std::function<void(const std::shared_ptr<const HistoryTable>&,
                                                  const RowImage&)>& visit);
 
-  // May be called during a pass.
+  // These two may be called during a pass.
+  void note_exchanged(std::int64_t id);
   void add_conflict(std::int64_t id, const RowConflict& conflict);
   std::uint64_t conflicts() const { return conflicts_; }
   void for_first_conflicts(std::size_t most,
@@ -107,6 +118,7 @@ class NetChanges {
   RawStatement is_undone_;
   RawStatement undone_at_;
   RawStatement add_witness_;
+  RawStatement note_exchanged_;
   RawStatement add_conflict_;
   RawStatement set_aside_;
   RawStatement take_back_;

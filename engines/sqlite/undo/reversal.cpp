@@ -100,7 +100,8 @@ class Reversal {
   // It is deleted and the former row inserted, so that the history tells them apart for later
   // undos.
   bool is_other_parent(const NetChange& change) const {
-    return change.is_replaced && context_.identities.is_parent(change.table);
+    return change.is_exchanged ||
+           (change.is_replaced && context_.identities.is_parent(change.table));
   }
 
   void check_present(const NetChange& change, UndoWriter& table) {

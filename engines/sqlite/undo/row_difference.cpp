@@ -30,7 +30,7 @@ class DifferenceWriter {
     const std::shared_ptr<const HistoryTable> layout = layout_in(before_, name);
     TableState earlier(before_, layout);
     TableState later(after_, layout);
-    ParentWitnesses witnesses(before_, after_, earlier, keys_, compared_);
+    ParentWitnesses witnesses(before_, after_, layout, keys_, compared_);
     const bool is_parent = std::ranges::any_of(
         keys_, [&name](const ForeignKey& key) { return equal_ignoring_case(key.parent, name); });
     std::optional<ReplacedRows> replaced;

@@ -1,110 +1,236 @@
 #include "engines/sqlite/undo/row_lineage.hpp"
 
+#include <algorithm>
+
+#include "engines/sqlite/undo/stored_blocks.hpp"
+#include "engines/sqlite/undo/table_state.hpp"
+#include "engines/sqlite/undo/text_indexes.hpp"
+#include "engines/sqlite/undo/undo_id.hpp"
+
 namespace quorate {
 namespace {
 
-// A life is one row. `before` and `after` are its values around the transaction, and `key` is NULL
-// while it is deleted. `prints` has every state that a row has had.
-constexpr const char* kLineageSchema = R"(
-CREATE TABLE lives (id INTEGER PRIMARY KEY, track, before, after, after_print,
-                    key, last, last_print, was_deleted, is_touched DEFAULT 0);
-CREATE UNIQUE INDEX present_lives ON lives (track, key) WHERE key IS NOT NULL;
-CREATE INDEX deleted_lives ON lives (track, after_print) WHERE was_deleted;
-CREATE TABLE prints (track, print, life, PRIMARY KEY (track, print)) WITHOUT ROWID)";
+using RecordKind = HistoryBlockReader::Record;
 
-// A row that was inserted may have come back in steps, or have been taken for another one that once
-// had the same values. If it ends as a deleted row `d` was after the transaction, it is that row.
-constexpr const char* kPresentLives = R"(
-SELECT p.last, p.key, iif(d.id IS NULL, p.before, d.before) IS p.last,
-       d.id IS NOT NULL OR p.after IS p.last, p.is_touched
-FROM lives AS p LEFT JOIN lives AS d
-  ON (p.was_deleted OR p.after_print IS NULL)
-  AND d.track = p.track AND d.after_print = p.last_print AND d.was_deleted
-WHERE p.track = ? AND p.key IS NOT NULL AND p.last IS NOT NULL)";
-
-SQLite::Database& with_lineage_tables(SQLite::Database& scratch) {
-  scratch.exec(kLineageSchema);
-  return scratch;
+// A renamed table is recorded as gone and as new. Renaming a parent also redefines its children.
+void note_renames(std::vector<FollowedKey>& keys, const TableNames& defined) {
+  for (FollowedKey& key : keys) {
+    if (!defined.contains(key.child.reader.table().name)) continue;
+    key.child.coverage = Coverage::broken;
+    if (defined.contains(key.parent.reader.table().name)) key.parent.coverage = Coverage::broken;
+  }
 }
 
-ValueView blob_or_null(std::string_view bytes) {
-  return bytes.empty() ? ValueView() : BlobView{bytes};
+void break_coverage(const std::vector<FollowedKey::End*>& ends) {
+  for (FollowedKey::End* end : ends) end->coverage = Coverage::broken;
+}
+
+std::string key_or_empty(const HistoryTable& table, const RowImage& row) {
+  return row.empty() ? std::string() : key_bytes(table, row);
 }
 
 }  // namespace
 
-RowLineage::RowLineage(SQLite::Database& scratch)
-    : scratch_(with_lineage_tables(scratch)),
-      add_life_(scratch.getHandle(),
-                "REPLACE INTO lives (track, before, after, after_print, key, last, last_print, "
-                "was_deleted) VALUES (?1, ?2, ?3, ?4, ?5, ?3, ?4, ?6)"),
-      by_key_(scratch.getHandle(), "SELECT id FROM lives WHERE track = ? AND key = ?"),
-      deleted_by_print_(scratch.getHandle(),
-                        "SELECT id FROM prints AS p CROSS JOIN lives ON id = life "
-                        "WHERE p.track = ? AND print = ? AND key IS NULL"),
-      add_print_(scratch.getHandle(), "REPLACE INTO prints VALUES (?, ?, ?)"),
-      change_(scratch.getHandle(),
-              "UPDATE OR REPLACE lives SET key = ?2, last = ?3, last_print = ?4, is_touched = 1, "
-              "was_deleted = was_deleted OR ?2 IS NULL WHERE id = ?1") {}
-
-std::int64_t RowLineage::add_life(std::int64_t track, std::string_view before,
-                                  const RowTrace& after, bool is_present) {
-  add_life_.bind(1, track);
-  add_life_.bind(2, blob_or_null(before));
-  add_life_.bind(3, blob_or_null(after.value));
-  add_life_.bind(4, blob_or_null(after.print));
-  add_life_.bind(5, blob_or_null(after.key));
-  add_life_.bind(6, std::int64_t{is_present ? 0 : 1});
-  add_life_.run();
-  return scratch_.getLastInsertRowid();
-}
-
-std::optional<std::int64_t> RowLineage::find(RawStatement& statement, std::int64_t track,
-                                             std::string_view bytes) {
-  statement.bind(1, track);
-  statement.bind(2, BlobView{bytes});
-  std::optional<std::int64_t> life;
-  if (statement.step()) life = sqlite3_column_int64(statement.handle(), 0);
-  statement.reset();
-  return life;
-}
-
-void RowLineage::remember(std::int64_t track, const RowTrace& row, std::int64_t life) {
-  if (row.key.empty()) return;
-  keys_.add(track, row.key);
-  add_print_.bind(1, track);
-  add_print_.bind(2, BlobView{row.print});
-  add_print_.bind(3, life);
-  add_print_.run();
-}
-
-void RowLineage::begin(std::int64_t track, const RowTrace& before, const RowTrace& after) {
-  const std::int64_t life = add_life(track, before.value, after, !after.key.empty());
-  remember(track, before, life);
-  remember(track, after, life);
-}
-
-void RowLineage::follow(std::int64_t track, const RowTrace& before, const RowTrace& after) {
-  std::optional<std::int64_t> life = before.key.empty()
-                                         ? find(deleted_by_print_, track, after.print)
-                                         : find(by_key_, track, before.key);
-  if (!life) {
-    life = add_life(track, before.value, before, true);
-    remember(track, before, *life);
+RowLineage::RowLineage(std::vector<FollowedKey>& keys, NetChanges& changes,
+                       const UndoTarget& target, const UndoContext& context)
+    : keys_(keys),
+      changes_(changes),
+      target_(target),
+      context_(context),
+      lives_(changes.scratch(),
+             [this](std::int64_t track, std::string_view value) { return rely_on(track, value); }) {
+  for (const auto& table : changes.tables()) add_table(table->name);
+  const HistorySettings settings = context.stored.head().settings;
+  const std::uint64_t index = target.place.index;
+  for (FollowedKey& key : keys) {
+    for (FollowedKey::End* end : {&key.child, &key.parent}) {
+      const std::string& name = end->reader.table().name;
+      if (Table* const table = add_table(name)) table->ends.push_back(end);
+      if (end->table || settings.since(name).value_or(index) < index)
+        end->coverage = Coverage::complete;
+    }
   }
-  change_.bind(1, *life);
-  change_.bind(2, blob_or_null(after.key));
-  change_.bind(3, blob_or_null(after.value));
-  change_.bind(4, blob_or_null(after.print));
-  change_.run();
-  remember(track, after, *life);
+  find_exchanged_rows();
+  survey();
+}
+
+RowLineage::Table* RowLineage::find(std::string_view name) {
+  const auto found = tables_.find(name);
+  return found == tables_.end() ? nullptr : &found->second;
+}
+
+RowLineage::Table* RowLineage::add_table(const std::string& name) {
+  if (Table* const known = find(name)) return known;
+  const std::int64_t number = next_number_++;
+  SQLite::Database& database = context_.connection.database();
+  if (!layout_in(database, name)) return nullptr;
+  Table table{.number = number,
+              .reader = {database, {.child = name, .parent = name}, ReferenceReader::End::child}};
+  return &tables_.emplace(name, std::move(table)).first->second;
+}
+
+void RowLineage::want(const NetChange& change) {
+  const HistoryTable& layout = *changes_.tables()[change.table];
+  for (const RowImage* row : {&change.before, &change.after}) {
+    if (!row->empty())
+      wanted_keys_.add(static_cast<std::int64_t>(change.table), key_bytes(layout, *row));
+  }
+  wants_keys_ = true;
+}
+
+// A row that the transaction deleted and inserted again is another one if a parent is.
+void RowLineage::find_exchanged_rows() {
+  const auto for_each_lookalike = [this](const NetChanges::Visitor& visit) {
+    changes_.for_each(NetChanges::Rows::replaced, false, [&](const NetChange& change) {
+      const auto& layout = changes_.tables()[change.table];
+      Table* const table = find(layout->name);
+      if (table == nullptr) return;
+      table->reader.use(layout);
+      if (table->reader.print_of(change.before) == table->reader.print_of(change.after))
+        visit(change);
+    });
+  };
+  const auto is_within = [](const FollowedKey& key) { return key.child.table && key.parent.table; };
+  if (std::ranges::none_of(keys_, is_within)) return;
+  for_each_lookalike([this](const NetChange& change) { want(change); });
+  if (!wants_keys_) return;
+  read({}, Extent::transaction);
+  for_each_lookalike([this](const NetChange& change) {
+    const std::string key = key_bytes(*changes_.tables()[change.table], change.after);
+    if (lives_.was_exchanged(static_cast<std::int64_t>(change.table), key))
+      changes_.note_exchanged(change.id);
+  });
+  wanted_keys_ = {};
+  wants_keys_ = false;
+}
+
+void RowLineage::note_breaks(RecordKind kind, const HistoryBlockReader& record) {
+  const auto lose = [this](std::string_view name) {
+    if (const Table* const table = find(name)) break_coverage(table->ends);
+  };
+  if (kind == RecordKind::definition && record.definition().empty()) lose(record.table_name());
+  if (kind == RecordKind::commit) std::ranges::for_each(record.unrecorded(), lose);
+}
+
+// A key at which there were only updates still has the row that the transaction left there.
+void RowLineage::survey() {
+  ValueFilter stirred;
+  bool has_stirred = false;
+  TableNames defined;
+  bool has_gone = false;
+  bool is_undo = false;
+  for_each_later_record(context_, target_, [&](RecordKind kind, HistoryBlockReader& record) {
+    note_breaks(kind, record);
+    if (kind == RecordKind::begin) is_undo = undone_tag_in(record.transaction().id).has_value();
+    if (kind == RecordKind::definition) {
+      defined.emplace(record.table_name());
+      has_gone |= record.definition().empty();
+    }
+    if (kind == RecordKind::commit) {
+      if (std::exchange(has_gone, false)) note_renames(keys_, defined);
+      defined.clear();
+    }
+    const Table* const table = kind == RecordKind::row ? find(record.table_name()) : nullptr;
+    if (table == nullptr || table->number >= std::ssize(changes_.tables())) return;
+    const std::string key = key_or_empty(*record.table(), record.after());
+    if (key.empty() || (!is_undo && key == key_or_empty(*record.table(), record.before()))) return;
+    stirred.add(table->number, key);
+    has_stirred = true;
+  });
+  if (!has_stirred) return;
+  changes_.for_each(NetChanges::Rows::not_deleted, false, [&](const NetChange& change) {
+    const std::string key = key_bytes(*changes_.tables()[change.table], change.after);
+    if (stirred.may_have(static_cast<std::int64_t>(change.table), key)) want(change);
+  });
+}
+
+void RowLineage::trace(const Matters& matters) {
+  if (matters || wants_keys_) return read(matters, Extent::history);
+  lives_.clear();
+}
+
+void RowLineage::read(const Matters& matters, Extent extent) {
+  constexpr int kMostReadings = 4;
+  matters_ = matters;
+  const auto visit = [&](RecordKind kind, HistoryBlockReader& record) {
+    if (kind == RecordKind::commit) {
+      lives_.commit(record.transaction().id);
+      return extent == Extent::history;
+    }
+    const bool has_table = kind == RecordKind::row || kind == RecordKind::definition;
+    Table* const table = has_table ? find(record.table_name()) : nullptr;
+    if (table == nullptr) return true;
+    if (kind == RecordKind::row) {
+      follow_row(*table, record);
+    } else if (table->has_followed_rows &&
+               std::ranges::none_of(table->reader.table().columns, &HistoryColumn::key_position)) {
+      // It may be a VACUUM, which renumbers the rows.
+      break_coverage(table->ends);
+    }
+    return true;
+  };
+  lacks_ancestors_ = true;
+  for (int reading = 1; std::exchange(lacks_ancestors_, false); ++reading) {
+    follows_all_ = reading == kMostReadings;
+    lives_.clear();
+    for (auto& [name, table] : tables_) table.has_followed_rows = false;
+    for_each_record_from(context_, target_, visit);
+  }
+  matters_ = {};
+}
+
+bool RowLineage::matters(std::int64_t track, std::string_view value) const {
+  return follows_all_ || ancestors_.may_have(track, value) || (matters_ && matters_(track, value));
+}
+
+bool RowLineage::rely_on(std::int64_t track, std::string_view value) {
+  if (!matters(track, value)) {
+    ancestors_.add(track, value);
+    lacks_ancestors_ = true;
+  }
+  const FollowedKey& key = keys_[static_cast<std::size_t>(track / 2)];
+  return key.parent.coverage != Coverage::broken && !key.parent.reader.has_failed() &&
+         !key.child.reader.has_failed();
+}
+
+// Once a row is followed, so is each key that it takes.
+void RowLineage::follow_row(Table& table, HistoryBlockReader& record) {
+  bool is_wanted = follows_all_;
+  const auto trace_of = [&](const RowImage& row) {
+    RowTrace trace{.key = key_or_empty(*record.table(), row)};
+    is_wanted |= wanted_keys_.may_have(table.number, trace.key);
+    for (FollowedKey::End* end : table.ends) {
+      end->reader.use(record.table());
+      const std::string value = end->reader.value_of(row);
+      is_wanted |= !value.empty() && matters(end->track, value);
+      trace.add_end(end->track, value);
+    }
+    return trace;
+  };
+  RowTrace before = trace_of(record.before());
+  RowTrace after = trace_of(record.after());
+  if (!is_wanted) return;
+  table.reader.use(record.table());
+  before.print = table.reader.print_of(record.before());
+  after.print = table.reader.print_of(record.after());
+  for (const RowTrace* row : {&before, &after}) {
+    if (!row->key.empty()) wanted_keys_.add(table.number, row->key);
+  }
+  table.has_followed_rows = true;
+  lives_.add(table.number, before, after);
+}
+
+Sameness RowLineage::compare_with_present(const NetChange& change) {
+  if (!wants_keys_) return Sameness::same;
+  return lives_.compare_with_left(static_cast<std::int64_t>(change.table),
+                                  key_bytes(*changes_.tables()[change.table], change.after));
 }
 
 void RowLineage::for_each_present(
-    std::int64_t track, const std::function<void(std::string_view, const KeyHolder&)>& visit) {
-  RawStatement rows(scratch_.getHandle(), kPresentLives);
-  rows.bind(1, track);
-  while (rows.step()) visit(rows.bytes(0), holder_in(rows, 1));
+    const FollowedKey::End& end,
+    const std::function<void(std::string_view, const KeyHolder&)>& visit) {
+  if (const Table* const table = find(end.reader.table().name))
+    lives_.for_each_present(table->number, end.track, visit);
 }
 
 }  // namespace quorate

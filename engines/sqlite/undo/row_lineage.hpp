@@ -1,66 +1,82 @@
-// Follows rows through a transaction and the changes after it, in a scratch database. An update
-// keeps a row, whatever becomes of its key. An insert begins another one, unless it has all the
-// values that a deleted row once had: nothing tells those two apart, and an undo brings rows back
-// that way.
+// Follows rows through a transaction and the history after it; RowLives says which row is which.
+// It stores only the rows that are asked for, and the ancestors of those that were inserted again.
+// Each further generation that turns out to be needed takes another reading of the history, up to
+// a limit after which all rows of these tables are followed.
 //
-// Rows belong to numbered tracks, which have nothing to do with each other.
-//
-// Threads: one at a time. Everything here may throw SQLite::Exception.
+// Threads: the connection's. Everything here may throw SQLite::Exception and ThrownError.
 #pragma once
 
-#include <SQLiteCpp/Database.h>
-
+#include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <optional>
+#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "engines/sqlite/base/raw_statement.hpp"
-#include "engines/sqlite/undo/key_holders.hpp"
+#include "engines/sqlite/undo/followed_key.hpp"
+#include "engines/sqlite/undo/net_changes.hpp"
+#include "engines/sqlite/undo/row_lives.hpp"
+#include "engines/sqlite/undo/undo_runner.hpp"
 #include "engines/sqlite/undo/value_filter.hpp"
 
 namespace quorate {
 
-// What a ReferenceReader returns for a row. All of it is empty if there is no row.
-struct RowTrace {
-  std::string key = {};
-  std::string value = {};
-  std::string print = {};
-};
-
 class RowLineage {
  public:
-  // The database must outlive the lineage.
-  explicit RowLineage(SQLite::Database& scratch);
+  // Whether the rows that have a value on a track are asked for.
+  using Matters = std::function<bool(std::int64_t, std::string_view)>;
 
-  // Adds a row of the transaction, as it was before and after it.
-  void begin(std::int64_t track, const RowTrace& before, const RowTrace& after);
-  // Adds a later change. A row that is not known yet counts as unchanged until then.
-  void follow(std::int64_t track, const RowTrace& before, const RowTrace& after);
-  // Whether a known row may have had this key. All changes to those must be added.
-  bool may_know(std::int64_t track, std::string_view key) const {
-    return keys_.may_have(track, key);
-  }
+  // Reads the later history to set the coverage of the keys, and tells `changes` which rows are
+  // others although they have the same values. All arguments must outlive the lineage.
+  RowLineage(std::vector<FollowedKey>& keys, NetChanges& changes, const UndoTarget& target,
+             const UndoContext& context);
 
-  // Passes on the known rows that exist in the end, each with its last value.
-  void for_each_present(std::int64_t track,
+  // Follows the rows that matter, if anything does, and those of the transaction whose keys were
+  // freed or taken since. The next two report what the last call has found.
+  void trace(const Matters& matters);
+  // Compares the row that the transaction left with the one that has its key now.
+  Sameness compare_with_present(const NetChange& change);
+  void for_each_present(const FollowedKey::End& end,
                         const std::function<void(std::string_view, const KeyHolder&)>& visit);
 
  private:
-  std::int64_t add_life(std::int64_t track, std::string_view before, const RowTrace& after,
-                        bool is_present);
-  std::optional<std::int64_t> find(RawStatement& statement, std::int64_t track,
-                                   std::string_view bytes);
-  void remember(std::int64_t track, const RowTrace& row, std::int64_t life);
+  struct Table {
+    std::int64_t number = 0;
+    // For keys and prints.
+    ReferenceReader reader;
+    std::vector<FollowedKey::End*> ends = {};
+    bool has_followed_rows = false;
+  };
+  enum class Extent : std::uint8_t { transaction, history };
 
-  SQLite::Database& scratch_;
-  ValueFilter keys_;
-  RawStatement add_life_;
-  RawStatement by_key_;
-  RawStatement deleted_by_print_;
-  RawStatement add_print_;
-  RawStatement change_;
+  Table* find(std::string_view name);
+  Table* add_table(const std::string& name);
+  void survey();
+  void note_breaks(HistoryBlockReader::Record kind, const HistoryBlockReader& record);
+  void find_exchanged_rows();
+  void want(const NetChange& change);
+  void read(const Matters& matters, Extent extent);
+  void follow_row(Table& table, HistoryBlockReader& record);
+  bool matters(std::int64_t track, std::string_view value) const;
+  bool rely_on(std::int64_t track, std::string_view value);
+
+  std::vector<FollowedKey>& keys_;
+  NetChanges& changes_;
+  const UndoTarget& target_;
+  const UndoContext& context_;
+  RowLives lives_;
+  // Those of the transaction have their places in NetChanges::tables() as numbers.
+  std::map<std::string, Table, TableNameOrder> tables_;
+  std::int64_t next_number_ = 0;
+  // By table: the keys whose rows are followed.
+  ValueFilter wanted_keys_;
+  bool wants_keys_ = false;
+  // By track: the values of the ancestors that are followed.
+  ValueFilter ancestors_;
+  Matters matters_;
+  bool lacks_ancestors_ = false;
+  bool follows_all_ = false;
 };
 
 }  // namespace quorate

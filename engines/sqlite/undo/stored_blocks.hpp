@@ -27,23 +27,36 @@ void for_each_block(const UndoContext& context, HistoryPlace from, std::uint64_t
   }
 }
 
-// Passes on the kind and the reader of each record, from the transaction's commit to the newest
-// one.
+// Passes on the kind and the reader of each record, from the transaction's first one to the newest
+// one, until `visit` returns false.
+template <typename Visit>
+void for_each_record_from(const UndoContext& context, const UndoTarget& target,
+                          const Visit& visit) {
+  using Kind = HistoryBlockReader::Record;
+  bool has_begun = false;
+  const auto read_block = [&](const HistoryBlock& block) {
+    HistoryBlockReader reader(block.bytes);
+    for (Kind kind = reader.next(); kind != Kind::end && kind != Kind::malformed;
+         kind = reader.next()) {
+      has_begun |= kind == Kind::begin && reader.transaction().id == target.transaction_id;
+      if (has_begun && !visit(kind, reader)) return false;
+    }
+    return true;
+  };
+  for_each_block(context, target.place, std::numeric_limits<std::uint64_t>::max(), read_block);
+}
+
+// The same from the transaction's commit on, without a way to stop.
 template <typename Visit>
 void for_each_later_record(const UndoContext& context, const UndoTarget& target,
                            const Visit& visit) {
   using Kind = HistoryBlockReader::Record;
   bool is_later = false;
-  const auto read_block = [&](const HistoryBlock& block) {
-    HistoryBlockReader reader(block.bytes);
-    for (Kind kind = reader.next(); kind != Kind::end && kind != Kind::malformed;
-         kind = reader.next()) {
-      is_later |= kind == Kind::commit && reader.transaction().id == target.transaction_id;
-      if (is_later) visit(kind, reader);
-    }
+  for_each_record_from(context, target, [&](Kind kind, HistoryBlockReader& reader) {
+    is_later |= kind == Kind::commit;
+    if (is_later) visit(kind, reader);
     return true;
-  };
-  for_each_block(context, target.place, std::numeric_limits<std::uint64_t>::max(), read_block);
+  });
 }
 
 }  // namespace quorate
