@@ -32,6 +32,7 @@ def test_a_second_definition_is_found(check, text, other):
 
 
 @pytest.mark.parametrize("text", [inside("", "struct Progress {};"), inside("shell ", "struct Progress {};"),
+                                  "namespace quorate {\nenum class Progress : std::uint8_t;\n",
                                   "namespace quorate {\nclass Progress;\nclass Bar {\n  struct Progress {};\n};\n"])
 def test_other_scopes_and_declarations_are_none(check, text):
     assert check({"core/a.hpp": DEFINED, "server/b.cpp": text}) == []
