@@ -185,7 +185,6 @@ bool are_titles_evident(HeaderPlace place) {
 
 // Whether it is a number, a date, an amount or an address, and so hardly a name.
 bool looks_like_value(std::string_view cell) {
-  const auto is_letter = [](char c) { return lower_char(c) >= 'a' && lower_char(c) <= 'z'; };
   cell = trim_blanks(cell);
   if (cell.empty()) return false;
   return is_digit(cell.front()) || is_csv_number(cell) || cell.substr(1).contains('@') ||

@@ -37,11 +37,13 @@ bool FormulaEscapes::add(const CsvRecord& record) {
   });
   if (has_plain_value) is_foreign_ = true;
   if (has_needless_quotes && has_plain_name_) is_marked_ = true;
+  has_unescaped_ |= is_marked_ && !is_foreign_;
   return is_marked_ && !is_foreign_;
 }
 
 Result<void> FormulaEscapes::check(const CsvOptions& options) const {
-  if (!first_ || is_foreign_ || is_marked_) return {};
+  const bool is_decided = is_foreign_ ? !has_unescaped_ : is_marked_;
+  if (!first_ || is_decided) return {};
   return csv_line_error(first_.line, ": The apostrophe of " + shown_cell(first_.text) +
                                          " may be an export's protection against formulas. "
                                          "Choose with " +

@@ -21,7 +21,8 @@ class FormulaEscapes {
   // Notes what a row says about the file. Returns true if its formulas got an apostrophe, as
   // far as the rows so far tell.
   bool add(const CsvRecord& record);
-  // Error: malformed_request, if a row has such an apostrophe and nothing tells what it means.
+  // Error: malformed_request, if a row has such an apostrophe and nothing tells what it means,
+  // or if a later row contradicts it.
   Result<void> check(const CsvOptions& options) const;
   void append_notes(const CsvOptions& options, std::vector<std::string>& notes) const;
 
@@ -32,6 +33,8 @@ class FormulaEscapes {
   // Something shows that the file is no export with escaped formulas, or that it is one.
   bool is_foreign_ = false;
   bool is_marked_ = false;
+  // add() has returned true.
+  bool has_unescaped_ = false;
   // The first value that looks escaped.
   ColumnSurvey::Example first_;
 };

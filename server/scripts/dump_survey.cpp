@@ -12,6 +12,8 @@ namespace {
 
 // No schema that a node accepts is that large.
 constexpr std::size_t kMostDefinitionBytes = 64UL * 1024 * 1024;
+// What remembering a definition takes, beside its text.
+constexpr std::size_t kBytesPerDefinition = 256;
 
 // Returns where the first statement ends, several times faster than the lexer. Returns 0 if it does
 // not end, or may have a comment or a name in brackets.
@@ -85,7 +87,7 @@ bool DumpSurvey::belongs(const SqlScan& scan, std::string_view statement) {
       dumped.table != "sqlite_master") {
     row_start_ = statement.substr(0, dumped.name_end + 1);
   } else {
-    definition_bytes_ += statement.size();
+    definition_bytes_ += statement.size() + kBytesPerDefinition;
   }
   return definition_bytes_ <= kMostDefinitionBytes && contents_.add(dumped, statement);
 }

@@ -84,6 +84,11 @@ def test_a_text_with_a_comma_does_not_turn_a_fraction_into_thousands(server, loa
     assert not is_done and "Line 2" in said and "decimal=" in said
 
 
+def test_an_export_to_which_rows_of_another_form_were_added_is_refused(server, load):
+    is_done, said = load('n,text\n"1","\'=a"\n2,\'=b\n')
+    assert not is_done and "formulas=keep" in said and not has_table(server, "t")
+
+
 def test_a_point_in_a_column_of_integers_may_separate_thousands(server, load):
     server.must_write("CREATE TABLE t (n TEXT, qty INTEGER)")
     data = "n,qty\nx,1.250\ny,980\n"
