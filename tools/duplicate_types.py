@@ -14,7 +14,8 @@ from tools.new_files import git
 
 OPENING = re.compile(r"(?:inline )?namespace ?([\w:]*) \{$")
 # Not a declaration, a variable or a specialization.
-DEFINITION = re.compile(r"(?:struct|class|union|enum(?: class)?) (?:\[\[.*?\]\] )?([\w:]+)(?: final)?(?:$| : (?![^{]*;$)| \{)")
+DEFINITION = re.compile(r"(?:struct|class|union|enum(?: class)?) (?:\[\[.*?\]\] )?([\w:]+)(?: final)?"
+                        r"(?:$| : (?![^{]*;$)| \{)")
 
 
 def types_of(text: str) -> Iterator[str]:
