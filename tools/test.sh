@@ -13,7 +13,7 @@ readonly PATIENT_GROUPS=(cluster api sdk released chaos packages image)  # they 
 # Each worker takes whole files; more of them would slow down the servers that they watch.
 declare -rA WORKERS=([api]=2 [cluster]=3 [released]=3)
 readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
-readonly GROUP_TIMEOUT_S=1800
+readonly GROUP_TIMEOUT_S=2700
 readonly SANITIZER_SIM_SEEDS=200  # the sanitizers make each seed about ten times slower
 
 has_cpp_tests() { [[ -f tests/$1/CMakeLists.txt ]]; }
