@@ -306,8 +306,8 @@ def test_a_table_is_followed_within_a_transaction_of_many_blocks_and_after_older
         index = server.must_write(insert_many("a", 150, "i, printf('value1 %1000s', '')"), *swap,
                                   insert_many("a", 150, "i, printf('value2 %1000s', '')"))["index"]
     assert server.get("/v1/history").json()["oldest_index"] >= index - 4
-    for name, value in (("a", "value2"), ("b", "value1")):
-        set_user(server, "reader", role="none", tables={name: "read"})
+    for hidden, value in (("b", "value2"), ("a", "value1")):
+        set_user(server, "reader", role="read", tables={hidden: "none"})
         feed = requests.get(server.url + "/v1/changes", {"after": index - 1}, timeout=60,
                             headers=bearer(new_token(server, "reader")))
         assert (values_in(feed.text), feed.text.count(value)) == ({value}, 150)
