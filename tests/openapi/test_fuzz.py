@@ -2,12 +2,16 @@
 
 import re
 
+import pytest
+
 import fuzz
 
 EXAMPLES = 60
 SEED = 20
 
 
+# It runs at the lowest priority, beside other groups.
+@pytest.mark.timeout(1800)
 def test_requests_of_all_kinds(tmp_path):
     code, output = fuzz.run(tmp_path, EXAMPLES, SEED)
     assert code == 0, output[-20_000:]
