@@ -91,3 +91,5 @@ def test_a_transaction_that_gets_leaders_killed_reaches_no_third(cluster):
     response = witness.write(KILL, timeout_ms=50_000)
     assert verdict(response) == (503, "leadership_lost", "unknown"), response.text
     assert "Two leaders" in response.json()["detail"] and calls(cluster) == 2
+    # A killed process closes its connections before it has ended.
+    assert wait_until(lambda: sum(node.is_running for node in cluster.initial) == 1, PATIENCE_S)
