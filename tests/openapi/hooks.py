@@ -74,6 +74,12 @@ def lines_of(_context, value):
     return (pick(value, ["[]\n[]\n", "\n{}\n"]) or value).encode("utf-8", "surrogatepass")
 
 
+@schemathesis.serializer("text/csv")
+def csv_of(_context, value):
+    """What is no text must be refused, but its JSON would be a valid header."""
+    return value.encode("utf-8", "surrogatepass") if isinstance(value, str) else b'"unclosed'
+
+
 @schemathesis.serializer("application/sql")
 def script_of(_context, value):
     if not isinstance(value, str):
