@@ -6,13 +6,15 @@ COPY dev ./
 COPY tools/packages.sh tools/
 RUN ./dev setup build && rm -rf /var/lib/apt/lists/*
 COPY . .
-RUN ./dev package && rm -rf build/release
+RUN ./dev package && rm -rf build/release && cd build/packages && sha256sum *.deb >../package.sha256
 
 # Only the Debian package: docker build --target package --output build/packages .
 FROM scratch AS package
 COPY --from=build /src/build/packages /
 
 FROM debian:${DEBIAN}-slim
+# Buildah and Podman would reuse the next layer for another package, because they do not look into its mount.
+COPY --from=build /src/build/package.sha256 /usr/share/quorate/
 # The package knows which libraries it needs.
 RUN --mount=type=bind,from=build,source=/src/build/packages,target=/packages \
   useradd --uid 10001 --user-group --home-dir /data --no-create-home --shell /usr/sbin/nologin quorate \

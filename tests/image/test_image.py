@@ -88,6 +88,16 @@ def container(tmp_path):
     buildah("rm", started.name)
 
 
+def test_it_has_the_server_that_was_just_built(container):
+    builder = buildah("from", "--pull=never", IMAGE.replace(":", "-build:"))
+    try:
+        packaged = buildah("run", builder, "--", "sh", "-c",
+                           "dpkg-deb --fsys-tarfile build/packages/*.deb | tar -xO ./usr/bin/quorate | sha256sum")
+    finally:
+        buildah("rm", builder)
+    assert buildah("run", container.name, "--", "sh", "-c", "sha256sum </usr/bin/quorate") == packaged
+
+
 def test_it_runs_the_tour_and_keeps_the_rows_in_its_volume(container, tmp_path):
     container.serve()
     container.run("health")
