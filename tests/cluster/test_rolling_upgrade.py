@@ -36,6 +36,10 @@ def upgrade(cluster, node):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def wait_backed_up(cluster, index):
+    assert wait_until(lambda: cluster.leader().status().get("backup", {}).get("index", 0) >= index, PATIENCE_S)
+
+
 def send_keyed(node):
     response = node.session.post(node.url + "/v1/transactions", timeout=60, headers={"Idempotency-Key": "once"},
                                  json={"statements": [{"sql": "INSERT INTO item (body) VALUES ('once')"}]})
@@ -52,6 +56,8 @@ def test_rows_keys_history_and_backup_continue(make_cluster, last_release, tmp_p
     start_all(cluster, [last_release] * 3).leader().must_write(*FILL)
     assert cluster["n1"].request("PUT", "/v1/history", {"tables": ["item"]}).ok
     first = send_keyed(cluster["n2"])
+    # The backup reaches back only to its first snapshot.
+    wait_backed_up(cluster, first)
     with Load(cluster, timeout_ms=30_000) as load:
         for name in order.split():
             upgrade(cluster, cluster[name])
@@ -66,7 +72,7 @@ def test_rows_keys_history_and_backup_continue(make_cluster, last_release, tmp_p
         assert [version["after"]["body"] for version in reversed(versions)] == order.split()
 
     index = cluster.wait_writable(cluster["n1"], "DELETE FROM item WHERE id > 10")["index"]
-    assert wait_until(lambda: cluster.leader().status().get("backup", {}).get("index", 0) >= index, PATIENCE_S)
+    wait_backed_up(cluster, index)
     for target, rows in ((first, 501), (index, 10)):
         database = tmp_path / f"{target}.db"
         subprocess.run([BINARY, "restore", "--from", backups, "--to", str(target), "--db", database], check=True)
