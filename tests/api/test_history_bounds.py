@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from conftest import Server
 from feeds import eventually, insert_many, keep_history
+from read_cost import read_cost
 
 MIB = 1024 * 1024
 # As an earlier release leaves the state: without the derived tables, and with pages that have no checksums.
@@ -18,10 +19,6 @@ CREATE TABLE IF NOT EXISTS unstamped (mark TEXT PRIMARY KEY) WITHOUT ROWID;
 INSERT INTO unstamped VALUES ('written without checksums');
 """
 UNINDEXED = "SELECT coalesce(sum(length(block)), 0) FROM history, history_derived WHERE place >= unindexed"
-
-
-def bytes_read(server: Server) -> int:
-    return int(pathlib.Path(f"/proc/{server.process.pid}/io").read_text().split()[1])
 
 
 def values_of_row_one(server: Server) -> list[int]:
@@ -64,9 +61,9 @@ def test_a_single_query_of_the_past_does_not_copy_the_table(make_server: Any, tm
     index = keep_history(server)["index"]
     server.must_write("UPDATE t SET v = -v WHERE id <= 1000")
     server.restart()
-    before = bytes_read(server)
-    assert server.get("/v1/tables/t/rows", params={"as_of": index, "id": "eq.7"}).json()["rows"] == [{"id": 7, "v": 7}]
-    assert bytes_read(server) - before < 4 * MIB
+    cost, response = read_cost(server, lambda: server.get("/v1/tables/t/rows", params={"as_of": index, "id": "eq.7"}))
+    assert response.json()["rows"] == [{"id": 7, "v": 7}]
+    assert cost < 4 * MIB
 
 
 @pytest.mark.parametrize("obstacle", ["length(hex(zeroblob(5000000 + id)))", "json('{' || id)"], ids=["slow", "fails"])

@@ -6,19 +6,14 @@ from typing import Any
 import pytest
 from conftest import Server
 from feeds import insert_many, keep_history
+from read_cost import read_cost
 
 MIB = 1024 * 1024
 
 
-def bytes_read(server: Server) -> int:
-    return int(pathlib.Path(f"/proc/{server.process.pid}/io").read_text().split()[1])
-
-
 def measured(server: Server, path: str, **params: Any) -> tuple[int, dict[str, Any]]:
-    before = bytes_read(server)
-    response = server.get(path, params=params)
-    assert response.status_code == 200, response.text
-    return bytes_read(server) - before, response.json()
+    cost, response = read_cost(server, lambda: server.get(path, params=params))
+    return cost, response.json()
 
 
 def test_the_versions_of_a_row_do_not_take_a_scan(make_server: Any, tmp_path: pathlib.Path) -> None:

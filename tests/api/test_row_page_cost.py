@@ -6,12 +6,12 @@ QUORATE_PAGE_ROWS sets the size of the tables. With `pytest -s`, the test prints
 import base64
 import json
 import os
-import pathlib
 from typing import Any
 
 import pytest
 from conftest import Server
 from feeds import insert_many
+from read_cost import read_cost
 from row_client import Rows
 
 ROWS = int(os.environ.get("QUORATE_PAGE_ROWS", "20000"))
@@ -69,20 +69,14 @@ def filled(shared_server: Server) -> Server:
     return shared_server
 
 
-def bytes_read(server: Server) -> int:
-    return int(pathlib.Path(f"/proc/{server.process.pid}/io").read_text().split()[1])
-
-
 def cost_of(server: Server, rows: Rows, **options: Any) -> tuple[int, list[Any]]:
     """Repeats what costs too much, because the server also reads for reasons of its own."""
     costs: list[int] = []
     while len(costs) < 3 and min(costs, default=MOST_BYTES) >= MOST_BYTES:
         # SQLite drops a connection's cache when another one has written.
         server.must_write("INSERT INTO beat VALUES (1)")
-        before = bytes_read(server)
-        response = rows.get(**options)
-        costs.append(bytes_read(server) - before)
-        assert response.status_code == 200, response.text
+        cost, response = read_cost(server, lambda: rows.get(**options))
+        costs.append(cost)
     return min(costs), response.json()["rows"]
 
 
