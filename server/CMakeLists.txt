@@ -166,6 +166,7 @@ add_library(quorate_server STATIC
   client/api_client.cpp
   client/change_reader.cpp
   client/client_command.cpp
+  client/problem_particulars.cpp
   client/result_lines.cpp
   client/script_upload.cpp
   cluster/branch_choice.cpp

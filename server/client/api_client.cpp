@@ -15,6 +15,7 @@
 #include "core/util/digest.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
+#include "server/client/problem_particulars.hpp"
 #include "server/http/http_fetch.hpp"
 
 namespace quorate {
@@ -36,22 +37,6 @@ ErrorCode code_of(const JsonTree& problem, long status) {
       return static_cast<ErrorCode>(code);
   }
   return status == 404 ? ErrorCode::not_found : ErrorCode::malformed_request;
-}
-
-// Gives the error what the problem says beyond its code and detail.
-void copy_particulars(const JsonTree& problem, Error& error) {
-  const auto number = [&problem](const char* name) -> std::optional<std::size_t> {
-    if (!problem.value(name, JsonTree()).is_number_unsigned()) return std::nullopt;
-    return problem[name].get<std::size_t>();
-  };
-  const auto text = [&problem](const char* name) {
-    return problem.value(name, JsonTree()).is_string() ? problem[name].get<std::string>() : "";
-  };
-  error.params_index = number("params_index");
-  error.line = number("line");
-  error.reason = error_reason_named(text("reason"));
-  if (!text("constraint").empty())
-    error.constraint = FailedConstraint{.kind = text("constraint"), .table = text("table")};
 }
 
 // These are the refusals whose detail says that the change may have been applied.

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "server/client/problem_particulars.hpp"
 #include "server/http/http_fetch.hpp"
 
 namespace quorate {
@@ -44,17 +45,16 @@ bool is_problem(const JsonTree& json) {
   return json.contains("detail") && json["detail"].is_string();
 }
 
+}  // namespace
+
 std::unexpected<Error> failure_by(const JsonTree& problem) {
   std::string detail = problem["detail"];
   if (!detail.ends_with('.')) detail += '.';
   std::unexpected<Error> failure = upload_failure(
       std::move(detail), problem.contains("outcome") && problem["outcome"] == "unknown");
-  if (problem.contains("line") && problem["line"].is_number_unsigned())
-    failure.error().line = problem["line"].get<std::size_t>();
+  copy_particulars(problem, failure.error());
   return failure;
 }
-
-}  // namespace
 
 Result<void> upload_script(ApiClient& server, const ScriptUpload& upload) {
   if (auto answered = server.send("POST", "/v1/query", {{"sql", "SELECT 1"}}); !answered)

@@ -19,4 +19,7 @@ struct ScriptUpload {
 // It is sent once, to a node that answers. Errors: those of `read`, and of ApiClient::send().
 Result<void> upload_script(ApiClient& server, const ScriptUpload& upload);
 
+// Returns the error of an upload that has ended with this problem, which must have a `detail`.
+std::unexpected<Error> failure_by(const JsonTree& problem);
+
 }  // namespace quorate

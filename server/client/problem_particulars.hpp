@@ -1,0 +1,12 @@
+// Reads the fields of a problem response that let a command tell errors apart.
+#pragma once
+
+#include "core/util/error.hpp"
+#include "server/json/json_tree.hpp"
+
+namespace quorate {
+
+// Gives the error what the problem, an object, says beyond its code and detail.
+void copy_particulars(const JsonTree& problem, Error& error);
+
+}  // namespace quorate
