@@ -731,7 +731,7 @@ paths:
             enum: [base64, hex, text]
         - name: conversions
           in: query
-          description: CSV only. Whether a column's type may round an integer, or make a number of a text such as `01067`.
+          description: With `table`. Whether a column's type may round an integer, or make a number of a text such as `01067`.
           schema:
             type: string
             enum: [refuse, accept]

@@ -111,13 +111,30 @@ std::string ColumnGuard::changed(std::string_view text) const {
   return rounded_integer(text, risk_ == Risk::long_integer, risk_ == Risk::single_precision);
 }
 
+std::string ColumnGuard::explain(std::string_view text, const std::string& stored) const {
+  return shown_cell(text) + " would become " + stored + " in the column " + subject_ +
+         ". A TEXT column keeps it. To store the number, use " + option_ + ".";
+}
+
 Result<void> ColumnGuard::check(std::uint64_t line, std::string_view text) const {
   if (risk_ == Risk::none) return {};
   const std::string stored = changed(text);
   if (stored.empty()) return {};
-  return csv_line_error(
-      line, ": " + shown_cell(text) + " would become " + stored + " in the column " + subject_ +
-                ". A TEXT column keeps it. To store the number, use " + option_ + ".");
+  return csv_line_error(line, ": " + explain(text, stored));
+}
+
+Result<void> ColumnGuard::check(const Value& value) const {
+  if (risk_ == Risk::none) return {};
+  std::string digits;
+  std::string_view text;
+  if (const auto* const given = std::get_if<std::string>(&value)) text = *given;
+  if (const auto* const integer = std::get_if<std::int64_t>(&value);
+      integer != nullptr && (risk_ == Risk::double_precision || risk_ == Risk::single_precision))
+    text = digits = std::to_string(*integer);
+  const std::string stored = changed(text);
+  // Digits with thousands separators stay text here.
+  if (stored.empty() || !number_in_text(text)) return {};
+  return fail(ErrorCode::malformed_request, explain(text, stored));
 }
 
 }  // namespace quorate

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/data/value.hpp"
 #include "core/sql/sql_lexer.hpp"
 #include "server/csv/csv_layout.hpp"
 
@@ -20,6 +21,9 @@ class ColumnGuard {
 
   // Error: malformed_request, which names the line, the column and the option that accepts it.
   Result<void> check(std::uint64_t line, std::string_view text) const;
+  // The same for a value that has a type, and whose text only the database reads. The error does
+  // not name the line.
+  Result<void> check(const Value& value) const;
 
  private:
   enum class Risk : std::uint8_t {
@@ -35,6 +39,7 @@ class ColumnGuard {
   static Risk risk_of(std::string_view declared, SqlDialect dialect, bool is_new_table);
   // Returns what the database would store if that is something else; otherwise nothing.
   std::string changed(std::string_view text) const;
+  std::string explain(std::string_view text, const std::string& stored) const;
 
   Risk risk_ = Risk::none;
   // The column and the option, for the message.

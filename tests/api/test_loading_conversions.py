@@ -4,7 +4,8 @@ import json
 
 import pytest
 import requests
-from loading import has_table, load_csv, upload
+from conftest import assert_problem
+from loading import export, has_table, load_csv, upload
 
 ALL_ENGINES = True
 
@@ -46,6 +47,40 @@ def test_a_value_that_its_column_would_change_is_refused(server, load):
         assert not is_done and "Line 3" in said and '"v"' in said and "conversions=accept" in said, (kind, said)
         assert server.rows("SELECT * FROM t") == []
         assert load(data, conversions="accept")[0] and server.rows("SELECT v FROM t") == [[1], [stored]]
+
+
+@pytest.mark.sqlite_only
+def test_a_value_of_json_that_its_column_would_change_is_refused(server):
+    for kind, value, stored in (
+        ("DATE", "01067", 1067), ("STRING", "+4930123", 4930123), ("UUID", "12e3", 12000), ("DATE", "01.10", 1.1),
+        ("INTEGER", "12345678901234567891", 1.2345678901234567e19), ("REAL", -(2**53) - 1, -(2.0**53)),
+        ("REAL", {"integer": "9007199254740993"}, 2.0**53),
+    ):
+        for line in ({"v": value, "n": "b"}, ["b", value]):
+            server.must_write("DROP TABLE IF EXISTS t", f"CREATE TABLE t (n TEXT, g AS (1), v {kind})")
+            data = '{"g":1,"v":1}\n' + json.dumps(line)
+            said = assert_problem(upload(server, data, NDJSON, table="t"), 400, "malformed_request", line=2)["detail"]
+            assert said.count("Line") == 1 and '"v"' in said and "conversions=accept" in said, (kind, said)
+            assert server.rows("SELECT * FROM t") == []
+            assert upload(server, data, NDJSON, table="t", conversions="accept").ok
+            assert server.rows("SELECT v FROM t") == [[1], [stored]]
+
+
+def test_an_integer_of_json_is_not_rounded_to_a_real(server):
+    server.must_write("CREATE TABLE t (v DOUBLE PRECISION)")
+    assert "would become 9007199254740992" in upload(server, "[9007199254740993]", NDJSON, table="t").json()["detail"]
+    assert upload(server, "[9007199254740994]", NDJSON, table="t").ok
+
+
+@pytest.mark.sqlite_only
+@pytest.mark.parametrize("way", ["arrays", "objects"])
+def test_an_export_of_json_needs_no_option(server, tmp_path, way):
+    values = ["01067", "2024-02-01", "12,345,678,901,234,567,891", "12345678901234567891", 2**63 - 1, 1e22, 0.1, None]
+    server.must_write("CREATE TABLE t (d DATE, j JSON, i INTEGER, r REAL, x TEXT)",
+                      *(("INSERT INTO t VALUES (?, ?, ?, ?, ?)", [value] * 5) for value in values))
+    rows = server.rows("SELECT * FROM t")
+    response = upload(server, export(way, server, tmp_path, "SELECT * FROM t"), NDJSON, table="t")
+    assert response.ok and repr(server.rows("SELECT * FROM t")) == repr(rows * 2), response.text
 
 
 @pytest.mark.sqlite_only

@@ -42,30 +42,30 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
                                     const CoreLimits& limits) {
   const bool is_csv = names_media_type("text/csv", request.headers.find("Content-Type"));
   const Result<void> known =
-      is_csv
-          ? check_query_parameters(request, {"sql",
-                                             "rows_per_transaction",
-                                             "allow_no_rows",
-                                             "mode",
-                                             "timeout_ms",
-                                             "integers",
-                                             "table",
-                                             "create",
-                                             "preview",
-                                             "separator",
-                                             "decimal",
-                                             "header_line",
-                                             "types",
-                                             "skip_rows",
-                                             "progress",
-                                             "spaces",
-                                             "repeated_headers",
-                                             "empty_rows",
-                                             "formulas",
-                                             "conversions",
-                                             "blobs"})
-          : check_query_parameters(request, {"sql", "rows_per_transaction", "allow_no_rows", "mode",
-                                             "timeout_ms", "integers", "progress", "table"});
+      is_csv ? check_query_parameters(request, {"sql",
+                                                "rows_per_transaction",
+                                                "allow_no_rows",
+                                                "mode",
+                                                "timeout_ms",
+                                                "integers",
+                                                "table",
+                                                "create",
+                                                "preview",
+                                                "separator",
+                                                "decimal",
+                                                "header_line",
+                                                "types",
+                                                "skip_rows",
+                                                "progress",
+                                                "spaces",
+                                                "repeated_headers",
+                                                "empty_rows",
+                                                "formulas",
+                                                "conversions",
+                                                "blobs"})
+             : check_query_parameters(
+                   request, {"sql", "rows_per_transaction", "allow_no_rows", "mode", "timeout_ms",
+                             "integers", "progress", "table", "conversions"});
   if (!known) return fail(known);
   Result<JsonValue> given = query_parameters_as_json(request.query, json_limits);
   if (!given) return fail(given);

@@ -27,7 +27,7 @@ struct IngestOptions {
   // Empty if the statement is given.
   std::string table = {};
 
-  // The rest is for CSV.
+  // The rest is for CSV, except for `csv.accepts_conversions`.
   bool is_csv = false;
   bool creates_table = false;
   bool is_preview = false;

@@ -41,7 +41,9 @@ boost::asio::awaitable<Result<CsvTarget>> find_csv_target(const Services& servic
 boost::asio::awaitable<Result<RecordTarget>> find_record_target(const Services& services,
                                                                 const HttpRequest& request,
                                                                 const IngestOptions& options) {
-  RecordTarget target{.table = options.table, .sql = options.statement.sql};
+  RecordTarget target{.table = options.table,
+                      .accepts_conversions = options.csv.accepts_conversions,
+                      .sql = options.statement.sql};
   target.pattern = InsertPattern::parse(target.sql, services.dialect);
   const std::string table(target.pattern ? target.pattern->unlisted_table() : target.table);
   if (table.empty()) co_return target;

@@ -45,7 +45,14 @@ bool is_nested(JsonValue& value) {
 JsonRecords::JsonRecords(RecordTarget target)
     : target_(std::move(target)),
       columns_(target_.columns.names),
-      generated_(target_.columns.generated) {}
+      generated_(target_.columns.generated) {
+  const CsvTarget& table = target_.columns;
+  const CsvOptions options{.accepts_conversions = target_.accepts_conversions};
+  for (std::size_t i = 0; i < table.names.size(); ++i) {
+    guards_.emplace_back(CsvColumn{.name = table.names[i], .type = table.types[i]}, CsvLayout(),
+                         table.dialect, options);
+  }
+}
 
 Result<void> JsonRecords::add(JsonValue& value, std::uint64_t line) {
   const bool has_table = !target_.table.empty();
@@ -146,6 +153,7 @@ Result<void> JsonRecords::use_keys(std::vector<std::string> keys) {
 Result<void> JsonRecords::plan_insert() {
   std::vector<std::string> names;
   std::set<std::size_t> taken;
+  key_guards_.resize(keys_.size());
   for (std::size_t i = 0; i < keys_.size(); ++i) {
     const std::optional<std::size_t> column = columns_.find(keys_[i]);
     if (std::ranges::count(target_.columns.generated, keys_[i]) != 0 ||
@@ -161,6 +169,7 @@ Result<void> JsonRecords::plan_insert() {
     const std::string& name = names.emplace_back(quoted_name(target_.columns.names[*column]));
     if (!taken.insert(*column).second) return refuse_record("Two keys name " + name + ".");
     is_json_[i] = is_json_column_type(target_.columns.types[*column]);
+    key_guards_[i] = &guards_[*column];
   }
   const std::vector<std::string> places(names.size(), "?");
   sql_ = "INSERT INTO " + quoted_name(target_.table);
@@ -191,6 +200,9 @@ Result<void> JsonRecords::write_row(std::uint64_t line) {
         is_document ? decode_for_json_column(place, *values_[i], target_.columns.dialect)
                     : decode_value(place, *values_[i]);
     if (!value) return fail(value);
+    if (!key_guards_.empty()) {
+      if (auto kept = key_guards_[i]->check(*value); !kept) return kept;
+    }
     writer_.put(*value);
   }
   writer_.end_row();

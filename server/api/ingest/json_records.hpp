@@ -10,6 +10,7 @@
 
 #include "server/api/ingest/ingest_reader.hpp"
 #include "server/api/ingest/insert_pattern.hpp"
+#include "server/csv/column_guard.hpp"
 #include "server/csv/column_names.hpp"
 #include "server/csv/csv_layout.hpp"
 #include "server/json/json_value.hpp"
@@ -20,6 +21,8 @@ namespace quorate {
 struct RecordTarget {
   std::string table = {};
   CsvTarget columns = {};
+  // Whether the table's columns may round an integer, or make a number of a text.
+  bool accepts_conversions = false;
   std::string sql = {};
   // Without it, all lines for `sql` need the same keys.
   std::optional<InsertPattern> pattern = {};
@@ -60,6 +63,7 @@ class JsonRecords {
   const RecordTarget target_;
   const ColumnNames columns_;
   const ColumnNames generated_;
+  std::vector<ColumnGuard> guards_;
   // The names of the streamed result that is being read.
   std::optional<std::vector<std::string>> result_columns_;
   std::string skipped_column_;
@@ -70,6 +74,8 @@ class JsonRecords {
   std::unordered_map<std::string, std::size_t> places_;
   std::vector<bool> is_written_;
   std::vector<bool> is_json_;
+  // Empty without a table.
+  std::vector<const ColumnGuard*> key_guards_;
   std::string sql_;
   std::vector<JsonValue*> values_;
 
