@@ -202,6 +202,7 @@ add_library(quorate_server STATIC
   csv/csv_rows.cpp
   csv/csv_sample.cpp
   csv/csv_survey.cpp
+  csv/csv_titles.cpp
   csv/csv_writer.cpp
   csv/formula_escapes.cpp
   history/backward_scan.cpp

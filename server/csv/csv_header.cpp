@@ -5,8 +5,8 @@
 #include <ranges>
 #include <vector>
 
-#include "core/util/ascii.hpp"
 #include "server/csv/csv_number.hpp"
+#include "server/csv/csv_titles.hpp"
 
 namespace quorate {
 namespace {
@@ -120,10 +120,6 @@ Result<HeaderPlace> check_rows_above(HeaderPlace place, const CsvOptions& option
   return place;
 }
 
-bool has_number(const SampleRecord& record) {
-  return std::ranges::any_of(record.cells, is_csv_number);
-}
-
 // A spreadsheet pads a title with separators, which makes it a header with unnamed columns.
 Result<HeaderPlace> check_padded_title(HeaderPlace place, const CsvOptions& options) {
   const std::vector<SampleRecord>& records = place.sample->records;
@@ -135,9 +131,9 @@ Result<HeaderPlace> check_padded_title(HeaderPlace place, const CsvOptions& opti
     for (std::size_t field = 1; field < std::min(other.used, first.cells.size()); ++field)
       unnamed += is_blank_cell(first.cells[field]) && !is_blank_cell(other.cells[field]) ? 1 : 0;
     if (unnamed == 0 || is_csv_number(other.cells.front())) continue;
-    const bool is_above_numbers =
-        i == 1 && records.size() > 2 && !has_number(other) && has_number(records[2]);
-    if (unnamed * 2 < other.used && !other.follows_blank_row && !is_above_numbers) continue;
+    const bool is_above_values =
+        i == 1 && records.size() > 2 && !has_value(other) && has_value(records[2]);
+    if (unnamed * 2 < other.used && !other.follows_blank_row && !is_above_values) continue;
     return csv_line_error(first.line,
                           " leaves columns without a name, so it may be a title. Name "
                           "the header with " +
@@ -166,68 +162,14 @@ std::optional<HeaderPlace> find_table_below_titles(std::span<const CsvSample> sa
   return best;
 }
 
-// Whether the records above cannot be a header that lacks fields, or that of a single column.
-bool are_titles_evident(HeaderPlace place) {
-  const std::span records(place.sample->records);
-  const auto titles = records.first(place.index);
-  const auto rows = records.subspan(place.index + 1);
-  const SampleRecord& header = place.record();
-  const auto is_narrower = [&](const SampleRecord& each) { return each.used < header.used; };
-  if (!std::ranges::all_of(titles, is_narrower) || is_csv_number(header.cells.front()))
-    return false;
-  const auto is_comment = [](const SampleRecord& each) { return each.cells[0].starts_with('#'); };
-  if (std::ranges::all_of(titles, is_comment)) return true;
-  if (header.follows_blank_row && !rows.front().follows_blank_row) return true;
-  const auto is_single = [](const SampleRecord& each) { return each.cells.size() == 1; };
-  return header.used > 2 && std::ranges::all_of(titles, is_single) && !has_number(header) &&
-         std::ranges::all_of(rows, has_number);
-}
-
-// Whether it is a number, a date, an amount or an address, and so hardly a name.
-bool looks_like_value(std::string_view cell) {
-  cell = trim_blanks(cell);
-  if (cell.empty()) return false;
-  return is_digit(cell.front()) || is_csv_number(cell) || cell.substr(1).contains('@') ||
-         cell.contains("://") || (is_digit(cell.back()) && std::ranges::none_of(cell, is_letter));
-}
-
-bool is_title_text(const SampleRecord& title) {
-  return title.filled != 0 && !title.cells.front().starts_with('#');
-}
-
-// Whether the titles may be data: a table of their own, or the first lines of one whose first row
-// is taken for the header.
-bool may_titles_be_data(HeaderPlace place) {
-  const std::span records(place.sample->records);
-  const auto titles = records.first(place.index);
-  const auto are_rows = [](const SampleRecord& one, const SampleRecord& next) {
-    return is_title_text(one) && is_title_text(next) && one.filled > 1 && next.fits(one);
-  };
-  if (std::ranges::adjacent_find(titles, are_rows) != titles.end()) return true;
-  const SampleRecord& header = place.record();
-  bool has_name_above_values = false;
-  for (const SampleRecord& row : records.subspan(place.index + 1)) {
-    for (std::size_t i = 0; i < std::min(header.used, row.used); ++i) {
-      if (is_blank_cell(header.cells[i]) || !looks_like_value(row.cells[i])) continue;
-      if (looks_like_value(header.cells[i])) return true;
-      has_name_above_values = true;
-    }
-  }
-  const auto may_be_header = [](const SampleRecord& title) {
-    return title.filled > 1 && is_title_text(title);
-  };
-  return !has_name_above_values && (std::ranges::any_of(titles, may_be_header) ||
-                                    std::ranges::count_if(titles, is_title_text) > 1);
-}
-
 Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace place,
                                  const CsvOptions& options) {
   const CsvSample& usual = samples.front();
-  const bool is_evident = are_titles_evident(place);
-  if (is_one_column(usual) && !is_evident) return HeaderPlace{.sample = &usual};
+  const CsvTitles titles(place.sample->records, place.index);
+  if (is_one_column(usual) && !titles.is_header_marked()) return HeaderPlace{.sample = &usual};
   const SampleRecord& first = place.sample->records.front();
   const SampleRecord& header = place.record();
-  if (is_evident && !is_one_column(usual) && !may_titles_be_data(place)) {
+  if (titles.are_certain() && !is_one_column(usual)) {
     for (const CsvSample& sample : samples) {
       const std::optional<HeaderPlace> other = find_table_below_titles({&sample, 1});
       if (&sample != place.sample && other && other->record().line == header.line)

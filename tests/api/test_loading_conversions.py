@@ -113,6 +113,23 @@ def test_rows_above_a_second_table_are_not_skipped_as_titles(server, load):
         assert not is_done and "header_line=" in said and not has_table(server, "t"), (data, said)
 
 
+@pytest.mark.sqlite_only
+def test_titles_need_one_mark_or_both(server, load):
+    words, values = "name,city,land\nAda,Rome,IT\nBob,Oslo,NO\n", "name,city,born\nAda,Rome,1815-12-10\nBob,Oslo,7\n"
+    for titles, marks_needed in (("# Shop\n# north, south\n", 0), ("People\n", 1), ("People\nin May\n", 2),
+                                 ("People\nby:,Ada\n", 2), ("People\n1,Eve\n2,Jo\n", 3)):
+        for gap, table in (("", words), ("\n", words), ("", values), ("\n", values)):
+            server.must_write("DROP TABLE IF EXISTS t")
+            is_done, said = load(titles + gap + table)
+            assert is_done == (len(gap) + (table is values) >= marks_needed), (titles, gap, table, said)
+            assert server.rows("SELECT name FROM t") == [["Ada"], ["Bob"]] if is_done else "header_line=" in said
+
+
+def test_a_title_may_stand_directly_above_two_columns(server, load):
+    assert '"Sales report"' in load("Sales report\nzip;amount\n01067;1.234,50\n10115;7\n")[1]
+    assert server.rows("SELECT zip, amount FROM t") == [["01067", 1234.5], ["10115", 7]]
+
+
 def test_a_text_with_a_comma_does_not_turn_a_fraction_into_thousands(server, load):
     server.must_write("CREATE TABLE t (id INTEGER, price REAL)")
     is_done, said = load('id,price\n1,1.234\n2,"1,5"\n')

@@ -1,0 +1,46 @@
+#include "server/csv/csv_titles.hpp"
+
+#include <algorithm>
+
+#include "core/util/ascii.hpp"
+#include "server/csv/csv_number.hpp"
+
+namespace quorate {
+namespace {
+
+bool looks_like_value(std::string_view cell) {
+  cell = trim_blanks(cell);
+  if (cell.empty()) return false;
+  return is_digit(cell.front()) || is_csv_number(cell) || cell.substr(1).contains('@') ||
+         cell.contains("://") || (is_digit(cell.back()) && std::ranges::none_of(cell, is_letter));
+}
+
+}  // namespace
+
+bool has_value(const SampleRecord& record) {
+  return std::ranges::any_of(record.cells, looks_like_value);
+}
+
+CsvTitles::CsvTitles(std::span<const SampleRecord> records, std::size_t header)
+    : header_(records[header]) {
+  for (const SampleRecord& title : records.first(header)) {
+    are_narrower_ = are_narrower_ && title.used < header_.used;
+    if (title.filled == 0 || title.cells.front().starts_with('#')) continue;
+    ++lines_;
+    wide_lines_ += title.filled > 1 ? 1 : 0;
+  }
+  const auto rows = records.subspan(header + 1);
+  // Some programs write a blank line after every row.
+  const bool is_double_spaced = !rows.empty() && rows.front().follows_blank_row;
+  is_set_apart_ = lines_ == 0 || (header_.follows_blank_row && !is_double_spaced);
+  const auto is_data = [](const SampleRecord& row) { return row.is_empty() || has_value(row); };
+  is_above_values_ = !has_value(header_) && std::ranges::all_of(rows, is_data);
+}
+
+bool CsvTitles::are_certain() const {
+  if (!is_header_marked() || has_value(header_)) return false;
+  if (lines_ <= 1 && wide_lines_ == 0) return true;
+  return is_set_apart_ && is_above_values_ && wide_lines_ <= 1;
+}
+
+}  // namespace quorate
