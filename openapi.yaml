@@ -645,6 +645,8 @@ paths:
           committed rows remain: send the corrected file with the same key, or with `skip_rows`.
         - `preview=true` changes nothing, and returns how the body would be read. The first 5 MiB of a file are enough
           for it, wherever they end.
+        - A server with `QUORATE_COMPAT=0.3` in its environment has that release's defaults for `titles`, `spaces`,
+          `empty_rows`, `repeated_headers` and `conversions`.
       parameters:
         - name: sql
           in: query
@@ -692,6 +694,15 @@ paths:
           schema:
             type: integer
             minimum: 0
+        - name: titles
+          in: query
+          description: |
+            CSV only. Whether lines above the header are skipped only if they are certainly titles, or also if they
+            look like titles, as `Sales report,,` does.
+          schema:
+            type: string
+            enum: [detect, skip]
+            default: detect
         - name: types
           in: query
           description: |

@@ -191,6 +191,7 @@ add_library(quorate_server STATIC
   csv/column_names.cpp
   csv/column_survey.cpp
   csv/csv_blob.cpp
+  csv/csv_compat.cpp
   csv/csv_header.cpp
   csv/csv_layout.cpp
   csv/csv_loader.cpp

@@ -19,7 +19,7 @@ from xml.etree import ElementTree
 from tools.new_files import NoHistoryError, require_commit
 
 # Each release with the settings that its clients need today.
-RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}, "de06dacc": {}}
+RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}, "de06dacc": {"QUORATE_COMPAT": "0.3"}}
 EXCEPTIONS = Path("tests/released_exceptions.toml")
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600

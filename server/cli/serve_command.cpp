@@ -30,6 +30,7 @@
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
+#include "server/csv/csv_compat.hpp"
 #include "server/health/planned_stop.hpp"
 #include "server/http/http_server.hpp"
 #include "server/legacy/sql_log_upgrade.hpp"
@@ -223,6 +224,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   ServeConfig& config = loaded.config;
   set_up_logging(config.log_level, config.log_format);
   for (const std::string& warning : loaded.warnings) spdlog::warn("{}", warning);
+  if (const Result<CompatRelease> compat = compat_release(); !compat) return report(compat.error());
   block_awaited_signals();
   // Databases and logs hold everything, and the hashes of passwords.
   umask(0077);

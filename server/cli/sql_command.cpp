@@ -82,18 +82,11 @@ int run_script(SqlShell& shell, const std::string& sql) {
   return report_failure("The result cannot be written.");
 }
 
-// Returns true if the environment asks for CSV as release 0.2 wrote and read it.
-Result<bool> wants_plain_csv() {
-  const char* const release = std::getenv("QUORATE_COMPAT");
-  if (release == nullptr || *release == '\0') return false;
-  if (std::string_view(release) == "0.2") return true;
-  return fail(ErrorCode::malformed_request, "QUORATE_COMPAT must be 0.2 or empty.");
-}
-
 int run_sql(SqlFlags& flags) {
-  const Result<bool> is_plain = wants_plain_csv();
-  if (!is_plain) return report_failure(is_plain.error().message);
-  if (flags.formulas.empty()) flags.formulas = *is_plain ? "keep" : "escape";
+  const Result<CompatRelease> compat = compat_release();
+  if (!compat) return report_failure(compat.error().message);
+  const bool is_plain = *compat == CompatRelease::v0_2;
+  if (flags.formulas.empty()) flags.formulas = is_plain ? "keep" : "escape";
   // For the width of characters.
   std::setlocale(LC_CTYPE, "C.UTF-8");
   const Result<JsonTree> cluster = flags.server.learn_nodes();
@@ -108,8 +101,8 @@ int run_sql(SqlFlags& flags) {
       .encoding = flags.encoding,
       .print = {.format = *parse_print_format(flags.format),
                 .escapes_formulas = flags.formulas == "escape",
-                .quotes_least = *is_plain},
-      .imports_plainly = *is_plain};
+                .quotes_least = is_plain},
+      .compat = *compat};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);

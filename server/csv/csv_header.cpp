@@ -109,6 +109,8 @@ std::optional<HeaderPlace> find_known_header(std::span<const CsvSample> samples,
 }
 
 Result<HeaderPlace> check_rows_above(HeaderPlace place, const CsvOptions& options) {
+  if (options.skips_titles && CsvTitles(place.sample->records, place.index).are_plausible())
+    return place;
   const SampleRecord& header = place.record();
   for (const SampleRecord& record : place.sample->records | std::views::take(place.index)) {
     if (record.filled == 0 || !record.fits(header)) continue;
@@ -118,6 +120,32 @@ Result<HeaderPlace> check_rows_above(HeaderPlace place, const CsvOptions& option
                                            header_option(options, header) + ".");
   }
   return place;
+}
+
+// Returns the last record that begins a table below what the user has declared to be titles.
+std::optional<HeaderPlace> find_below_declared_titles(const CsvSample& sample) {
+  const std::span records(sample.records);
+  std::optional<HeaderPlace> found;
+  for (std::size_t i = 1; i < kMaxTitleRows && i + 1 < records.size(); ++i) {
+    const auto is_row = [&](const SampleRecord& each) {
+      return each.is_empty() || each.fits(records[i]);
+    };
+    if (records[i].filled > 1 && CsvTitles(records, i).are_plausible() &&
+        std::ranges::all_of(records.subspan(i), is_row))
+      found = {.sample = &sample, .index = i};
+  }
+  return found;
+}
+
+// A file that seems to have one column takes another separator only for a header that is marked.
+std::optional<HeaderPlace> skip_declared_titles(std::span<const CsvSample> samples,
+                                                const CsvSample& chosen) {
+  if (!is_one_column(chosen)) return find_below_declared_titles(chosen);
+  const Readings found = readings_that(samples, [](const CsvSample& sample) {
+    const std::optional<HeaderPlace> below = find_below_declared_titles(sample);
+    return below && CsvTitles(sample.records, below->index).is_header_marked();
+  });
+  return found.size() == 1 ? find_below_declared_titles(*found.front()) : std::nullopt;
 }
 
 // A spreadsheet pads a title with separators, which makes it a header with unnamed columns.
@@ -169,7 +197,13 @@ Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace
   if (is_one_column(usual) && !titles.is_header_marked()) return HeaderPlace{.sample = &usual};
   const SampleRecord& first = place.sample->records.front();
   const SampleRecord& header = place.record();
-  if (titles.are_certain() && !is_one_column(usual)) {
+  // With another separator, a title may be the header of a table that has a faulty row.
+  const auto has_no_titles = [&](const CsvSample& sample) {
+    return &sample != place.sample && sample.width() > 1 && count_full_rows(&sample) > 1;
+  };
+  if ((titles.are_certain() && !is_one_column(usual)) ||
+      (options.skips_titles && titles.are_plausible() &&
+       std::ranges::none_of(samples, has_no_titles))) {
     for (const CsvSample& sample : samples) {
       const std::optional<HeaderPlace> other = find_table_below_titles({&sample, 1});
       if (&sample != place.sample && other && other->record().line == header.line)
@@ -203,6 +237,9 @@ Result<HeaderPlace> find_header(std::span<const CsvSample> samples, const CsvOpt
       return check_titles(samples, *below, options);
   }
   const Result<HeaderPlace> place = choose_separator(samples, options);
+  if (place && options.skips_titles) {
+    if (const auto below = skip_declared_titles(samples, *place->sample)) return *below;
+  }
   return place ? check_padded_title(*place, options) : place;
 }
 

@@ -1,6 +1,6 @@
 // Decides which separator a file has, and which record is its header. Where two readings are
 // possible, it picks neither: the error names the options that decide. A record with as many
-// fields as the header is never taken for a title.
+// fields as the header is never taken for a title, unless an option says so.
 #pragma once
 
 #include <cstddef>

@@ -55,6 +55,11 @@ Result<bool> CsvOptions::set(std::string_view name, std::string_view value) {
     this->*each.member = value == each.word;
     return true;
   }
+  if (name == "titles") {
+    if (value != "detect" && value != "skip") return refuse("detect or skip");
+    skips_titles = value == "skip";
+    return true;
+  }
   if (name == "conversions") {
     if (value != "accept" && value != "refuse") return refuse("accept or refuse");
     accepts_conversions = value == "accept";

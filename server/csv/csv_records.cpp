@@ -56,7 +56,9 @@ Result<bool> CsvRecords::skip(const CsvRecord& record) {
   if (std::ranges::all_of(fields, is_blank_cell, &CsvField::text)) {
     const bool may_be_row =
         fields.size() == width_ || width_ == 1 || (fields.size() == 1 && fields[0].is_quoted);
-    if (is_head || !may_be_row || options_.skips_empty_rows == true)
+    // With one column, quotes are the way to write an empty text.
+    const bool is_text = width_ == 1 && fields[0].is_quoted;
+    if (is_head || !may_be_row || (options_.skips_empty_rows == true && !is_text))
       return count_skipped(empty_rows_, record, "empty");
     const bool is_null = std::ranges::all_of(
         fields, [](const CsvField& field) { return field.text.empty() && !field.is_quoted; });
@@ -123,7 +125,9 @@ void CsvRecords::append_notes(std::vector<std::string>& notes) const {
   };
   add("Skipped", titles_, "title row", title_texts_ + (titles_.count > kListedSkips ? ", …" : ""));
   add("Skipped", empty_rows_, "empty row", "");
-  add("Skipped", headers_, "repeated header", "");
+  add("Skipped", headers_, "repeated header",
+      ". If line " + std::to_string(layout_.header_line) + " is a row, use " +
+          options_.spelled("header_line", "0"));
   if (options_.skips_empty_rows) return;
   add("Kept", null_rows_, "empty row",
       ", with NULL in every field. To leave such rows out, use " +

@@ -28,6 +28,7 @@ CsvTitles::CsvTitles(std::span<const SampleRecord> records, std::size_t header)
     if (title.filled == 0 || title.cells.front().starts_with('#')) continue;
     ++lines_;
     wide_lines_ += title.filled > 1 ? 1 : 0;
+    most_used_ = std::max(most_used_, title.used);
   }
   const auto rows = records.subspan(header + 1);
   // Some programs write a blank line after every row.
@@ -41,6 +42,12 @@ bool CsvTitles::are_certain() const {
   if (!is_header_marked() || has_value(header_)) return false;
   if (lines_ <= 1 && wide_lines_ == 0) return true;
   return is_set_apart_ && is_above_values_ && wide_lines_ <= 1;
+}
+
+bool CsvTitles::are_plausible() const {
+  if (!are_narrower_ || looks_like_value(header_.cells.front())) return false;
+  if (is_set_apart_) return wide_lines_ <= 1 || most_used_ * 2 <= header_.used;
+  return wide_lines_ == 0 && (lines_ == 1 || (is_above_values_ && header_.filled > 2));
 }
 
 }  // namespace quorate

@@ -23,6 +23,9 @@ class CsvTitles {
   bool is_header_marked() const { return are_narrower_ && (is_set_apart_ || is_above_values_); }
   // Whether they keep to the rule above.
   bool are_certain() const;
+  // Whether they are titles if the user says that the file has some. Lines that may as well be the
+  // first rows of a table whose last cells are empty are not.
+  bool are_plausible() const;
 
  private:
   const SampleRecord& header_;
@@ -30,6 +33,8 @@ class CsvTitles {
   // The lines that are neither empty nor comments, and those of them that have several cells.
   std::size_t lines_ = 0;
   std::size_t wide_lines_ = 0;
+  // How many cells the longest of these lines uses.
+  std::size_t most_used_ = 0;
   // The two marks.
   bool is_set_apart_ = false;
   bool is_above_values_ = false;

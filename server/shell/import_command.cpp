@@ -15,6 +15,7 @@ Inserts a CSV file, and creates the table if needed. What no option says is dete
   --decimal WHICH      The decimal mark: point or comma
   --header-line N      The line of the header
   --no-header          There is no header; each line has all columns
+  --titles WHAT        detect titles if they are certain, or skip also those such as "Report,,"
   --types LIST         For a new table, such as TEXT,,REAL; an empty one is inferred
   --skip-rows N        Leave out the first rows
   --spaces WHAT        keep or skip the spaces after separators
@@ -26,24 +27,15 @@ Inserts a CSV file, and creates the table if needed. What no option says is dete
   --conversions WHAT   accept or refuse values that their column's type changes, as DATE does 01.10
 )";
 
-CsvOptions default_options(const ShellSession& session) {
-  if (!session.imports_plainly) return {.is_for_shell = true};
-  return {.separator = ',',
-          .header_line = 1,
-          .skips_spaces = false,
-          .skips_repeated_headers = false,
-          .skips_empty_rows = false,
-          .unescapes_formulas = false,
-          .keeps_text = true,
-          .is_for_shell = true};
-}
-
 Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
                                    const ShellSession& session) {
   const auto usage = fail(ErrorCode::malformed_request,
                           "Usage: .import [OPTIONS] FILE TABLE. See .import --help.");
-  ImportRequest request{
-      .file = {}, .table = {}, .encoding = session.encoding, .options = default_options(session)};
+  ImportRequest request{.file = {},
+                        .table = {},
+                        .encoding = session.encoding,
+                        .options = default_csv_options(session.compat)};
+  request.options.is_for_shell = true;
   std::vector<std::string> names;
   for (auto word = arguments.begin(); word != arguments.end(); ++word) {
     if (!word->starts_with("--")) {

@@ -6,6 +6,7 @@
 
 #include "core/sql/sql_lexer.hpp"
 #include "server/client/api_client.hpp"
+#include "server/csv/csv_compat.hpp"
 #include "server/shell/result_printer.hpp"
 #include "server/shell/shell_output.hpp"
 
@@ -21,8 +22,8 @@ struct ShellSession {
   ShellOutput output = {};
   PrintOptions print = {};
   bool has_timer = false;
-  // Whether .import detects and converts nothing, as in release 0.2.
-  bool imports_plainly = false;
+  // The release whose defaults .import has.
+  CompatRelease compat = CompatRelease::none;
   // Asks the user at a terminal, and returns true for yes.
   std::function<bool(const std::string& question)> confirm = {};
 };

@@ -3,6 +3,7 @@
 #include "core/text/utf8.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/query/query_json.hpp"
+#include "server/csv/csv_compat.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/json/request_fields.hpp"
 
@@ -20,6 +21,9 @@ Result<std::optional<std::size_t>> decode_rows(const JsonPointer& place, JsonVal
 }
 
 Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOptions options) {
+  // Release 0.2 had no uploads of CSV, and 0.3 none of NDJSON into a table.
+  if (options.is_csv && compat_release() == CompatRelease::v0_3)
+    options.csv = default_csv_options(CompatRelease::v0_3);
   for (const QueryParameter& parameter : request.query) {
     if (auto set = options.csv.set(parameter.name, parameter.value); !set) return fail(set);
   }
@@ -42,27 +46,17 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
                                     const CoreLimits& limits) {
   const bool is_csv = names_media_type("text/csv", request.headers.find("Content-Type"));
   const Result<void> known =
-      is_csv ? check_query_parameters(request, {"sql",
-                                                "rows_per_transaction",
-                                                "allow_no_rows",
-                                                "mode",
-                                                "timeout_ms",
-                                                "integers",
-                                                "table",
-                                                "create",
-                                                "preview",
-                                                "separator",
-                                                "decimal",
-                                                "header_line",
-                                                "types",
-                                                "skip_rows",
-                                                "progress",
-                                                "spaces",
-                                                "repeated_headers",
-                                                "empty_rows",
-                                                "formulas",
-                                                "conversions",
-                                                "blobs"})
+      is_csv ? check_query_parameters(request, {"sql",           "rows_per_transaction",
+                                                "allow_no_rows", "mode",
+                                                "timeout_ms",    "integers",
+                                                "table",         "create",
+                                                "preview",       "separator",
+                                                "decimal",       "header_line",
+                                                "titles",        "types",
+                                                "skip_rows",     "progress",
+                                                "spaces",        "repeated_headers",
+                                                "empty_rows",    "formulas",
+                                                "conversions",   "blobs"})
              : check_query_parameters(
                    request, {"sql", "rows_per_transaction", "allow_no_rows", "mode", "timeout_ms",
                              "integers", "progress", "table", "conversions"});
