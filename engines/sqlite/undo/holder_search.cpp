@@ -36,10 +36,6 @@ TableNames related_tables(const std::vector<ForeignKey>& keys, const NetChanges&
   return tables;
 }
 
-bool is_table_of(const KeyEnd& end, std::string_view name) {
-  return equal_ignoring_case(end.reader.table().name, name);
-}
-
 // What the transaction did to the value of one row.
 struct ValueChange {
   std::string before;

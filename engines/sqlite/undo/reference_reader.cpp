@@ -22,10 +22,6 @@ std::optional<std::size_t> stored_place(const HistoryTable& table, const std::st
   return std::nullopt;
 }
 
-bool is_given(const HistoryColumn& column) {
-  return !column.is_generated && !column.is_row_id;
-}
-
 // NOCASE compares up to the first NUL, and then the lengths.
 std::string collated(std::string_view text, const std::string& collation) {
   if (equal_ignoring_case(collation, "RTRIM"))
@@ -82,7 +78,7 @@ void ReferenceReader::use(const std::shared_ptr<const HistoryTable>& layout) {
         return !column.is_row_id && !stored_place(*present_, column.name);
       });
   for (std::size_t i = 0; may_be_renamed && i < sources_.size(); ++i) {
-    const bool is_needed = key_columns_.empty() ? is_given(present_->columns[i])
+    const bool is_needed = key_columns_.empty() ? is_written(present_->columns[i])
                                                 : std::ranges::count(key_columns_, i) != 0;
     has_failed_ |= is_needed && !sources_[i];
   }
@@ -171,7 +167,7 @@ void ReferenceReader::create_twin() {
   std::string names;
   std::string values;
   for (const HistoryColumn& column : present_->columns) {
-    if (!is_given(column)) continue;
+    if (!is_written(column)) continue;
     names += (names.empty() ? "" : ", ") + quoted_name(column.name);
     values += values.empty() ? "?" : ", ?";
   }
@@ -188,7 +184,7 @@ std::string ReferenceReader::computed_value_of(const RowImage& row) {
   if (!empty_twin_) create_twin();
   int position = 0;
   for (std::size_t i = 0; i < present_->columns.size(); ++i) {
-    if (is_given(present_->columns[i])) fill_twin_->bind(++position, column_value(row, i));
+    if (is_written(present_->columns[i])) fill_twin_->bind(++position, column_value(row, i));
   }
   fill_twin_->run();
   std::string bytes;
@@ -210,7 +206,7 @@ std::string ReferenceReader::print_of(const RowImage& row) {
   if (row.empty()) return {};
   std::string bytes = key_of_row(row);
   for (std::size_t i = 0; i < present_->columns.size(); ++i) {
-    if (is_given(present_->columns[i])) put_view(bytes, column_value(row, i));
+    if (is_written(present_->columns[i])) put_view(bytes, column_value(row, i));
   }
   const Digest digest = digest_of(bytes);
   return {reinterpret_cast<const char*>(&digest), sizeof(digest)};

@@ -59,10 +59,6 @@ ValueView flag_value(bool flag) {
   return std::int64_t{flag ? 1 : 0};
 }
 
-std::int64_t integer_at(const RawStatement& row, int column) {
-  return sqlite3_column_int64(row.handle(), column);
-}
-
 std::string_view value_on(std::string_view ends, std::int64_t track) {
   std::string_view found;
   for_each_end(ends, [&](std::int64_t each, std::string_view value) {
@@ -113,7 +109,7 @@ RawStatement& RowLives::bound(const char* sql, Values values) {
 std::optional<std::int64_t> RowLives::number(const char* sql, Values values) {
   RawStatement& row = bound(sql, values);
   std::optional<std::int64_t> found;
-  if (row.step()) found = integer_at(row, 0);
+  if (row.step()) found = sqlite3_column_int64(row.handle(), 0);
   row.reset();
   return found;
 }
@@ -124,11 +120,11 @@ void RowLives::for_each_arrival(const char* sql, const std::function<void(const 
     const RowTrace copy{.key = std::string(row.bytes(1)),
                         .print = std::string(row.bytes(2)),
                         .ends = std::string(row.bytes(3))};
-    visit({.table = integer_at(row, 0),
+    visit({.table = sqlite3_column_int64(row.handle(), 0),
            .key = {copy.key},
            .print = {copy.print},
            .ends = {copy.ends},
-           .life = integer_at(row, 4)});
+           .life = sqlite3_column_int64(row.handle(), 4)});
   }
 }
 
@@ -305,8 +301,8 @@ void RowLives::for_each_present(
     visit(value, {.key = std::string(row.bytes(0)),
                   .had_before = value_on(row.bytes(2), track) == value,
                   .had_after = value_on(row.bytes(3), track) == value,
-                  .is_touched = integer_at(row, 4) != 0,
-                  .is_doubted = integer_at(row, 5) != 0});
+                  .is_touched = sqlite3_column_int64(row.handle(), 4) != 0,
+                  .is_doubted = sqlite3_column_int64(row.handle(), 5) != 0});
   }
 }
 

@@ -18,10 +18,6 @@ std::unexpected<Error> redefined(const std::string& table, const std::string& ho
                   ". It is not certain where the earlier values belong.");
 }
 
-bool is_written(const HistoryColumn& column) {
-  return !column.is_generated && !column.is_row_id;
-}
-
 // Columns may have taken all names of the row id.
 bool is_reachable(const HistoryColumn& column) {
   const std::string& name = column.name;

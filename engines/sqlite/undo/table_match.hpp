@@ -40,6 +40,11 @@ struct TableMatch {
   std::string row_id = {};
 };
 
+// Whether an INSERT gives the column its value.
+inline bool is_written(const HistoryColumn& column) {
+  return !column.is_generated && !column.is_row_id;
+}
+
 // Error: precondition_failed. Throws SQLite::Exception.
 Result<TableMatch> match_table(SQLite::Database& database,
                                std::shared_ptr<const HistoryTable> recorded);

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <memory>
 
-#include "core/util/ascii.hpp"
-
 namespace quorate {
 namespace {
 
@@ -21,13 +19,9 @@ WITH RECURSIVE below (track, value) AS (
   ON up_track = b.track AND up_value = b.value)
 SELECT track, value FROM below)";
 
-bool reads_table(const FollowedKey::End& end, const HistoryTable& table) {
-  return equal_ignoring_case(end.reader.table().name, table.name);
-}
-
 bool leads_further(const FollowedKey& key, const std::vector<FollowedKey>& keys) {
   return std::ranges::any_of(keys, [&key](const FollowedKey& below) {
-    return reads_table(below.parent, key.child.reader.table());
+    return is_table_of(below.parent, key.child.reader.table().name);
   });
 }
 
@@ -51,7 +45,7 @@ void check_uploaded_ancestors(std::vector<FollowedKey>& keys, NetChanges& change
   const auto note = [&](const std::shared_ptr<const HistoryTable>& layout, const RowImage& row,
                         const RowImage& updated) {
     const auto value_at = [&layout](FollowedKey::End& end, const RowImage& image) {
-      if (!reads_table(end, *layout)) return std::string();
+      if (!is_table_of(end, layout->name)) return std::string();
       end.reader.use(layout);
       return end.reader.value_of(image);
     };
