@@ -10,7 +10,7 @@ import requests
 
 from backups import EVERY, run, wait_for_backup
 from conftest import Server
-from undoing import conflicts_in, contents, drop_all, must_undo, record_all, refusal, write
+from undoing import conflicts_in, contents, drop_all, must_undo, record_all, refusal, undo, write
 
 PERSON = "CREATE TABLE person (id INTEGER PRIMARY KEY, name TEXT)"
 PEOPLE = "INSERT INTO person VALUES (1, 'Ann'), (2, 'Bob')"
@@ -107,6 +107,23 @@ def test_references_compare_as_in_sqlite(db: Server, case: str) -> None:
     assert must_undo(db, deleted, dry_run=True)["changes_total"] == 1
     write(db, "DELETE FROM p", f"INSERT INTO p VALUES ('Eve', {eve})")
     assert conflicts_in(refusal(db, deleted)) == [("c", 1, "parent_replaced")]
+
+
+LONG = "printf('%.*c', 8000000 + id, 'a')"
+SLOW = {"many steps": " + ".join(["length(hex(zeroblob(30000000 + id)))"] * 900),
+        "one pattern": f"{LONG} LIKE '%' || printf('%.*c', 9000, 'a') || 'b'",
+        "one function": f"length(ltrim({LONG}, printf('%.*c', 100000, 'b') || 'a'))"}
+
+
+@pytest.mark.parametrize("case", SLOW)
+def test_a_generated_reference_is_computed_within_the_deadline(make_server: Any, case: str) -> None:
+    server = record_all(make_server())
+    write(server, PERSON, "CREATE TABLE card (id INTEGER PRIMARY KEY)", "INSERT INTO card VALUES (1)")
+    deleted = write(server, "DELETE FROM card")
+    write(server, f"ALTER TABLE card ADD COLUMN owner AS ({SLOW[case]}) REFERENCES person")
+    assert not undo(server, deleted, timeout_ms=300).ok
+    write(server, PEOPLE, timeout_ms=10_000)
+    assert server.rows("SELECT id FROM card") == []
 
 
 def test_descendants_stay_out_with_their_ancestor(db: Server) -> None:

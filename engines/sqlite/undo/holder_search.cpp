@@ -202,10 +202,10 @@ class HolderSearch {
 
 }  // namespace
 
-std::vector<FollowedKey> list_followed_keys(SQLite::Database& database, const NetChanges& changes) {
+std::vector<FollowedKey> list_followed_keys(Connection& connection, const NetChanges& changes) {
   using enum ReferenceReader::End;
   std::vector<FollowedKey> keys;
-  std::vector<ForeignKey> all = list_foreign_keys(database);
+  std::vector<ForeignKey> all = list_foreign_keys(connection.database());
   std::erase_if(all, [](const ForeignKey& key) { return key.parts.front().parent.empty(); });
   const TableNames children = related_tables(all, changes);
   for (const ForeignKey& key : all) {
@@ -214,8 +214,8 @@ std::vector<FollowedKey> list_followed_keys(SQLite::Database& database, const Ne
     const std::optional<std::size_t> to = place_among(changes, key.parent);
     const auto track = static_cast<std::int64_t>(2 * keys.size());
     keys.push_back(
-        {.child = {.reader = {database, key, child}, .track = track, .table = from},
-         .parent = {.reader = {database, key, parent}, .track = track + 1, .table = to}});
+        {.child = {.reader = {connection, key, child}, .track = track, .table = from},
+         .parent = {.reader = {connection, key, parent}, .track = track + 1, .table = to}});
   }
   return keys;
 }

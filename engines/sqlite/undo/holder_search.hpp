@@ -16,7 +16,7 @@
 
 namespace quorate {
 
-std::vector<FollowedKey> list_followed_keys(SQLite::Database& database, const NetChanges& changes);
+std::vector<FollowedKey> list_followed_keys(Connection& connection, const NetChanges& changes);
 
 // Adds to `holders`:
 // - the former parents of the values that matter, if the transaction took the value from them. For

@@ -9,7 +9,7 @@ IdentityCheck::IdentityCheck(NetChanges& changes, const UndoCommand& command,
     : changes_(changes),
       rights_(context.rights),
       trusts_keys_(command.options.trusts_keys),
-      keys_(list_followed_keys(context.connection.database(), changes)),
+      keys_(list_followed_keys(context.connection, changes)),
       holders_(changes.scratch()) {
   if (command.target) lineage_.emplace(keys_, changes, *command.target, context);
   search_holders(keys_, changes, lineage_ ? &*lineage_ : nullptr, holders_);

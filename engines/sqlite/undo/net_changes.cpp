@@ -23,10 +23,7 @@ const std::string kIsToBeUndone =
 SQLite::Database open_guarded_scratch(RequestGuard& guard) {
   constexpr int kInstructionsBetweenLooks = 1'000;
   SQLite::Database scratch = open_scratch(kScratchSchema);
-  const auto is_over = [](void* context) {
-    return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
-  };
-  sqlite3_progress_handler(scratch.getHandle(), kInstructionsBetweenLooks, is_over, &guard);
+  interrupt_when_over(scratch, guard, kInstructionsBetweenLooks);
   return scratch;
 }
 
@@ -69,6 +66,13 @@ SQLite::Database open_scratch(const char* schema) {
       "PRAGMA journal_mode = OFF; PRAGMA secure_delete = OFF; PRAGMA cache_size = -16384; BEGIN");
   scratch.exec(schema);
   return scratch;
+}
+
+void interrupt_when_over(SQLite::Database& database, RequestGuard& guard, int instructions) {
+  const auto is_over = [](void* context) {
+    return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
+  };
+  sqlite3_progress_handler(database.getHandle(), instructions, is_over, &guard);
 }
 
 NetChanges::NetChanges(RequestGuard& guard)

@@ -56,6 +56,9 @@ std::string key_bytes(const HistoryTable& table, const RowImage& row);
 // name.
 SQLite::Database open_scratch(const char* schema);
 
+// Makes the database's statements ask the guard, which must outlive it, after so many instructions.
+void interrupt_when_over(SQLite::Database& database, RequestGuard& guard, int instructions);
+
 class NetChanges {
  public:
   // Which rows a pass reads, by what was done to them. `replaced` includes unchanged ones.

@@ -8,9 +8,11 @@
 #include "core/util/digest.hpp"
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/functions/bounded_functions.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
 #include "engines/sqlite/undo/table_match.hpp"
+#include "engines/sqlite/undo/undo_writer.hpp"
 
 namespace quorate {
 namespace {
@@ -41,10 +43,13 @@ ValueView whole_if_possible(double real) {
 
 }  // namespace
 
-ReferenceReader::ReferenceReader(SQLite::Database& database, ForeignKey key, End end)
-    : database_(database), key_(std::move(key)), end_(end) {
+ReferenceReader::ReferenceReader(Connection& connection, ForeignKey key, End end)
+    : database_(connection.database()),
+      guard_(connection.guard()),
+      key_(std::move(key)),
+      end_(end) {
   const std::string& name = end == End::child ? key_.child : key_.parent;
-  present_ = describe_for_history(database, *find_table(database.getHandle(), name)).layout;
+  present_ = describe_for_history(database_, *find_table(database_.getHandle(), name)).layout;
   defaults_.resize(present_->columns.size());
   for (const ForeignKey::Part& part : key_.parts) {
     if (const auto place = stored_place(*present_, column_of(part))) key_columns_.push_back(*place);
@@ -57,9 +62,17 @@ const std::string& ReferenceReader::column_of(const ForeignKey::Part& part) cons
 }
 
 SQLite::Database& ReferenceReader::workbench() {
+  // One instruction of a client's expression may take milliseconds.
+  constexpr int kInstructionsBetweenLooks = 25;
   if (workbench_) return *workbench_;
   workbench_ = std::make_unique<SQLite::Database>(
       ":memory:", SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX);
+  sqlite3* const handle = workbench_->getHandle();
+  for (const int limit : {SQLITE_LIMIT_LENGTH, SQLITE_LIMIT_LIKE_PATTERN_LENGTH})
+    sqlite3_limit(handle, limit, sqlite3_limit(database_.getHandle(), limit, -1));
+  interrupt_when_over(*workbench_, guard_, kInstructionsBetweenLooks);
+  install_bounded_functions(handle, guard_);
+  install_bounded_patterns(handle, guard_);
   workbench_->exec("PRAGMA foreign_keys = OFF; PRAGMA ignore_check_constraints = ON");
   return *workbench_;
 }
@@ -143,8 +156,7 @@ std::string ReferenceReader::value_of(const RowImage& row) {
     try {
       return computed_value_of(row);
     } catch (const SQLite::Exception& exception) {
-      const int code = exception.getErrorCode();
-      if (code != SQLITE_ERROR && code != SQLITE_CONSTRAINT && code != SQLITE_MISMATCH) throw;
+      if (!is_about_the_row(exception.getErrorCode())) throw;
       has_failed_ = true;
     }
   }
@@ -182,6 +194,8 @@ void ReferenceReader::create_twin() {
 
 std::string ReferenceReader::computed_value_of(const RowImage& row) {
   if (!empty_twin_) create_twin();
+  // In an expression without branches, only an allocation notices the deadline.
+  const RequestGuard::Scope counted(guard_);
   int position = 0;
   for (std::size_t i = 0; i < present_->columns.size(); ++i) {
     if (is_written(present_->columns[i])) fill_twin_->bind(++position, column_value(row, i));

@@ -18,6 +18,7 @@
 
 #include "core/history/history_block.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/undo/foreign_key.hpp"
 
 namespace quorate {
@@ -27,8 +28,8 @@ class ReferenceReader {
   enum class End : std::uint8_t { child, parent };
   using Visitor = std::function<void(const RowImage&)>;
 
-  // Both tables of the key must exist. The database must outlive the reader.
-  ReferenceReader(SQLite::Database& database, ForeignKey key, End end);
+  // Both tables of the key must exist. The connection must outlive the reader.
+  ReferenceReader(Connection& connection, ForeignKey key, End end);
 
   // As it is defined now.
   const HistoryTable& table() const { return *present_; }
@@ -59,6 +60,7 @@ class ReferenceReader {
   SQLite::Database& workbench();
 
   SQLite::Database& database_;
+  RequestGuard& guard_;
   ForeignKey key_;
   End end_;
   std::shared_ptr<const HistoryTable> present_;
@@ -73,7 +75,8 @@ class ReferenceReader {
   std::vector<std::string> defaults_;
 
   std::optional<RawStatement> find_;
-  // A database in memory, in which SQLite converts values and computes VIRTUAL columns.
+  // A database in memory, in which SQLite converts values and computes VIRTUAL columns. It has the
+  // limits of the connection.
   std::unique_ptr<SQLite::Database> workbench_;
   std::optional<RawStatement> echo_;
   std::optional<RawStatement> fill_twin_;

@@ -62,10 +62,10 @@ RowLineage::Table* RowLineage::find(std::string_view name) {
 RowLineage::Table* RowLineage::add_table(const std::string& name) {
   if (Table* const known = find(name)) return known;
   const std::int64_t number = next_number_++;
-  SQLite::Database& database = context_.connection.database();
-  if (!layout_in(database, name)) return nullptr;
+  Connection& connection = context_.connection;
+  if (!layout_in(connection.database(), name)) return nullptr;
   Table table{.number = number,
-              .reader = {database, {.child = name, .parent = name}, ReferenceReader::End::child}};
+              .reader = {connection, {.child = name, .parent = name}, ReferenceReader::End::child}};
   return &tables_.emplace(name, std::move(table)).first->second;
 }
 

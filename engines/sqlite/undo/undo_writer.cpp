@@ -31,16 +31,14 @@ std::string selected_columns(const TableMatch& match) {
   return list;
 }
 
-// The expression of an index, a check or a generated column may fail for a row's values. SQLite
-// computes all of them before it writes anything.
+}  // namespace
+
 bool is_about_the_row(int code) {
   constexpr int kClassMask = 0xff;
   const int kind = code & kClassMask;
   return kind == SQLITE_CONSTRAINT || kind == SQLITE_ERROR || kind == SQLITE_TOOBIG ||
          kind == SQLITE_MISMATCH;
 }
-
-}  // namespace
 
 bool UndoWriter::Refusal::is_taken() const {
   return code == SQLITE_CONSTRAINT_UNIQUE || code == SQLITE_CONSTRAINT_PRIMARYKEY ||

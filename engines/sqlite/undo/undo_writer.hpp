@@ -23,6 +23,10 @@ struct RowStatement {
   std::array<std::optional<RawStatement>, 2> forms = {};
 };
 
+// Whether SQLite's result code says that a constraint, or the expression of an index, a check or a
+// generated column, has failed for a row's values. SQLite computes all of them before it writes.
+bool is_about_the_row(int code);
+
 class UndoWriter {
  public:
   // Why a row was not written; nothing has changed then.
