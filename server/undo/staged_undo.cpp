@@ -4,6 +4,7 @@
 
 #include "core/data/turn_step.hpp"
 #include "core/util/random_number.hpp"
+#include "engines/sqlite/undo/undo_id.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/services.hpp"
 #include "server/scripts/tried_step.hpp"
@@ -70,6 +71,7 @@ awaitable<Result<WriteReceipt>> StagedUndo::run_turn(UndoOptions options) {
   Transaction last = new_step({undo_statement({.options = options})});
   const WriteOptions write{.deadline = deadline_after(kLongestReversal), .context = context_};
   if (options.is_dry_run) co_return co_await try_step(std::move(last), write.deadline);
+  last.id = make_upload_undo_id(random_number());
   last.key = key_;
   co_return co_await write_transaction(services_, std::move(last), write);
 }

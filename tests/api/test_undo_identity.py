@@ -69,6 +69,89 @@ def test_an_undo_puts_back_the_row_that_its_transaction_deleted(db: Server) -> N
     assert db.rows("SELECT * FROM stock") == []
 
 
+def two_orders_that_end_alike(server: Server) -> tuple[dict[str, Any], str]:
+    """Deletes Bob's order, and then a second one with pills. Returns the first receipt, and the second transaction."""
+    write(server, NO_ITEM)
+    older = server.must_write("DELETE FROM ord")
+    write(server, "INSERT INTO ord VALUES (1, 1, 'new')", PILLS)
+    write(server, "UPDATE ord SET state = 'open'")
+    return older, write(server, "DELETE FROM ord")
+
+
+def test_a_row_from_the_undo_of_an_older_transaction_is_not_known_by_its_values(db: Server) -> None:
+    older, later = two_orders_that_end_alike(db)
+    back = must_undo(db, older["transaction_id"])["transaction_id"]
+    report = must_undo(db, later, skip_conflicts=True)
+    assert db.rows(BOUGHT) == [["Bob", None]]
+    assert conflicts_in(report) == [("item", 1, "uncertain"), ("ord", 1, "key_taken")]
+    trusted = must_undo(db, later, dry_run=True, trust_keys=True)
+    assert conflicts_in(trusted) == [("ord", 1, "key_taken")] and trusted["unverified_tables"] == ["ord"]
+    must_undo(db, back)
+    must_undo(db, later)
+    assert db.rows(BOUGHT) == [["Bob", "pills"]]
+
+
+def test_a_row_from_the_undo_of_a_backup_is_not_known_by_its_values(backed_up: Server) -> None:  # noqa: F811
+    drop_all(backed_up)
+    write(record_all(backed_up), *SCHEMA, *BOB, PILLS)
+    older, later = two_orders_that_end_alike(backed_up)
+    assert from_backup(backed_up, older["index"]).returncode == 0
+    report = must_undo(backed_up, later, skip_conflicts=True)
+    assert backed_up.rows(BOUGHT) == [["Bob", None]]
+    assert conflicts_in(report) == [("item", 1, "uncertain"), ("ord", 1, "key_taken")]
+
+
+def test_the_undo_of_an_older_update_keeps_the_row(db: Server) -> None:
+    no_bob = write(db, NOBODY)
+    write(db, "INSERT INTO cust VALUES (1, 'Eve')")
+    write(db, "UPDATE cust SET name = 'Bob'")
+    older = write(db, "UPDATE cust SET name = 'Eva'")
+    no_eve = write(db, NOBODY)
+    must_undo(db, no_bob)
+    later = write(db, NOBODY)
+    must_undo(db, no_eve)
+    must_undo(db, older)
+    must_undo(db, later, skip_conflicts=True)
+    assert db.rows("SELECT * FROM ord") == []
+
+
+# An older transaction, and the conflicts of a later one once the older one is undone.
+OLDER = {
+    "update": (["UPDATE tag SET name = 'c' WHERE id = 1"], []),
+    "delete of another row": (["DELETE FROM tag WHERE id = 2"], []),
+    "replace with the same values": (["REPLACE INTO tag VALUES (1, 'a')"], []),
+    "replace": (["REPLACE INTO tag VALUES (1, 'c')"], [("label", 1, "parent_replaced")]),
+    "replace of two": (["REPLACE INTO tag VALUES (1, 'c'), (2, 'd')"], [("label", 1, "uncertain")]),
+    "swap": ([f"UPDATE tag SET name = '{name}' WHERE id = {key}" for key, name in ((2, "c"), (1, "b"), (2, "a"))],
+             [("label", 1, "uncertain")]),
+}
+
+
+@pytest.mark.parametrize("case", OLDER)
+def test_what_the_undo_of_an_older_transaction_leaves_certain(db: Server, case: str) -> None:
+    statements, conflicts = OLDER[case]
+    write(db, "CREATE TABLE tag (id INT PRIMARY KEY, name UNIQUE)", "INSERT INTO tag VALUES (1, 'a'), (2, 'b')",
+          "CREATE TABLE label (id INTEGER PRIMARY KEY, tag_id REFERENCES tag)")
+    older = write(db, *statements)
+    write(db, "INSERT INTO label VALUES (1, 1)")
+    later = write(db, "DELETE FROM label")
+    back = must_undo(db, older)["transaction_id"]
+    assert conflicts_in(must_undo(db, later, dry_run=True)) == conflicts
+    must_undo(db, back)
+    assert must_undo(db, later)["changes_total"] == 1
+
+
+def test_a_row_entered_again_under_an_uncertain_parent_is_uncertain(db: Server) -> None:
+    older = write(db, NOBODY)
+    write(db, *BOB, PILLS)
+    later = write(db, NO_ITEM)
+    write(db, NOBODY)
+    must_undo(db, older)
+    write(db, "DELETE FROM ord")
+    write(db, ORDER)
+    assert conflicts_in(refusal(db, later)) == [("item", 1, "uncertain")]
+
+
 @pytest.mark.parametrize(("root", "conflicts"), [("old", []), ("new", [("node", 31, "parent_replaced")])])
 @pytest.mark.parametrize("order", ["ASC", "DESC"])
 def test_a_distant_ancestor_decides(db: Server, order: str, root: str, conflicts: list[Any]) -> None:

@@ -148,17 +148,23 @@ def expected_undo(tables: list[Table], before: State, after: State, now: State) 
     return undone if all(undone[tag].parents == row.parents for tag, row in rows.items()) else None
 
 
+def may_be_uncertain(undone: dict[int, int], target: int) -> bool:
+    """Whether a step from the target on has undone an older one. `undone` maps the places of undos to their targets."""
+    return any(place >= target > older for place, older in undone.items())
+
+
 def undo_and_check(server: Server, tables: list[Table], step: tuple[str, State, State], now: State,
-                   skips: bool) -> tuple[str | None, State]:
+                   skips: bool, may_doubt: bool) -> tuple[str | None, State]:
     transaction, before, after = step
-    response = undo(server, transaction, skip_conflicts=skips)
+    expected = expected_undo(tables, before, after, now)
+    response = undo(server, transaction, skip_conflicts=skips, trust_keys=may_doubt and expected is not None)
     assert response.status_code in ({200} if skips else {200, 409}), response.text
     report, undone = response.json(), to_state(server.rows(state_sql(tables)))
     context = ([table.sql for table in tables], before, after, now, undone, report)
     assert wrong_parents(before, after, now, undone) == [], context
     assert all(values_in(undone, tag) in (values_in(now, tag), values_in(before, tag)) for tag in now | undone), context
     assert response.ok or undone == now
-    if (expected := expected_undo(tables, before, after, now)) is not None:
+    if expected is not None:
         assert report["conflicts"] == [] and undone == expected, context
     return report.get("transaction_id"), undone
 
@@ -171,9 +177,13 @@ def test_every_row_keeps_its_parent(server: Server, seed: int) -> None:
     write(server, *(table.sql for table in tables))
     steps: list[tuple[str, State, State]] = []
     now: State = {}
+    undone: dict[int, int] = {}
     for _ in range(ROUNDS):
         if len(steps) > 3 and chance.random() < 0.4:
-            transaction, state = undo_and_check(server, tables, chance.choice(steps[-6:]), now, chance.random() < 0.6)
+            target = chance.choice(range(len(steps))[-6:])
+            transaction, state = undo_and_check(server, tables, steps[target], now, chance.random() < 0.6,
+                                                may_be_uncertain(undone, target))
+            undone |= {len(steps): target} if state != now else {}
         else:
             sql = [each for _ in range(chance.randint(1, 3)) for each in random_statements(chance, tables, next(tags))]
             response = server.write(*({"sql": each, "allow_no_rows": True} for each in sql))
@@ -223,6 +233,7 @@ class Model:
         self.server, self.chance, self.tags = server, chance, itertools.count(1)
         self.now: World = {}
         self.steps: list[tuple[str, World, World]] = []
+        self.undone: dict[int, int] = {}
         # The rows that were deleted at a place with these values, under this parent.
         self.deleted: dict[tuple[Any, ...], list[int]] = {}
 
@@ -232,16 +243,26 @@ class Model:
 
     def change(self, world: World, place: Place) -> list[str]:
         """Changes the world, and returns the statements that do the same."""
-        (level, key), note = place, self.chance.choice([0, 0, 0, 1])
+        level, note = place[0], self.chance.choice([0, 0, 0, 1])
         if place not in world:
             ups = [each for above, each in world if above == level - 1] if level else [None]
             if not ups:
                 return []
-            world[place] = Life(next(self.tags), self.chance.choice(ups), note if level else self.chance.randint(0, 2))
-            return [f"INSERT INTO l{level} VALUES ({key}, {world[place].up or 'NULL'}, {world[place].note})"]
+            return self.insert(world, place, self.chance.choice(ups), note if level else self.chance.randint(0, 2))
         if self.chance.random() < 0.5:
-            world[place] = dataclasses.replace(world[place], note=int(not world[place].note))
-            return [f"UPDATE l{level} SET note = {world[place].note} WHERE id = {key}"]
+            return self.update(world, place, int(not world[place].note))
+        return self.delete(world, place)
+
+    def insert(self, world: World, place: Place, up: int | None, note: int) -> list[str]:
+        world[place] = Life(next(self.tags), up, note)
+        return [f"INSERT INTO l{place[0]} VALUES ({place[1]}, {up or 'NULL'}, {note})"]
+
+    def update(self, world: World, place: Place, note: int) -> list[str]:
+        world[place] = dataclasses.replace(world[place], note=note)
+        return [f"UPDATE l{place[0]} SET note = {note} WHERE id = {place[1]}"]
+
+    def delete(self, world: World, place: Place) -> list[str]:
+        level, key = place
         del world[place]
         for below, each in sorted(world):
             if below > level and (below - 1, world[below, each].up) not in world:
@@ -253,8 +274,27 @@ class Model:
         sql = self.change(world, (first, self.chance.choice([1, 1, 1, 2])))
         for level in range(self.chance.choice([0, first + 1, LEVELS]), LEVELS):
             sql += [] if (level, 1) in world else self.change(world, (level, 1))
-        if not sql:
-            return
+        if sql:
+            self.commit(sql, world)
+
+    def reuse(self) -> None:
+        """Deletes a row, and then a successor that was updated to its values. Undoes both deletions, in any order."""
+        place, life = self.chance.choice(sorted(self.now.items()))
+        first, world = len(self.steps), dict(self.now)
+        self.commit(self.delete(world, place), world)
+        world = dict(self.now)
+        sql = self.insert(world, place, life.up, 3 + len(self.steps))
+        for level in range(place[0] + 1, LEVELS):
+            sql += [] if (level, 1) in world else self.change(world, (level, 1))
+        self.commit(sql, world)
+        world = dict(self.now)
+        self.commit(self.update(world, place, life.note), world)
+        world = dict(self.now)
+        self.commit(self.delete(world, place), world)
+        for target in self.chance.sample([first, len(self.steps) - 1], 2):
+            self.undo(target)
+
+    def commit(self, sql: list[str], world: World) -> None:
         self.note_deleted(world)
         known = {life.tag for life in self.now.values()}
         for place, life in sorted(world.items()):
@@ -274,8 +314,8 @@ class Model:
             self.steps.append((transaction, self.now, world))
         self.now = world
 
-    def undo(self, step: tuple[str, World, World]) -> None:
-        transaction, before, after = step
+    def undo(self, target: int, is_in_turn: bool = False) -> None:
+        transaction, before, after = step = self.steps[target]
         report = must_undo(self.server, transaction, skip_conflicts=True)
         world = dict(self.now)
         done = [(int(each["table"][1:]), each["key"]["id"]) for each in report["changes"]]
@@ -286,7 +326,11 @@ class Model:
             # A row whose reference neither the transaction nor its undo wrote stays with the parent that it has.
             is_restored = place in done and (place not in after or after[place].tag != life.tag)
             assert parent_tag(world, place) == parent_tag(before if is_restored else self.now, place), (step, self.now)
-        assert self.now != after or world == before, (step, report)
+        if any(each["reason"] == "uncertain" for each in report["conflicts"]):
+            assert not is_in_turn and may_be_uncertain(self.undone, target), (step, report)
+        else:
+            assert self.now != after or world == before, (step, report)
+        self.undone |= {len(self.steps): target} if world != self.now else {}
         self.note_deleted(world)
         self.arrive(report["transaction_id"], world)
 
@@ -298,11 +342,13 @@ def test_no_row_is_taken_for_one_that_looks_like_it(server: Server, seed: int) -
     write(server, *(f"CREATE TABLE l{n} (id INTEGER PRIMARY KEY, up" +
                     (f" REFERENCES l{n - 1} ON DELETE CASCADE" if n else "") + ", note)" for n in range(LEVELS)))
     model = Model(server, chance)
-    for _ in range(ROUNDS):
+    while len(model.steps) < ROUNDS * 2 / 3:
         if len(model.steps) > 3 and chance.random() < 0.4:
-            model.undo(chance.choice(model.steps[-6:]))
+            model.undo(chance.choice(range(len(model.steps))[chance.choice([0, -6]):]))
+        elif model.now and chance.random() < 0.2:
+            model.reuse()
         else:
             model.write()
-    for step in model.steps[::-1]:
-        model.undo(step)
+    for step in reversed(range(len(model.steps))):
+        model.undo(step, is_in_turn=True)
     assert model.now == {}

@@ -34,6 +34,12 @@ std::optional<RowConflict> IdentityCheck::doubt(const std::string& table,
                                       ". To go by the keys alone, use trust_keys (--trust-keys)."};
 }
 
+std::optional<RowConflict> IdentityCheck::doubt_present(const std::string& table,
+                                                        const std::string& question) {
+  if (trusts_keys_) unverified_present_.insert(table);
+  return doubt(table, question);
+}
+
 std::optional<RowConflict> IdentityCheck::check_present(const NetChange& change) {
   if (!lineage_) return std::nullopt;
   if (std::optional<RowConflict> conflict = check_rewritten(change)) return conflict;
@@ -44,9 +50,8 @@ std::optional<RowConflict> IdentityCheck::check_present(const NetChange& change)
                        "The row was deleted since, or has another key. Another row has its key and "
                        "its values now."};
   }
-  const std::string& table = changes_.tables()[change.table]->name;
-  if (trusts_keys_) unverified_present_.insert(table);
-  return doubt(table, "the row that was inserted with its key and its values is the same row");
+  return doubt_present(changes_.tables()[change.table]->name,
+                       "the row that was inserted with its key and its values is the same row");
 }
 
 std::optional<RowConflict> IdentityCheck::check_rewritten(const NetChange& change) {
@@ -62,8 +67,12 @@ std::optional<RowConflict> IdentityCheck::check_rewritten(const NetChange& chang
     const std::string row_key = reader.key_of_row(change.after);
     const std::optional<KeyHolder> row = holders_.find(key.child.track, value, {}, row_key);
     if (!row || row->key != row_key || !row->is_touched) continue;
-    return RowConflict{"changed", "The row refers to another row of " + shown(key.parent) +
-                                      " now, which has the same key."};
+    if (!parent->is_untraced) {
+      return RowConflict{"changed", "The row refers to another row of " + shown(key.parent) +
+                                        " now, which has the same key."};
+    }
+    const std::string question = "it still refers to the same row of " + shown(key.parent);
+    if (auto conflict = doubt_present(key.parent.reader.table().name, question)) return conflict;
   }
   return std::nullopt;
 }
@@ -95,7 +104,7 @@ std::optional<RowConflict> IdentityCheck::check_parent(FollowedKey& key, const N
     return std::nullopt;
   const std::optional<KeyHolder> parent = holders_.find(key.parent.track, value);
   if (is_unreadable || key.parent.coverage == Coverage::broken || (former && !was_taken) ||
-      (parent && parent->had_before && parent->is_doubted)) {
+      (parent && (parent->had_before ? parent->is_doubted : parent->is_untraced))) {
     return doubt(key.parent.reader.table().name,
                  "the row of " + shown(key.parent) + " that it would refer to is the same as then");
   }
@@ -131,7 +140,13 @@ std::optional<RowConflict> IdentityCheck::check_handover(FollowedKey& key,
   };
   if (!end.reader.has_failed() && !holders_.find(end.track, handover.value, would_move))
     return std::nullopt;
-  if (end.coverage != Coverage::complete) {
+  // If the transaction is an undo, it may have deleted and inserted the same parent.
+  const std::optional<KeyHolder> parent = holders_.find(key.parent.track, handover.value);
+  const auto is_certain = [&](const KeyHolder& child) {
+    return !child.is_untraced && would_move(child);
+  };
+  if (end.coverage != Coverage::complete || (parent && parent->had_after && parent->is_untraced) ||
+      !holders_.find(end.track, handover.value, is_certain)) {
     return doubt(end.reader.table().name,
                  "the rows of " + shown(end) +
                      " that refer to it belong to the row that would get its key back");

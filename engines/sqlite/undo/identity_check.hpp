@@ -48,6 +48,7 @@ class IdentityCheck {
   std::optional<RowConflict> check_parent(FollowedKey& key, const NetChange& change);
   std::optional<RowConflict> check_handover(FollowedKey& key, const KeyHolders::Handover& handover);
   std::optional<RowConflict> doubt(const std::string& table, const std::string& question);
+  std::optional<RowConflict> doubt_present(const std::string& table, const std::string& question);
   std::string shown(const FollowedKey::End& end) const;
 
   NetChanges& changes_;

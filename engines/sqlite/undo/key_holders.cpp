@@ -7,7 +7,7 @@ constexpr const char* kHoldersSchema = R"(
 CREATE TABLE former (track, value, change, has_given_up, is_present,
                      PRIMARY KEY (track, value)) WITHOUT ROWID;
 CREATE TABLE holders (track, value, key, had_before, had_after, is_touched, is_doubted,
-                      PRIMARY KEY (track, value, key)) WITHOUT ROWID)";
+                      is_untraced, PRIMARY KEY (track, value, key)) WITHOUT ROWID)";
 
 SQLite::Database& with_holder_tables(SQLite::Database& scratch) {
   scratch.exec(kHoldersSchema);
@@ -29,7 +29,8 @@ KeyHolder holder_in(const RawStatement& row) {
           .had_before = flag_at(row, 1),
           .had_after = flag_at(row, 2),
           .is_touched = flag_at(row, 3),
-          .is_doubted = flag_at(row, 4)};
+          .is_doubted = flag_at(row, 4),
+          .is_untraced = flag_at(row, 5)};
 }
 
 }  // namespace
@@ -41,9 +42,9 @@ KeyHolders::KeyHolders(SQLite::Database& scratch)
                    "UPDATE former SET is_present = 0 WHERE track = ? AND value = ?"),
       former_(scratch.getHandle(),
               "SELECT change, has_given_up, is_present FROM former WHERE track = ? AND value = ?"),
-      add_(scratch.getHandle(), "INSERT OR IGNORE INTO holders VALUES (?, ?, ?, ?, ?, ?, ?)"),
+      add_(scratch.getHandle(), "INSERT OR IGNORE INTO holders VALUES (?, ?, ?, ?, ?, ?, ?, ?)"),
       find_(scratch.getHandle(),
-            "SELECT key, had_before, had_after, is_touched, is_doubted FROM holders "
+            "SELECT key, had_before, had_after, is_touched, is_doubted, is_untraced FROM holders "
             "WHERE track = ? AND value = ? AND key >= ? ORDER BY key") {}
 
 void KeyHolders::add_former(std::int64_t track, std::string_view value,
@@ -75,6 +76,7 @@ void KeyHolders::add(std::int64_t track, std::string_view value, const KeyHolder
   add_.bind(5, std::int64_t{holder.had_after});
   add_.bind(6, std::int64_t{holder.is_touched});
   add_.bind(7, std::int64_t{holder.is_doubted});
+  add_.bind(8, std::int64_t{holder.is_untraced});
   add_.run();
 }
 

@@ -36,6 +36,8 @@ struct KeyHolder {
   bool is_touched = false;
   // It was inserted again, and may be another row than the two flags above take it for.
   bool is_doubted = false;
+  // It may be a row that had the value before, although `had_before` is false: see RowLives.
+  bool is_untraced = false;
 };
 
 class KeyHolders {

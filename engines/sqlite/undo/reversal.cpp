@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -101,7 +102,14 @@ class Reversal {
   // undos.
   bool is_other_parent(const NetChange& change) const {
     return change.is_exchanged ||
-           (change.is_replaced && context_.identities.is_parent(change.table));
+           (change.is_replaced && context_.identities.is_parent(change.table) &&
+            has_other_values(change));
+  }
+
+  // The hidden row id does not count.
+  bool has_other_values(const NetChange& change) const {
+    const int ids = changes_.tables()[change.table]->columns.back().is_row_id ? 1 : 0;
+    return !std::equal(change.before.begin(), change.before.end() - ids, change.after.begin());
   }
 
   void check_present(const NetChange& change, UndoWriter& table) {

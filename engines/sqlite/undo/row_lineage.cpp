@@ -78,7 +78,8 @@ void RowLineage::want(const NetChange& change) {
   wants_keys_ = true;
 }
 
-// A row that the transaction deleted and inserted again is another one if a parent is.
+// A row that the transaction deleted and inserted again is another one if a parent is, or if the
+// transaction is an undo, which does that only to exchange rows.
 void RowLineage::find_exchanged_rows() {
   const auto for_each_lookalike = [this](const NetChanges::Visitor& visit) {
     changes_.for_each(NetChanges::Rows::replaced, false, [&](const NetChange& change) {
@@ -91,7 +92,7 @@ void RowLineage::find_exchanged_rows() {
     });
   };
   const auto is_within = [](const FollowedKey& key) { return key.child.table && key.parent.table; };
-  if (std::ranges::none_of(keys_, is_within)) return;
+  if (!undone_tag_in(target_.transaction_id) && std::ranges::none_of(keys_, is_within)) return;
   for_each_lookalike([this](const NetChange& change) { want(change); });
   if (!wants_keys_) return;
   read({}, Extent::transaction);
@@ -195,6 +196,7 @@ bool RowLineage::rely_on(std::int64_t track, std::string_view value) {
 
 // Once a row is followed, so is each key that it takes.
 void RowLineage::follow_row(Table& table, HistoryBlockReader& record) {
+  if (!record.before().empty()) lives_.count_departure(table.number);
   bool is_wanted = follows_all_;
   const auto trace_of = [&](const RowImage& row) {
     RowTrace trace{.key = key_or_empty(*record.table(), row)};

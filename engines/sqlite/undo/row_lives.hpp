@@ -1,7 +1,9 @@
 // Decides which row is which, transaction by transaction, in a scratch database. Each row is a
 // life. An update keeps it, whatever becomes of its key. An undo gives each row that it puts back
-// the life that it had. Any other insert begins a new life, unless the row has all the values of a
-// deleted one, and each row that it refers to is the same life as then.
+// the life that the undone transaction found there. If that transaction was not added, a row that
+// the undo inserts begins an untraced life: it may be an earlier row, and its values do not say
+// which. Any other insert begins a new life, unless the row has all the values of a deleted one,
+// and each row that it refers to is the same life as then.
 //
 // Only the states between transactions count. The first one is the transaction that is undone.
 //
@@ -51,6 +53,8 @@ class RowLives {
   void clear();
   // A row that is not known yet counts as unchanged until then. Tables have any numbers.
   void add(std::int64_t table, const RowTrace& before, const RowTrace& after);
+  // Must be called for each row that is updated or deleted, whether or not it is added.
+  void count_departure(std::int64_t table) { ++departures_[table]; }
   void commit(std::string_view transaction_id);
 
   // Compares the row that has this key now with the one that the first transaction left there.
@@ -83,13 +87,17 @@ class RowLives {
   std::string parents_of(std::string_view ends);
   void record_departures(std::int64_t tag);
   void place(const Arrival& row, std::int64_t life);
-  void place_arrivals(std::optional<std::int64_t> undone);
-  void match_parents(bool is_undo);
+  void place_restored(std::int64_t undone_tag);
+  void place_written();
+  void match_parents();
   void spread_doubt();
+  bool may_be(std::int64_t life, std::int64_t earlier);
 
   SQLite::Database& scratch_;
   OnReliance on_reliance_;
   std::map<const char*, RawStatement> statements_;
+  // By table, for the open transaction.
+  std::map<std::int64_t, std::int64_t> departures_;
   std::int64_t last_life_ = 0;
   // Set once the first transaction is committed.
   std::optional<std::int64_t> first_tag_;
