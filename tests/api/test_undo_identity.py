@@ -191,3 +191,13 @@ def test_nothing_from_a_backup_passes_to_a_lookalike(backed_up: Server, case: st
     done = from_backup(backed_up, index, "--skip-conflicts")
     assert done.returncode == 0 and backed_up.rows(BOUGHT) == [bought], done
     assert ("in conflict" in done.stdout) == bool(conflicts), done
+
+
+def test_a_second_undo_does_not_duplicate_rows_that_have_moved(db: Server) -> None:
+    mistake = write(db, NO_ITEM)
+    must_undo(db, mistake)
+    write(db, "UPDATE item SET id = 2")
+    assert conflicts_in(refusal(db, mistake)) == [("item", 1, "changed")]
+    write(db, NO_ITEM)
+    must_undo(db, mistake)
+    assert db.rows("SELECT id, what FROM item") == [[1, "pills"]]

@@ -54,6 +54,11 @@ std::optional<RowConflict> IdentityCheck::check_present(const NetChange& change)
                        "the row that was inserted with its key and its values is the same row");
 }
 
+std::optional<RowConflict> IdentityCheck::check_absent(const NetChange& change) {
+  if (!lineage_ || !lineage_->is_back_elsewhere(change)) return std::nullopt;
+  return RowConflict{"changed", "An earlier undo has put the row back. It has another key now."};
+}
+
 std::optional<RowConflict> IdentityCheck::check_rewritten(const NetChange& change) {
   for (FollowedKey& key : keys_) {
     if (key.child.table != change.table || !key.has_other_parents ||

@@ -31,6 +31,10 @@ class IdentityCheck {
   // For a row that has the values that the transaction left: a conflict if it only looks the same,
   // because it is another row, or was written for another parent since.
   std::optional<RowConflict> check_present(const NetChange& change);
+  bool was_undone() const { return lineage_ && lineage_->was_undone(); }
+  // For a row that the transaction deleted: a conflict if an earlier undo has put it back, and its
+  // key is free only because it has another one now.
+  std::optional<RowConflict> check_absent(const NetChange& change);
 
   // These two judge the state in which all rows without a conflict are reversed.
 

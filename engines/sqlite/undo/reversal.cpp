@@ -51,6 +51,7 @@ class Reversal {
 
   void run() {
     each(Rows::not_deleted, false, &Reversal::check_present);
+    if (context_.identities.was_undone()) each(Rows::deleted, false, &Reversal::check_absent);
     SQLite::Database& database = context_.connection.database();
     const std::uint64_t recorded = context_.batch.size();
     database.exec("SAVEPOINT _cluster_undo");
@@ -117,6 +118,11 @@ class Reversal {
         table.compare(change.after, change.before.empty() || is_other_parent(change));
     if (!conflict) conflict = context_.identities.check_present(change);
     conflict ? add_conflict(change, *conflict) : references_.note_present(change);
+  }
+
+  void check_absent(const NetChange& change, UndoWriter&) {
+    if (const auto conflict = context_.identities.check_absent(change))
+      add_conflict(change, *conflict);
   }
 
   void remove(const NetChange& change, UndoWriter& table) { table.remove(change.after); }

@@ -120,9 +120,14 @@ void RowLineage::survey() {
   TableNames defined;
   bool has_gone = false;
   bool is_undo = false;
+  const std::int64_t tag = transaction_tag(target_.transaction_id);
   for_each_later_record(context_, target_, [&](RecordKind kind, HistoryBlockReader& record) {
     note_breaks(kind, record);
-    if (kind == RecordKind::begin) is_undo = undone_tag_in(record.transaction().id).has_value();
+    if (kind == RecordKind::begin) {
+      const std::optional<std::int64_t> undone = undone_tag_in(record.transaction().id);
+      is_undo = undone.has_value();
+      was_undone_ |= undone == tag;
+    }
     if (kind == RecordKind::definition) {
       defined.emplace(record.table_name());
       has_gone |= record.definition().empty();
@@ -139,6 +144,8 @@ void RowLineage::survey() {
     has_stirred = true;
   });
   if (!has_stirred) return;
+  if (was_undone_)
+    changes_.for_each(NetChanges::Rows::deleted, false, [this](auto& change) { want(change); });
   changes_.for_each(NetChanges::Rows::not_deleted, false, [&](const NetChange& change) {
     const std::string key = key_bytes(*changes_.tables()[change.table], change.after);
     if (stirred.may_have(static_cast<std::int64_t>(change.table), key)) want(change);
@@ -226,6 +233,11 @@ Sameness RowLineage::compare_with_present(const NetChange& change) {
   if (!wants_keys_) return Sameness::same;
   return lives_.compare_with_left(static_cast<std::int64_t>(change.table),
                                   key_bytes(*changes_.tables()[change.table], change.after));
+}
+
+bool RowLineage::is_back_elsewhere(const NetChange& change) {
+  return lives_.is_elsewhere(static_cast<std::int64_t>(change.table),
+                             key_bytes(*changes_.tables()[change.table], change.before));
 }
 
 void RowLineage::for_each_present(

@@ -32,11 +32,16 @@ class RowLineage {
   RowLineage(std::vector<FollowedKey>& keys, NetChanges& changes, const UndoTarget& target,
              const UndoContext& context);
 
+  // Whether the later history has an undo of the transaction.
+  bool was_undone() const { return was_undone_; }
+
   // Follows the rows that matter, if anything does, and those of the transaction whose keys were
-  // freed or taken since. The next two report what the last call has found.
+  // freed or taken since. The next three report what the last call has found.
   void trace(const Matters& matters);
   // Compares the row that the transaction left with the one that has its key now.
   Sameness compare_with_present(const NetChange& change);
+  // Whether a row that the transaction deleted has come back, and has another key now.
+  bool is_back_elsewhere(const NetChange& change);
   void for_each_present(const FollowedKey::End& end,
                         const std::function<void(std::string_view, const KeyHolder&)>& visit);
 
@@ -77,6 +82,7 @@ class RowLineage {
   Matters matters_;
   bool lacks_ancestors_ = false;
   bool follows_all_ = false;
+  bool was_undone_ = false;
 };
 
 }  // namespace quorate

@@ -326,6 +326,13 @@ bool RowLives::was_exchanged(std::int64_t table, std::string_view key) {
          number(kLifeLeft, {table, BlobView{key}});
 }
 
+bool RowLives::is_elsewhere(std::int64_t table, std::string_view key) {
+  const std::optional<std::int64_t> life =
+      number(kLifeFound, {first_tag_.value_or(0), table, BlobView{key}});
+  return life &&
+         number("SELECT 1 FROM present WHERE life = ? AND key <> ?", {*life, BlobView{key}});
+}
+
 void RowLives::for_each_present(
     std::int64_t table, std::int64_t track,
     const std::function<void(std::string_view, const KeyHolder&)>& visit) {

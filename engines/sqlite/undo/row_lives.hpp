@@ -61,6 +61,8 @@ class RowLives {
   Sameness compare_with_left(std::int64_t table, std::string_view key);
   // Whether the first transaction left another row at this key than it found there.
   bool was_exchanged(std::int64_t table, std::string_view key);
+  // Whether the row that the first transaction found at this key exists under another one.
+  bool is_elsewhere(std::int64_t table, std::string_view key);
   // Passes on the known rows that exist in the end, each with its last value on this track.
   void for_each_present(std::int64_t table, std::int64_t track,
                         const std::function<void(std::string_view, const KeyHolder&)>& visit);
