@@ -201,7 +201,7 @@ Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace
   const auto has_no_titles = [&](const CsvSample& sample) {
     return &sample != place.sample && sample.width() > 1 && count_full_rows(&sample) > 1;
   };
-  if ((titles.are_certain() && !is_one_column(usual)) ||
+  if ((titles.are_certain(place.sample->syntax.separator) && !is_one_column(usual)) ||
       (options.skips_titles && titles.are_plausible() &&
        std::ranges::none_of(samples, has_no_titles))) {
     for (const CsvSample& sample : samples) {

@@ -38,9 +38,11 @@ CsvTitles::CsvTitles(std::span<const SampleRecord> records, std::size_t header)
   is_above_values_ = !has_value(header_) && std::ranges::all_of(rows, is_data);
 }
 
-bool CsvTitles::are_certain() const {
+bool CsvTitles::are_certain(char separator) const {
   if (!is_header_marked() || has_value(header_)) return false;
-  if (lines_ <= 1 && wide_lines_ == 0) return true;
+  // A single column may have a comma in each value, as `address` above `Main St, Ely` has.
+  const bool may_be_one_column = separator == ',' && header_.filled == 2 && !is_set_apart_;
+  if (lines_ <= 1 && wide_lines_ == 0) return !may_be_one_column;
   return is_set_apart_ && is_above_values_ && wide_lines_ <= 1;
 }
 

@@ -2,7 +2,8 @@
 //
 // Titles have fewer cells than the header, which has no value. It is marked by a blank row or only
 // comments above it, or by a value in every row below it. Comments and one title of a single cell
-// need one mark; any other titles need both, and only one of them may have several cells.
+// need one mark; any other titles need both, and only one of them may have several cells. Two
+// names with a comma between them always need the first mark.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +23,7 @@ class CsvTitles {
 
   bool is_header_marked() const { return are_narrower_ && (is_set_apart_ || is_above_values_); }
   // Whether they keep to the rule above.
-  bool are_certain() const;
+  bool are_certain(char separator) const;
   // Whether they are titles if the user says that the file has some. Lines that may as well be the
   // first rows of a table whose last cells are empty are not.
   bool are_plausible() const;

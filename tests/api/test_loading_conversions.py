@@ -130,6 +130,11 @@ def test_a_title_may_stand_directly_above_two_columns(server, load):
     assert server.rows("SELECT zip, amount FROM t") == [["01067", 1234.5], ["10115", 7]]
 
 
+def test_one_column_with_commas_is_not_taken_for_a_title_and_a_header(server, load):
+    is_done, said = load("address\nMain St,Springfield\nHigh St,12\n")
+    assert not is_done and "header_line=2" in said and not has_table(server, "t"), said
+
+
 def test_a_text_with_a_comma_does_not_turn_a_fraction_into_thousands(server, load):
     server.must_write("CREATE TABLE t (id INTEGER, price REAL)")
     is_done, said = load('id,price\n1,1.234\n2,"1,5"\n')
