@@ -10,7 +10,8 @@ SECTOR_BYTES = 512
 # How likely a sector that was not flushed is on the disk. One of these is drawn for each file.
 SURVIVAL = (0.0, 0.0, 0.5, 0.97, 1.0)
 
-Tree = dict[str, "bytes | Tree"]
+# A file is its former inode, so that hard links stay links.
+Tree = dict[str, "int | Tree"]
 
 
 def compile_library(folder: pathlib.Path) -> pathlib.Path:
@@ -53,9 +54,10 @@ class PowerSupply:
     def cut(self, chance: random.Random) -> None:
         """The process must have ended."""
         present = {path.stat().st_ino: path for path in [self.data, *self.data.rglob("*")]}
-        tree = self._surviving(self.data.stat().st_ino, present, chance)
+        files: dict[int, bytes] = {}
+        tree = self._surviving(self.data.stat().st_ino, present, files, chance)
         shutil.rmtree(self.data)
-        self._write(self.data, tree)
+        self._write(self.data, tree, files, {})
         self._record_all()
 
     def close(self) -> None:
@@ -71,27 +73,34 @@ class PowerSupply:
         return "".join(f"{'d' if path.is_dir() else 'f'} {path.stat().st_ino} {path.name}\n"
                        for path in sorted(directory.iterdir()))
 
-    def _surviving(self, directory: int, present: dict[int, pathlib.Path], chance: random.Random) -> Tree:
-        """A directory has either its flushed names or its latest ones."""
+    def _surviving(self, directory: int, present: dict[int, pathlib.Path], files: dict[int, bytes],
+                   chance: random.Random) -> Tree:
+        """A directory has either its flushed names or its latest ones. Adds what is left of its files to `files`."""
         is_latest = directory in present and chance.random() < 0.5
         tree: Tree = {}
         for line in (self._names(present[directory]) if is_latest else self._flushed(directory).decode()).splitlines():
             kind, number, name = line.split(" ", 2)
             inode = int(number)
             if kind == "d":
-                tree[name] = self._surviving(inode, present, chance)
-            else:
+                tree[name] = self._surviving(inode, present, files, chance)
+                continue
+            tree[name] = inode
+            if inode not in files:
                 flushed = self._flushed(inode)
-                tree[name] = tear(flushed, present[inode].read_bytes(), chance) if inode in present else flushed
+                files[inode] = tear(flushed, present[inode].read_bytes(), chance) if inode in present else flushed
         return tree
 
-    def _write(self, directory: pathlib.Path, tree: Tree) -> None:
+    def _write(self, directory: pathlib.Path, tree: Tree, files: dict[int, bytes],
+               written: dict[int, pathlib.Path]) -> None:
         directory.mkdir()
-        for name, content in tree.items():
-            if isinstance(content, bytes):
-                (directory / name).write_bytes(content)
+        for name, entry in tree.items():
+            if not isinstance(entry, int):
+                self._write(directory / name, entry, files, written)
+            elif entry in written:
+                (directory / name).hardlink_to(written[entry])
             else:
-                self._write(directory / name, content)
+                written[entry] = directory / name
+                written[entry].write_bytes(files[entry])
 
     def _record_all(self) -> None:
         """The files stay open, so that no new one gets the inode of a deleted one."""

@@ -133,3 +133,14 @@ def test_a_missing_flush_is_noticed(make_powered, forgets):
     is_harmed = has_noticed() or bool(missing_from(node, acknowledged))
     assert is_harmed == bool(forgets), node.log()
     node.kill()
+
+
+def test_a_cut_keeps_hard_links(library, tmp_path):
+    """While a snapshot is installed, it is the same file as the database, and the next start relies on that."""
+    data = tmp_path / "data"
+    data.mkdir()
+    (data / "snapshot").write_text("pages")
+    (data / "database").hardlink_to(data / "snapshot")
+    with contextlib.closing(PowerSupply(library, data)) as supply:
+        supply.cut(Unlucky())
+    assert (data / "database").samefile(data / "snapshot") and (data / "database").read_text() == "pages"
