@@ -99,6 +99,7 @@ def test_a_second_process_with_the_name_of_a_living_node_is_refused(cluster, str
         for node in cluster.others(cluster[name]):
             twin.wait_log(f"node {node.id} at", "refuses this node", f"Node {name} is connected already, as another one")
         twin.wait_log(cluster[name].peer, "refuses this node", f"Both processes say that they are node {name}")
+        twin.wait_log("listening on")
         assert not twin.is_ready()
         refused = twin.write("CREATE TABLE twin (a)", timeout_ms=1000)
         assert refused.status_code == 503 and refused.json()["outcome"] == "not_applied", refused.text
