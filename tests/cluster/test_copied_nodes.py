@@ -31,7 +31,10 @@ def test_copies_with_their_own_addresses_stay_among_themselves(make_cluster):
     original, staging = start_staging(make_cluster)
     alone = original["n3"]
     staging["n1"].wait_log("names no address that it knows")
-    alone.wait_log("node n1 from", OTHER_BRANCH)
+    for copy in staging:
+        copy.wait_log("node n3 at", OTHER_BRANCH)
+    # It logs only the first of the refusals that come together from one host.
+    alone.wait_log("is refused as a peer", OTHER_BRANCH)
 
     # That lasts through restarts, and holds for a node that has never been a copy.
     staging.stop()
@@ -102,7 +105,7 @@ def test_copies_of_a_cluster_that_has_grown_from_one_node(make_cluster):
     staging["n1"].wait_log("names no address that it knows")
     staging.join(staging["n2"], staging["n1"])
     staging.wait_writable(staging["n1"], "CREATE TABLE IF NOT EXISTS staged (a)")
-    original["n3"].wait_log("node n1 from", OTHER_BRANCH)
+    original["n3"].wait_log("is refused as a peer", OTHER_BRANCH)
 
 
 @pytest.mark.parametrize("advertises_the_original", [False, True])
