@@ -105,6 +105,7 @@ def test_copies_of_a_cluster_that_has_grown_from_one_node(make_cluster):
     staging["n1"].wait_log("names no address that it knows")
     staging.join(staging["n2"], staging["n1"])
     staging.wait_writable(staging["n1"], "CREATE TABLE IF NOT EXISTS staged (a)")
+    staging["n1"].wait_log("node n3 at", OTHER_BRANCH)
     original["n3"].wait_log("is refused as a peer", OTHER_BRANCH)
 
 
