@@ -1,13 +1,13 @@
 // Checks that a log entry is of the same format as the content that it changes.
 #pragma once
 
-#include "core/storage/replicated_engine.hpp"
+#include "core/storage/engine_replica.hpp"
 
 namespace quorate {
 
 // Error: quarantined, after which the node gets a snapshot of the format that the others have. That
 // is how a node without content joins a cluster of release 0.2.
-inline Result<void> check_format(const ReplicatedEngine& engine, bool entry_has_rows) {
+inline Result<void> check_format(const EngineReplica& engine, bool entry_has_rows) {
   if (entry_has_rows == (engine.format() == ContentFormat::rows)) return {};
   return fail(ErrorCode::quarantined,
               entry_has_rows

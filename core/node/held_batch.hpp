@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/storage/replicated_engine.hpp"
+#include "core/storage/engine_replica.hpp"
 #include "core/wire/batch_codec.hpp"
 
 namespace quorate {
@@ -14,7 +14,7 @@ namespace quorate {
 // The parts of one batch that the copy holds. Releases them when it goes out of scope.
 class HeldBatch {
  public:
-  HeldBatch(ReplicatedEngine& engine, const BatchRecord& first)
+  HeldBatch(EngineReplica& engine, const BatchRecord& first)
       : id(first.id), mode(first.mode), engine_(engine) {}
   HeldBatch(const HeldBatch&) = delete;
   HeldBatch& operator=(const HeldBatch&) = delete;
@@ -24,7 +24,7 @@ class HeldBatch {
   bool continues_with(const BatchRecord& record) const {
     return record.id == id && record.part == parts;
   }
-  // Errors: those of ReplicatedEngine::apply(). After one, this object can only be destroyed.
+  // Errors: those of EngineReplica::apply(). After one, this object can only be destroyed.
   Result<void> add(BatchRecord record);
   // Commits the parts, and the outcomes of transactions that have a key.
   Result<void> commit(Position position);
@@ -41,7 +41,7 @@ class HeldBatch {
   std::vector<KnownTransaction> transactions;
 
  private:
-  ReplicatedEngine& engine_;
+  EngineReplica& engine_;
   std::int64_t clock_us_ = 0;
   // The beginning of a part that release 0.2 has cut over several entries.
   std::string cut_;

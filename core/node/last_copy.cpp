@@ -5,7 +5,7 @@
 namespace quorate {
 namespace {
 
-Result<void> read_all(ReplicatedEngine& engine) {
+Result<void> read_all(EngineReads& engine) {
   const auto reader = engine.open_content_reader();
   if (!reader) return fail(reader);
   if (const auto pinned = (*reader)->pin(); !pinned) return fail(pinned);

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kReadBytes = 4UL * 1024 * 1024;
 
-Result<void> replay(const Entry& entry, ReplicatedEngine& engine, std::optional<HeldBatch>& held) {
+Result<void> replay(const Entry& entry, EngineReplica& engine, std::optional<HeldBatch>& held) {
   if (entry.kind != EntryKind::batch) {
     held.reset();
     const auto change = meta_change_of(entry);
@@ -32,7 +32,7 @@ Result<void> replay(const Entry& entry, ReplicatedEngine& engine, std::optional<
 
 }  // namespace
 
-Result<void> replay_entries(EntryRange range, LogStore& log, ReplicatedEngine& engine) {
+Result<void> replay_entries(EntryRange range, LogStore& log, EngineReplica& engine) {
   std::optional<HeldBatch> held;
   while (!range.empty()) {
     const auto entries = log.read(range.after + 1, range.last, kReadBytes);
@@ -46,7 +46,7 @@ Result<void> replay_entries(EntryRange range, LogStore& log, ReplicatedEngine& e
   return {};
 }
 
-Result<void> replay_entries(std::span<const Entry> entries, ReplicatedEngine& engine) {
+Result<void> replay_entries(std::span<const Entry> entries, EngineReplica& engine) {
   std::optional<HeldBatch> held;
   for (const Entry& entry : entries) {
     if (auto done = replay(entry, engine, held); !done)

@@ -4,16 +4,16 @@
 #include <span>
 
 #include "core/consensus/log_store.hpp"
-#include "core/storage/replicated_engine.hpp"
+#include "core/storage/engine_replica.hpp"
 
 namespace quorate {
 
 // Writes these entries to the engine again, and repeats nothing else that they do. The log must
 // have them all. Blocks, and reads a bounded amount at a time. Errors: quarantined (the engine
 // cannot take an entry), io_error, disk_full, and those of LogStore::read().
-Result<void> replay_entries(EntryRange range, LogStore& log, ReplicatedEngine& engine);
+Result<void> replay_entries(EntryRange range, LogStore& log, EngineReplica& engine);
 // The same for entries in memory.
-Result<void> replay_entries(std::span<const Entry> entries, ReplicatedEngine& engine);
+Result<void> replay_entries(std::span<const Entry> entries, EngineReplica& engine);
 
 // Returns what a node makes of this failure to apply a committed entry. Every sound copy can apply
 // it, so unless the disk failed or a retry may help, the error is `quarantined`.

@@ -152,7 +152,7 @@ void QueryStream::next(std::move_only_function<void(Result<ResultChunk>)> done) 
       }));
 }
 
-QueryStreams::QueryStreams(std::string node, StorageEngine& engine, Executor& readers,
+QueryStreams::QueryStreams(std::string node, EngineReads& engine, Executor& readers,
                            const CoreLimits& limits, std::function<void(const Error&)> on_failure)
     : node_(std::move(node)),
       engine_(engine),

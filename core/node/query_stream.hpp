@@ -12,7 +12,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/runtime/executor.hpp"
-#include "core/storage/engine.hpp"
+#include "core/storage/engine_reads.hpp"
 
 namespace quorate {
 
@@ -45,13 +45,13 @@ class QueryStreams {
  public:
   // The engine and the executor must stay valid until end_all() has returned and the executor's
   // tasks are gone. Those tasks tell `on_failure` why a chunk could not be read.
-  QueryStreams(std::string node, StorageEngine& engine, Executor& readers, const CoreLimits& limits,
+  QueryStreams(std::string node, EngineReads& engine, Executor& readers, const CoreLimits& limits,
                std::function<void(const Error&)> on_failure = {});
   // Call end_all() first.
   ~QueryStreams();
 
   // Opens a stream. Blocks, so call it in a task of the reader executor. The first chunk must be
-  // ready by the query's deadline. Errors: overloaded, and those of StorageEngine::open_cursor().
+  // ready by the query's deadline. Errors: overloaded, and those of EngineReads::open_cursor().
   Result<std::unique_ptr<QueryStream>> open(Query query);
 
   // Ends streams that have been open for too long, because the database has to preserve what they
@@ -67,7 +67,7 @@ class QueryStreams {
 
  private:
   const std::string node_;
-  StorageEngine& engine_;
+  EngineReads& engine_;
   Executor& readers_;
   const CoreLimits limits_;
   const std::function<void(const Error&)> on_failure_;

@@ -156,7 +156,7 @@ void ReadService::open_stream(Query query, Index min_index, std::int64_t deadlin
 
 void ReadService::backup(std::filesystem::path target, CopyKind kind, Done<Position> done) {
   auto copy = [this, kind, target = std::move(target), done = std::move(done)]() mutable {
-    ReplicatedEngine& engine = *node_.options.engine;
+    EngineFiles& engine = *node_.options.engine;
     auto copied = kind == CopyKind::plain ? engine.backup(target) : engine.snapshot(target);
     if (!copied && kind == CopyKind::plain) verifier_.suspect_copy(copied.error());
     if (!copied && kind != CopyKind::plain) verifier_.note_failed_check(copied.error());

@@ -39,7 +39,7 @@ class ReadService {
   // [any] Like query(), but the result is read in chunks.
   void open_stream(Query query, Index min_index, std::int64_t deadline_us,
                    Done<std::unique_ptr<QueryStream>> done);
-  // [any] Copies the content into a new file, see ReplicatedEngine::backup(). If the node goes
+  // [any] Copies the content into a new file, see EngineFiles::backup(). If the node goes
   // down, `done` may never be called.
   void backup(std::filesystem::path target, CopyKind kind, Done<Position> done);
   SnapshotStreamer& snapshot_streamer() { return snapshot_streamer_; }

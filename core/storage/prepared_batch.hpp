@@ -3,14 +3,14 @@
 
 #include <utility>
 
-#include "core/storage/replicated_engine.hpp"
+#include "core/storage/engine_draft.hpp"
 
 namespace quorate {
 
 // Discards the batch when it goes out of scope, unless it is sealed by then.
 class PreparedBatch {
  public:
-  PreparedBatch(ReplicatedEngine& engine, BatchOutcome outcome)
+  PreparedBatch(EngineDraft& engine, BatchOutcome outcome)
       : engine_(&engine), outcome_(std::move(outcome)) {}
   PreparedBatch(PreparedBatch&& other) noexcept
       : engine_(std::exchange(other.engine_, nullptr)), outcome_(std::move(other.outcome_)) {}
@@ -26,7 +26,7 @@ class PreparedBatch {
   // Returns false if the whole batch has to be prepared again. Then, and on failure, no batch
   // is open any more.
   Result<bool> extend(const Batch& more, const PrepareLimits& limits) {
-    ReplicatedEngine* const engine = std::exchange(engine_, nullptr);
+    EngineDraft* const engine = std::exchange(engine_, nullptr);
     Result<std::optional<BatchOutcome>> outcome = engine->extend(more, limits);
     if (!outcome) return fail(outcome);
     if (!*outcome) return false;
@@ -37,18 +37,18 @@ class PreparedBatch {
 
   // Must not be called again after a failure or the last part.
   Result<ChangesPart> changes(std::size_t max_bytes) {
-    ReplicatedEngine* const engine = std::exchange(engine_, nullptr);
+    EngineDraft* const engine = std::exchange(engine_, nullptr);
     Result<ChangesPart> part = engine->changes(max_bytes);
     if (part && !part->is_last) engine_ = engine;
     return part;
   }
 
  private:
-  ReplicatedEngine* engine_;
+  EngineDraft* engine_;
   BatchOutcome outcome_;
 };
 
-inline Result<PreparedBatch> prepare_batch(ReplicatedEngine& engine, const Batch& batch,
+inline Result<PreparedBatch> prepare_batch(EngineDraft& engine, const Batch& batch,
                                            const PrepareLimits& limits) {
   Result<BatchOutcome> outcome = engine.prepare(batch, limits);
   if (!outcome) return fail(outcome);

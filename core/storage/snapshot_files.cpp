@@ -35,7 +35,7 @@ class SnapshotFiles final : public SnapshotStore {
     drop_base();
   }
 
-  Result<SnapshotInfo> make(ReplicatedEngine& engine) override {
+  Result<SnapshotInfo> make(EngineFiles& engine) override {
     forget();
     auto position = engine.snapshot(lent_);
     if (!position) return fail(position);
@@ -151,7 +151,7 @@ class SnapshotFiles final : public SnapshotStore {
     drop(replacement_);
   }
 
-  Result<void> complete_replacement(ReplicatedEngine& engine, const ClusterMeta& meta,
+  Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
                                     const std::vector<KeyedOutcome>& outcomes,
                                     ContentFormat format) override {
     is_prepared_ = false;
@@ -160,7 +160,7 @@ class SnapshotFiles final : public SnapshotStore {
     return disk_.sync_directory(directory_of(complete_));
   }
 
-  Result<void> make_base(ReplicatedEngine& engine) override {
+  Result<void> make_base(EngineFiles& engine) override {
     drop_base();
     const Result<Position> copied = engine.backup(base_);
     Result<void> made = copied ? engine.accept(base_) : fail(copied);

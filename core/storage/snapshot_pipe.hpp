@@ -1,5 +1,5 @@
 // Passes a snapshot from the thread that reads a node's copy to one that stores it elsewhere, so
-// that it takes no room on the node's disk. The bytes are those of ReplicatedEngine::snapshot().
+// that it takes no room on the node's disk. The bytes are those of EngineFiles::snapshot().
 // Thread-safe.
 #pragma once
 
@@ -52,7 +52,7 @@ class SnapshotSource {
   virtual ~SnapshotSource() = default;
   // Begins the pipe and writes all of the snapshot, but does not end it. Meanwhile, the engine
   // preserves what the snapshot sees, as for any reader. Any thread. Errors: those of
-  // ReplicatedEngine::snapshot() and of the pipe; not_supported, if this content needs a file.
+  // EngineFiles::snapshot() and of the pipe; not_supported, if this content needs a file.
   virtual Result<void> stream_snapshot(SnapshotPipe& pipe) = 0;
 };
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "core/storage/replicated_engine.hpp"
+#include "core/storage/engine_files.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {
@@ -28,7 +28,7 @@ class SnapshotStore {
 
   // --- for other nodes; any one thread at a time; blocks ---
   // Makes a snapshot of the engine's current content and deletes the previous one.
-  virtual Result<SnapshotInfo> make(ReplicatedEngine& engine) = 0;
+  virtual Result<SnapshotInfo> make(EngineFiles& engine) = 0;
   // Returns up to `max_bytes` of the latest snapshot.
   virtual Result<std::string> read(std::uint64_t offset, std::size_t max_bytes) = 0;
   virtual void forget() = 0;
@@ -58,14 +58,14 @@ class SnapshotStore {
   // Copies the file, unless that has been done. The file itself stays as it is until the snapshot
   // that is made of the copy is removed, so that all of this can be repeated after a crash.
   virtual Result<void> prepare_replacement() = 0;
-  // Turns the copy into a complete snapshot with ReplicatedEngine::make_snapshot_of().
-  virtual Result<void> complete_replacement(ReplicatedEngine& engine, const ClusterMeta& meta,
+  // Turns the copy into a complete snapshot with EngineFiles::make_snapshot_of().
+  virtual Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
                                             const std::vector<KeyedOutcome>& outcomes,
                                             ContentFormat format) = 0;
 
   // --- the content itself as a base; any one thread at a time; blocks ---
   // Makes a base of the engine's current content. On failure, there is none.
-  virtual Result<void> make_base(ReplicatedEngine& engine) = 0;
+  virtual Result<void> make_base(EngineFiles& engine) = 0;
   // Returns up to `max_bytes` of it; none at its end.
   virtual Result<std::string> read_base(std::uint64_t offset, std::size_t max_bytes) = 0;
   virtual void drop_base() = 0;

@@ -35,7 +35,7 @@ struct BatchRecord {
   std::int64_t clock_us = 0;
   // Outcomes carried by this part. They may be spread over several parts.
   std::vector<KnownTransaction> transactions = {};
-  // For ReplicatedEngine::apply(). After decoding, it points into the payload.
+  // For EngineReplica::apply(). After decoding, it points into the payload.
   std::string_view changes = {};
   // Written by release 0.2: `changes` is in ContentFormat::rows.
   bool has_rows = false;

@@ -197,7 +197,7 @@ struct RestoreEnd {
   std::uint64_t total_bytes = 0;
   // Digest of the whole file.
   Digest digest;
-  // The file has passed ReplicatedEngine::accept(). Release 0.2 sends it as the client did.
+  // The file has passed EngineFiles::accept(). Release 0.2 sends it as the client did.
   bool is_base = false;
   // The base is the content itself, in the format `pages` (core/node/format_switch.hpp). Only a
   // leader makes such a record, so this and the next member are in the log, but in no call.

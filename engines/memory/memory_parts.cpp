@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/cluster/accounts.hpp"
 #include "engines/memory/memory_changes.hpp"
 
 namespace quorate {
@@ -36,15 +35,7 @@ void keep(MemoryContent& content, const std::vector<KeyedOutcome>& outcomes) {
 
 Result<void> change_state(MemoryContent& content, const MetaChange& change,
                           std::int64_t most_step_us) {
-  if (change.clock_us != 0) pass_time(*content.meta, change.clock_us, most_step_us);
-  if (change.mode) content.meta->mode = *change.mode;
-  if (change.membership) content.meta->membership = *change.membership;
-  if (change.accounts) {
-    auto accounts = decode_accounts(content.meta->accounts);
-    if (accounts) accounts = decode_accounts(*change.accounts, std::move(*accounts));
-    if (!accounts) return fail(accounts);
-    content.meta->accounts = encode(*accounts);
-  }
+  if (auto moved = advance_meta(*content.meta, change, most_step_us); !moved) return moved;
   if (!change.outcomes.empty()) keep(content, change.outcomes);
   return {};
 }

@@ -32,7 +32,7 @@ class RestoreUpload {
   // Number of bytes that were appended.
   std::uint64_t received() const { return received_; }
 
-  // Turns the file into a base, see ReplicatedEngine::accept(). Slow. Errors: malformed_request
+  // Turns the file into a base, see EngineFiles::accept(). Slow. Errors: malformed_request
   // (the file cannot be used), io_error, disk_full.
   Result<void> make_base();
   // Returns up to `max_bytes` of the base; none at its end.

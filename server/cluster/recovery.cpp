@@ -112,21 +112,21 @@ Result<void> rename_database(const LocalCopy& kept, const LogIdentity& identity,
 }
 
 // Returns false if an entry does not fit. Those before it stay applied.
-Result<bool> apply_what_fits(std::span<const Entry> entries, ReplicatedEngine& engine) {
+Result<bool> apply_what_fits(std::span<const Entry> entries, EngineReplica& engine) {
   const Result<void> applied = replay_entries(entries, engine);
   if (applied || applied.error().code == ErrorCode::quarantined) return applied.has_value();
   return fail(applied);
 }
 
 // Goes on from the copy's position, whichever entries the other parts of the engine have.
-Result<void> level(ReplicatedEngine& engine) {
+Result<void> level(EngineReplica& engine) {
   if (engine.missing_entries().empty()) return {};
   const auto meta = engine.read_meta();
   return meta ? engine.write_meta(meta->value()) : fail(meta);
 }
 
 // After a crash, the state may lack entries that the copy has. Only the former log has these.
-Result<void> catch_up_with_copy(ReplicatedEngine& engine, Index copy_index, const fs::path& log) {
+Result<void> catch_up_with_copy(EngineReplica& engine, Index copy_index, const fs::path& log) {
   const EntryRange missing = engine.missing_entries();
   if (missing.empty() || missing.after >= copy_index) return {};
   if (auto former = rescue_log(log, missing.after)) {

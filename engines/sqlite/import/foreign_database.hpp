@@ -8,11 +8,11 @@
 
 namespace quorate {
 
-// Implements ReplicatedEngine::check_foreign(). A file that fails is left as it was. Throws
+// Implements EngineFiles::check_foreign(). A file that fails is left as it was. Throws
 // SQLite::Exception.
 Result<void> check_foreign(const std::filesystem::path& file);
 
-// Implements ReplicatedEngine::accept(). Nothing else may be using the file. Throws
+// Implements EngineFiles::accept(). Nothing else may be using the file. Throws
 // SQLite::Exception and std::filesystem::filesystem_error.
 Result<void> accept_database(const std::filesystem::path& file);
 

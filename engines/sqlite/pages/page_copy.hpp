@@ -46,7 +46,7 @@ class PageCopy final : public Replica {
   Result<void> check_health() override;
   void empty_log() override;
 
-  // These work as in ReplicatedEngine, but trust_content() does not check that the file is sound.
+  // These work as in EngineReplica, but trust_content() does not check that the file is sound.
   EntryRange missing_entries() const;
   Result<void> trust_content();
   bool is_held_up_by_readers() const { return log_.is_overlong(); }

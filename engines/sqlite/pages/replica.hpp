@@ -1,5 +1,5 @@
 // A node's database as the log changes it, in one of the two formats. The members work as those of
-// ReplicatedEngine with the same names, and may throw SQLite::Exception. After a failure, the
+// EngineReplica with the same names, and may throw SQLite::Exception. After a failure, the
 // caller calls release().
 #pragma once
 

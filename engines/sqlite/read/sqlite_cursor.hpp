@@ -18,7 +18,7 @@ class SqliteCursor : public Cursor {
   ~SqliteCursor() override;
 
   // Determines the position that the cursor sees, and compiles the statement. Must be called once,
-  // before anything else. Errors: those of ReplicatedEngine::open_cursor(). Throws
+  // before anything else. Errors: those of EngineReads::open_cursor(). Throws
   // SQLite::Exception.
   Result<void> begin();
 

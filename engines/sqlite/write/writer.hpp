@@ -1,5 +1,5 @@
 // Runs batches of clients' transactions in a draft, and seals them. The members work as those of
-// ReplicatedEngine with the same names. Destroying the writer drops the draft.
+// EngineDraft with the same names. Destroying the writer drops the draft.
 //
 // Threads: the engine's.
 #pragma once
