@@ -91,6 +91,7 @@ add_library(quorate_server STATIC
   api/transactions/transaction_json.cpp
   api/transactions/transaction_stream.cpp
   api/web_socket_upgrade.cpp
+  api/write_lock_client.cpp
   app/access_options.cpp
   app/api.cpp
   app/page_origin.cpp
@@ -331,7 +332,6 @@ add_library(quorate_server STATIC
   scripts/script_file.cpp
   scripts/script_load.cpp
   scripts/script_reader.cpp
-  scripts/tried_step.cpp
   scripts/script_text.cpp
   shape/handle_shape.cpp
   shape/shape_condition.cpp

@@ -7,24 +7,24 @@ namespace quorate {
 
 Result<std::unique_ptr<OpenSessions::Open>> OpenSessions::borrow(const Transaction& step) {
   const std::lock_guard lock(mutex_);
-  if (const auto found = slots_.find(step.turn); found != slots_.end()) {
+  if (const auto found = slots_.find(step.lock.id); found != slots_.end()) {
     if (found->second.open) return std::move(found->second.open);
     return fail(ErrorCode::overloaded, "Another request of this transaction is still running.");
   }
   if (slots_.size() >= most_ && is_only_tried(step) && !is_continuation(step))
     return fail(ErrorCode::overloaded, "Too many transactions are open. Retry shortly.");
-  slots_[step.turn];
+  slots_[step.lock.id];
   return std::make_unique<Open>(limits_);
 }
 
 void OpenSessions::give_back(const Transaction& step, std::unique_ptr<Open> open) {
   const std::lock_guard lock(mutex_);
   if (open) {
-    slots_[step.turn] = {
+    slots_[step.lock.id] = {
         .open = std::move(open),
         .expires = std::chrono::steady_clock::now() + limits_.idle_transaction_time};
   } else {
-    slots_.erase(step.turn);
+    slots_.erase(step.lock.id);
   }
 }
 

@@ -79,7 +79,8 @@ void SharedDatabase::write(Transaction transaction, WriteOptions options,
     return statement.repetition.has_value();
   };
   if (transaction.checks_references_at_end ||
-      (transaction.turn == 0 && std::ranges::any_of(transaction.statements, is_repeated))) {
+      (!is_step(transaction) && (is_continuation(transaction) ||
+                                 std::ranges::any_of(transaction.statements, is_repeated)))) {
     return done(fail(ErrorCode::not_supported,
                      "For that, connect to the database itself: it can undo a transaction, and "
                      "defer constraints."));

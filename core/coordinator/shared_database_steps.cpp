@@ -43,14 +43,12 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::try_step(OpenSessions:
     open.session = std::move(*borrowed);
   }
   StorageEngine& session = *open.session;
-  Error ended = serialization_conflict();
-  ended.statement = 0;
   const bool goes_on = is_continuation(step);
   if (!goes_on || !open.progress.may_continue(step)) {
     session.rollback();
-    if (gives_up_turn(step)) return WriteReceipt{.transaction_id = step.id, .index = index};
+    if (releases_lock(step)) return WriteReceipt{.transaction_id = step.id, .index = index};
     if (auto known = outcome_under_key(session, pending)) return known;
-    if (goes_on) return fail(ended);
+    if (goes_on) return fail(transaction_not_open());
   }
   const bool is_tried = is_only_tried(step);
   if (!is_tried) {
@@ -59,7 +57,7 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::try_step(OpenSessions:
   }
   Result<BatchOutcome> outcome = session.prepare_step(step, limits_for(pending));
   // It has met a conflict or lost its connection. An opening has seen nothing yet.
-  if (!outcome && goes_on) return fail(ended);
+  if (!outcome && goes_on) return fail(transaction_not_open());
   if (!outcome && outcome.error().code == ErrorCode::overloaded) return std::nullopt;
   if (!outcome) return fail(outcome);
   Result<TransactionResult>& result = outcome->transactions.front();
@@ -72,7 +70,7 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::try_step(OpenSessions:
   Result<WriteReceipt> receipt = commit(session, pending, std::move(*result));
   if (receipt || receipt.error().outcome != Outcome::not_applied) return receipt;
   if (auto known = outcome_under_key(session, pending)) return known;
-  return is_retryable(receipt.error().code) && goes_on ? fail(ended) : receipt;
+  return is_retryable(receipt.error().code) && goes_on ? fail(transaction_not_open()) : receipt;
 }
 
 // The transaction stays open, so that its commit can be retried. Another session looks up its key.

@@ -131,7 +131,7 @@ void SharedDatabase::Impl::answer(Pending& pending, Result<WriteReceipt> receipt
 // Each client's transaction is one of the database. Several in one would cost less, but settings,
 // temporary tables and deferred constraints last until its end, and would reach other clients.
 void SharedDatabase::Impl::run(Pending pending) {
-  if (pending.transaction.turn != 0) return run_step(std::move(pending));
+  if (is_step(pending.transaction)) return run_step(std::move(pending));
   std::chrono::milliseconds pause = kPause;
   // Most keys are new, and the commit fails if one is not.
   bool looks_up_key = has_many_rows(pending.transaction);

@@ -38,10 +38,17 @@ bool changes_schema(const Transaction& transaction) {
          (!transaction.rights || transaction.rights->everywhere(Access::write));
 }
 
+bool is_undo(const Transaction& transaction) {
+  return transaction.is_command && !transaction.statements.empty() &&
+         transaction.statements.front().sql == kUndoCommand;
+}
+
 bool is_maintenance(const Transaction& transaction) {
+  // Other statements have run before it.
+  if (is_continuation(transaction)) return false;
   const std::vector<Statement>& statements = transaction.statements;
   if (transaction.is_command) {
-    return statements.size() == 1 && statements.front().sql == kUndoCommand &&
+    return statements.size() == 1 && is_undo(transaction) &&
            (!transaction.rights || transaction.rights->everywhere(Access::write));
   }
   if (statements.empty() || statements.size() > 2 || statements.back().repetition) return false;

@@ -13,6 +13,9 @@ namespace quorate {
 // See core/history/undo_commands.hpp.
 inline constexpr std::string_view kUndoCommand = "undo";
 
+// Whether it begins with the command that undoes a transaction.
+bool is_undo(const Transaction& transaction);
+
 // Whether it is VACUUM or REINDEX alone, or VACUUM after PRAGMA auto_vacuum, or an undo by a client
 // that has the right to those.
 bool is_maintenance(const Transaction& transaction);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/data/consistency_mode.hpp"
+#include "core/data/lock_step.hpp"
 #include "core/data/parameter_rows.hpp"
 #include "core/data/repetition.hpp"
 #include "core/data/rights.hpp"
@@ -69,14 +70,21 @@ struct Transaction {
   SharedValue<Rights> rights = {};
   // If the accounts have changed since, the leader replaces the rights.
   SharedValue<Login> login = {};
-  // Not 0: it is a step of the transaction over several requests that has this random number. See
-  // core/data/turn_step.hpp.
-  std::uint64_t turn = 0;
+  // Makes it a step of a transaction over several requests.
+  LockStep lock = {};
   // Who has sent it, for the history; set by the coordinator. Empty if nobody has to log in.
   std::string user = {};
   // Its statements are not SQL: see core/history/history_commands.hpp.
   bool is_command = false;
 };
+
+inline bool is_step(const Transaction& transaction) {
+  return transaction.lock.id != 0;
+}
+
+inline bool is_continuation(const Transaction& transaction) {
+  return transaction.lock.kind == StepKind::continuation;
+}
 
 // Whether it has a statement that was not answered yet.
 inline bool is_only_tried(const Transaction& transaction) {

@@ -1,30 +1,16 @@
 #include "core/data/turn_step.hpp"
 
 #include <algorithm>
-#include <string_view>
+#include <utility>
+
+#include "core/util/error_reason.hpp"
 
 namespace quorate {
-namespace {
-
-constexpr std::string_view kContinuationSql = "SELECT 'continued'";
-
-}  // namespace
 
 Digest progress_after(const Digest& progress, const Repetition& answered) {
   const Digest statement{.high = answered.seed,
                          .low = static_cast<std::uint64_t>(answered.clock_ms)};
   return chain(chain(progress, statement), answered.answer.value_or(Digest{}));
-}
-
-Statement continuation(const Digest& progress) {
-  return {.sql = std::string(kContinuationSql), .repetition = Repetition{.answer = progress}};
-}
-
-bool is_continuation(const Transaction& step) {
-  if (step.turn == 0 || step.statements.empty()) return false;
-  const Statement& first = step.statements.front();
-  return first.repetition && first.repetition->clock_ms == 0 && first.repetition->answer &&
-         first.sql == kContinuationSql;
 }
 
 std::size_t first_new(const Transaction& step) {
@@ -48,15 +34,16 @@ std::vector<Repetition> answers_of(const Transaction& step, const TransactionRes
   std::vector<Repetition> answers;
   for (std::size_t i = first_new(step); i < step.statements.size(); ++i) {
     answers.push_back(step.statements[i].repetition.value_or(Repetition{}));
-    answers.back().answer = answer_digest(result.statements[i]);
+    answers.back().answer = answer_digest(result.statements[first_number(step) + i]);
   }
   return answers;
 }
 
 std::vector<Repetition> answers_of(const Transaction& step, const Error& error) {
   std::vector<Repetition> answers;
-  if (!error.statement || !is_answer(error.code)) return answers;
-  const std::size_t failed = *error.statement;
+  if (!error.statement || *error.statement < first_number(step) || !is_answer(error.code))
+    return answers;
+  const std::size_t failed = *error.statement - first_number(step);
   for (std::size_t i = first_new(step); i <= failed && i < step.statements.size(); ++i) {
     answers.push_back(step.statements[i].repetition.value_or(Repetition{}));
     answers.back().answer = i == failed ? answer_digest(std::unexpected(error)) : kUndoneWithNext;
@@ -71,6 +58,26 @@ Error serialization_conflict() {
           .message =
               "Serialization conflict: data that this transaction read has changed. Begin it "
               "again."};
+}
+
+Error lock_lost(std::string leader) {
+  Error error = transaction_not_open();
+  error.reason = ErrorReason::lock_lost;
+  error.node = std::move(leader);
+  return error;
+}
+
+Error transaction_not_open() {
+  Error error = serialization_conflict();
+  error.reason = ErrorReason::transaction_not_open;
+  // It is about the earlier statements: see first_number().
+  error.statement = 0;
+  return error;
+}
+
+bool must_reopen(const Error& error) {
+  return error.reason == ErrorReason::lock_lost ||
+         error.reason == ErrorReason::transaction_not_open;
 }
 
 }  // namespace quorate

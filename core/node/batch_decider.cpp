@@ -60,7 +60,9 @@ void BatchDecider::send_part() {
   // larger batch, other transactions may be to blame, and in an empty one the engine is.
   const std::int64_t took_us = node_.now_us() - batch.begun_us;
   if (batch.parts != 0 && took_us > to_us(node_.options.limits.busy_write_time) &&
-      batch.transactions.size() == 1 && !batch.transactions.front().statements.empty() &&
+      batch.transactions.size() == 1 &&
+      (!batch.transactions.front().statements.empty() ||
+       is_continuation(batch.transactions.front())) &&
       !pending_.queue.empty() && !batch.submissions.front().is_patient)
     return abandon(too_long(took_us));
   const std::size_t part_bytes = node_.options.part_bytes;

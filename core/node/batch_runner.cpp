@@ -39,8 +39,8 @@ void BatchRunner::run(std::vector<Submission> submissions) {
   const LastWords words([this] { culprits_.on_crash(); });
   Submission& first = submissions.front();
   // Who may write nowhere gets no turn.
-  if (first.reads_only && !gives_up_turn(first.transaction)) first.transaction.turn = 0;
-  if (first.transaction.turn != 0) return run_step(std::move(submissions));
+  if (first.reads_only && !releases_lock(first.transaction)) first.transaction.lock.id = 0;
+  if (is_step(first.transaction)) return run_step(std::move(submissions));
   pending_.open ? extend(std::move(submissions)) : begin(std::move(submissions));
 }
 
@@ -136,7 +136,7 @@ void BatchRunner::run_step(std::vector<Submission> submissions) {
 bool BatchRunner::answer_without_running(Submission& submission) {
   Transaction& step = submission.transaction;
   const bool is_holder = pending_.turns.is_holder(step);
-  if (gives_up_turn(step)) {
+  if (releases_lock(step)) {
     if (is_holder) {
       node_.options.engine->discard_batch();
       pending_.turns.end();
@@ -146,14 +146,11 @@ bool BatchRunner::answer_without_running(Submission& submission) {
   }
   if (!is_continuation(step)) return false;
   if (node_.options.engine->has_open_turn() && pending_.turns.may_continue(step)) return false;
-  if (!node_.keeps(Rule::replay_after_lost_turn) && step.statements.size() > 1) {
-    step.statements.erase(step.statements.begin());
+  if (!node_.keeps(Rule::replay_after_lost_turn) && !step.statements.empty()) {
+    step.lock = LockStep::opening(step.lock.id);
     return false;
   }
-  Error error = serialization_conflict();
-  error.statement = 0;
-  // This tells the sender that the turn was lost.
-  if (!is_holder) error.node = node_.id();
+  Error error = is_holder ? transaction_not_open() : lock_lost(node_.id());
   responder_.confirm(std::move(submission), fail(std::move(error)));
   return true;
 }

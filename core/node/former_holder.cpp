@@ -25,13 +25,13 @@ void FormerHolder::note_term(Term term, std::int64_t now_us) {
 }
 
 bool FormerHolder::may_have_sent(const Transaction& step) const {
-  return turn_ == 0 ? is_continuation(step) : step.turn == turn_;
+  return turn_ == 0 ? is_continuation(step) : step.lock.id == turn_;
 }
 
 void FormerHolder::note(const Transaction& step, std::int64_t now_us) {
   if (!is_continuation(step)) {
     until_us_ = 0;
-  } else if (std::exchange(turn_, step.turn) == 0) {
+  } else if (std::exchange(turn_, step.lock.id) == 0) {
     until_us_ = now_us + patience_us_;
   }
 }

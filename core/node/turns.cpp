@@ -17,13 +17,9 @@ std::string user_of_step(const Transaction& step) {
 }
 
 Digest progress_before(const Transaction& step) {
-  const bool goes_on = is_continuation(step);
-  Digest progress;
-  for (std::size_t i = 0, end = first_new(step); i < end; ++i) {
-    const Repetition answered = step.statements[i].repetition.value_or(Repetition{});
-    progress =
-        goes_on && i == 0 ? answered.answer.value_or(Digest{}) : progress_after(progress, answered);
-  }
+  Digest progress = step.lock.progress;
+  for (std::size_t i = 0, end = first_new(step); i < end; ++i)
+    progress = progress_after(progress, step.statements[i].repetition.value_or(Repetition{}));
   return progress;
 }
 
@@ -34,7 +30,7 @@ Turns::Turns(const CoreLimits& limits)
       time_us_(std::chrono::microseconds(limits.turn_time).count()) {}
 
 bool Turns::is_holder(const Transaction& step) const {
-  return holder_ && step.turn == holder_->turn && user_of_step(step) == holder_->user;
+  return holder_ && step.lock.id == holder_->turn && user_of_step(step) == holder_->user;
 }
 
 bool Turns::may_continue(const Transaction& step) const {
@@ -53,7 +49,7 @@ void Turns::note(const Transaction& step, const Result<TransactionResult>& resul
   }
   if (now_us - silent_since_us_ > kSilenceMemoryUs) silent_user_.reset();
   // The time of a replay does not count.
-  if (!holder_) holder_ = {.turn = step.turn, .user = user_of_step(step), .since_us = now_us};
+  if (!holder_) holder_ = {.turn = step.lock.id, .user = user_of_step(step), .since_us = now_us};
   if (step.key) holder_->key = step.key->key;
   holder_->last_step_us = now_us;
   holder_->via = via;
@@ -99,7 +95,7 @@ bool Turns::set_aside(std::int64_t now_us) {
 }
 
 bool Turns::is_of_silent_user(const Transaction& step) const {
-  return step.turn != 0 && silent_user_ == user_of_step(step);
+  return is_step(step) && silent_user_ == user_of_step(step);
 }
 
 }  // namespace quorate

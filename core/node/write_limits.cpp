@@ -116,7 +116,7 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission,
                      "The transaction kept others from writing for too long. Send queries "
                      "to POST /v1/query, where they do not delay writes."};
   }
-  if (transaction.turn != 0) {
+  if (is_step(transaction)) {
     // Putting it back would undo all steps before it.
     const CoreLimits& limits = node_.options.limits;
     if (!others_wait || ran <= limits.busy_write_time + limits.turn_time) return std::nullopt;

@@ -22,17 +22,17 @@ void WritePipeline::submit(Submission&& submission) {
   if (!node_.keeps(Rule::keep_sequences_in_order)) submission.place.follows = 0;
   if (!node_.keeps(Rule::compare_answers)) {
     for (Statement& statement : submission.transaction.statements) statement.repetition.reset();
+    LockStep& lock = submission.transaction.lock;
+    if (is_continuation(submission.transaction)) lock = LockStep::opening(lock.id);
   }
   const std::int64_t now = node_.now_us();
   // Within a sequence, a wrong guess would make every transaction run alone.
-  const bool is_step = submission.transaction.turn != 0;
+  const Transaction& transaction = submission.transaction;
   const bool may_go_behind =
-      submission.kind == EntryKind::batch && submission.place.follows == 0 && !is_step;
+      submission.kind == EntryKind::batch && submission.place.follows == 0 && !is_step(transaction);
   // An undo reads the stored history, which lacks the transactions that are not applied yet.
-  const std::vector<Statement>& statements = submission.transaction.statements;
-  const bool is_undo = submission.transaction.is_command && !statements.empty() &&
-                       statements.front().sql == kUndoCommand;
-  submission.runs_alone |= is_step || is_undo || is_maintenance(submission.transaction);
+  submission.runs_alone |=
+      is_step(transaction) || is_undo(transaction) || is_maintenance(transaction);
   if (may_go_behind && submission.next_run_limit_us == 0) {
     submission.next_run_limit_us = runner_.next_run_limit_us(submission, now);
   }
@@ -142,7 +142,7 @@ bool WritePipeline::run_next(std::int64_t now_us) {
   }
   if (now_us < former_holder_.awaited_until_us() &&
       (outcomes_.are_turns_in_use() ||
-       pending_.queue.has_any([](const Submission& each) { return each.transaction.turn != 0; })))
+       pending_.queue.has_any([](const Submission& each) { return is_step(each.transaction); })))
     return serve_former_holder(now_us);
   std::optional<CommitQueue::GatheringBatch> begun;
   if (open) {
@@ -159,7 +159,7 @@ bool WritePipeline::run_next(std::int64_t now_us) {
     return false;
   }
   const Submission& first = submissions.front();
-  const bool opens_turn = first.transaction.turn != 0 && is_only_tried(first.transaction);
+  const bool opens_turn = is_step(first.transaction) && is_only_tried(first.transaction);
   if (opens_turn && forwarders_.is_gone(first.via, first.arrived_us)) {
     // Everybody would wait for a next step that never comes. A sender that is alive retries.
     node_.options.observer.on_returned(std::move(submissions));
@@ -181,7 +181,7 @@ bool WritePipeline::serve_turn(std::int64_t now_us) {
   });
   std::optional<Submission> next = queue.take_first([&](const Submission& each) {
     const Transaction& step = each.transaction;
-    return gives_up_turn(step) || (turns.is_holder(step) && !(must_yield && is_only_tried(step)));
+    return releases_lock(step) || (turns.is_holder(step) && !(must_yield && is_only_tried(step)));
   });
   if (next) {
     std::vector<Submission> alone;

@@ -52,7 +52,8 @@ struct PrepareLimits {
   std::size_t bytes_for(const Transaction& transaction) const {
     // What it has answered before is not stored again.
     const bool has_answers =
-        !transaction.statements.empty() && transaction.statements.front().repetition;
+        is_continuation(transaction) ||
+        (!transaction.statements.empty() && transaction.statements.front().repetition);
     return transaction.key && !has_answers ? kept_bytes() : max_bytes;
   }
 };

@@ -28,9 +28,14 @@ enum class ErrorReason : std::uint8_t {
   read_only,
   // The user has interrupted a command.
   cancelled,
+  // The sender of a continuation does not hold the write lock. See core/data/turn_step.hpp.
+  lock_lost,
+  // The transaction that a continuation names has ended, or is at another progress.
+  transaction_not_open,
 };
 
-// Returns the snake_case name that clients see. Empty for `none`.
+// Returns the snake_case name that clients see. Empty for `none`, and for the reasons of a failed
+// continuation, which the server handles itself.
 std::string_view to_string(ErrorReason reason);
 // Returns `none` for a name that this release does not know.
 ErrorReason error_reason_named(std::string_view name);

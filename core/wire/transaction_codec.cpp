@@ -1,7 +1,14 @@
 #include "core/wire/transaction_codec.hpp"
 
+#include <string_view>
+
+#include "core/util/error_reason.hpp"
+
 namespace quorate {
 namespace {
+
+// Marks a continuation. Its clock is 0, and its answer is the progress.
+constexpr std::string_view kContinuationSql = "SELECT 'continued'";
 
 // Minimum encoded size of each item.
 constexpr std::size_t kValueBytes = 1;
@@ -113,6 +120,35 @@ std::vector<Statement> get_statements(Decoder& in) {
   std::vector<Statement> statements(in.get_count(kStatementBytes));
   for (Statement& statement : statements) statement = get_statement(in);
   return statements;
+}
+
+void put_statements(Encoder& out, const Transaction& transaction) {
+  if (!is_continuation(transaction)) return put(out, transaction.statements);
+  out.put(static_cast<std::uint32_t>(transaction.statements.size() + 1));
+  put(out, Statement{.sql = std::string(kContinuationSql),
+                     .repetition = Repetition{.answer = transaction.lock.progress}});
+  for (const Statement& statement : transaction.statements) put(out, statement);
+}
+
+void decode_step(Transaction& transaction) {
+  if (!is_step(transaction)) return;
+  std::vector<Statement>& statements = transaction.statements;
+  if (statements.empty()) {
+    transaction.lock.kind = StepKind::release;
+    return;
+  }
+  const std::optional<Repetition>& mark = statements.front().repetition;
+  if (!mark || mark->clock_ms != 0 || !mark->answer || statements.front().sql != kContinuationSql)
+    return;
+  transaction.lock = LockStep::continuation(transaction.lock.id, *mark->answer);
+  statements.erase(statements.begin());
+}
+
+void decode_step_error(const Transaction& sent, Error& error) {
+  if (!is_continuation(sent) || error.reason != ErrorReason::none ||
+      error.code != ErrorCode::version_conflict || error.statement != 0U)
+    return;
+  error.reason = error.node.empty() ? ErrorReason::transaction_not_open : ErrorReason::lock_lost;
 }
 
 }  // namespace quorate

@@ -51,10 +51,12 @@ void fields(auto& visit, Like<Login> auto& m) {
   visit(m.user, m.token, m.password, m.accounts_version);
 }
 void fields(auto& visit, Like<Transaction> auto& m) {
-  visit(m.id, m.statements, m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights,
-        m.login);
-  if (visit.version() >= 17) visit(m.turn, m.keeps_orphans, m.is_load);
+  visit(m.id);
+  visit.statements(m);
+  visit(m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights, m.login);
+  if (visit.version() >= 17) visit(m.lock.id, m.keeps_orphans, m.is_load);
   if (visit.version() >= 19) visit(m.user, m.is_command);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) decode_step(m);
 }
 void fields(auto& visit, Like<Repetition> auto& m) {
   visit(m.clock_ms, m.seed);

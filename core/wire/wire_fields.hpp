@@ -64,6 +64,7 @@ class Writer {
   }
   void node(const NodeId& id) { put(id); }
   void nodes(const std::vector<NodeId>& ids) { put(ids); }
+  void statements(const Transaction& transaction) { put_statements(out_, transaction); }
 
  private:
   template <typename T>
@@ -78,8 +79,7 @@ class Writer {
       out_.put(value ? std::string_view(*value) : std::string_view());
     } else if constexpr (std::is_same_v<T, Membership>) {
       out_.put(std::string_view(to_text(value)));
-    } else if constexpr (std::is_same_v<T, Parameters> ||
-                         std::is_same_v<T, std::vector<Statement>>) {
+    } else if constexpr (std::is_same_v<T, Parameters>) {
       quorate::put(out_, value);
     } else if constexpr (kIs<T, std::vector> || kIs<T, std::map>) {
       out_.put(static_cast<std::uint32_t>(value.size()));
@@ -133,6 +133,7 @@ class Reader {
       if (!is_node_id(id)) in_.refuse();
     }
   }
+  void statements(Transaction& transaction) { transaction.statements = get_statements(in_); }
 
  private:
   template <typename T>
@@ -153,8 +154,6 @@ class Reader {
       get_membership(value);
     } else if constexpr (std::is_same_v<T, Parameters>) {
       value = get_parameters(in_);
-    } else if constexpr (std::is_same_v<T, std::vector<Statement>>) {
-      value = get_statements(in_);
     } else if constexpr (kIs<T, std::vector>) {
       const std::uint32_t count = in_.get_count(1);
       for (std::uint32_t i = 0; i < count && !in_.failed(); ++i) get(value.emplace_back());

@@ -105,6 +105,7 @@ Result<bool> MemoryEngine::is_empty() {
 // Runs one transaction. On failure, the content is left half-changed.
 Result<TransactionResult> MemoryEngine::run(MemoryContent& content, const Transaction& transaction,
                                             const PrepareLimits& limits) {
+  if (is_continuation(transaction)) return fail(transaction_not_open());
   std::int64_t last_insert_id = 0;
   return run_part(content, transaction, 0, transaction.statements.size(), limits, last_insert_id);
 }
@@ -119,13 +120,13 @@ Result<TransactionResult> MemoryEngine::run_part(MemoryContent& content,
   const std::int64_t clock_us = content.meta ? content.meta->clock_us : 0;
   execution.deadline = deadline_after(limits.statement_time);
   TransactionResult result;
-  result.statements.resize(begin);
+  result.statements.resize(first_number(transaction) + begin);
   // The content and the last row id before statements that are undone together.
   std::optional<std::pair<MemoryContent, std::int64_t>> before;
   for (std::size_t i = begin; i < end; ++i) {
     const Statement& statement = transaction.statements[i];
-    const auto failed = [i](Error error) {
-      error.statement = i;
+    const auto failed = [number = first_number(transaction) + i](Error error) {
+      error.statement = number;
       return fail(std::move(error));
     };
     const auto parsed = statements_.get(statement.sql);

@@ -160,9 +160,10 @@ Result<BatchOutcome> PostgresEngine::prepare(const Batch& batch, const PrepareLi
 // Sequences and the clock cannot be made to repeat, so an opening has only new statements.
 Result<BatchOutcome> PostgresEngine::prepare_step(const Transaction& step,
                                                   const PrepareLimits& limits) {
-  const std::size_t earlier = first_new(step);
+  const std::size_t earlier = first_number(step);
   if (!is_continuation(step)) {
-    if (earlier != 0) return fail(ErrorCode::not_supported, "A transaction cannot be run again.");
+    if (first_new(step) != 0)
+      return fail(ErrorCode::not_supported, "A transaction cannot be run again.");
     rollback();
     if (auto connected = connect(); !connected) return fail(connected);
     is_holding_ = is_interactive_ = true;
@@ -170,8 +171,9 @@ Result<BatchOutcome> PostgresEngine::prepare_step(const Transaction& step,
     return fail(ErrorCode::internal, "No transaction is open.");
   }
   must_run_again_ = false;
+  // The new statements have the limits of a transaction of their own.
   Transaction fresh = step;
-  if (earlier != 0) fresh.statements.erase(fresh.statements.begin());
+  fresh.lock = {};
   const bool is_tried = is_only_tried(step);
   if (!is_tried) note_mode(step, limits);
   Result<TransactionResult> done = run(fresh, 0, limits, !is_tried);

@@ -120,14 +120,6 @@ boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& s
   return await_result<WriteReceipt>(deadline, std::move(start));
 }
 
-void give_up_turn(const Services& services, RequestContext context, std::uint64_t turn) {
-  context.is_abandoned.reset();
-  services.database.write(
-      {.turn = turn},
-      {.deadline = deadline_after(services.limits.default_timeout), .context = std::move(context)},
-      [](const Result<WriteReceipt>&) {});
-}
-
 const std::string& client_name(const HttpRequest& request) {
   return request.context.user.empty() ? request.client : request.context.user;
 }

@@ -77,9 +77,6 @@ boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& s
                                                                Transaction transaction,
                                                                WriteOptions options);
 
-// Ends the turn, if it is still held, without waiting for that.
-void give_up_turn(const Services& services, RequestContext context, std::uint64_t turn);
-
 // The user; without one, the address.
 const std::string& client_name(const HttpRequest& request);
 

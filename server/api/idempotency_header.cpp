@@ -12,7 +12,7 @@ namespace {
 // of it.
 Digest digest_of_request(const Transaction& transaction) {
   Encoder out;
-  put(out, transaction.statements);
+  put_statements(out, transaction);
   out.put(static_cast<std::uint8_t>(transaction.mode.has_value()));
   out.put(static_cast<std::uint8_t>(transaction.mode.value_or(ConsistencyMode::quorum)));
   if (transaction.checks_references_at_end) out.put(std::uint8_t{1});

@@ -2,12 +2,9 @@
 
 #include <utility>
 
-#include "core/data/turn_step.hpp"
 #include "core/util/random_number.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/scripts/dump_survey.hpp"
-#include "server/scripts/tried_step.hpp"
 
 namespace quorate {
 namespace {
@@ -15,7 +12,6 @@ namespace {
 using boost::asio::awaitable;
 
 constexpr std::size_t kPartBytes = 2UL * 1024 * 1024;
-constexpr int kMostAttempts = 3;
 // One step may build an index of the whole script's rows.
 constexpr std::chrono::minutes kLongestStep{30};
 // The only column in the result of a commit.
@@ -25,10 +21,6 @@ bool is_commit_receipt(const WriteReceipt& receipt) {
   const std::vector<StatementResult>& results = receipt.result.statements;
   return !results.empty() && results.back().columns.size() == 1 &&
          results.back().columns.front() == kLoaded;
-}
-
-bool has_lost_turn(const Error& error) {
-  return error.code == ErrorCode::version_conflict && error.statement == 0;
 }
 
 }  // namespace
@@ -44,21 +36,19 @@ ScriptLoad::ScriptLoad(const Services& services, RequestContext context, ScriptF
           .key = key ? std::move(*key)
                      : "load-" + to_string(Digest{.high = random_number(), .low = random_number()}),
           .request = file_.digest(),
-          .keep_us = std::chrono::microseconds(services.limits.key_retention).count()} {
+          .keep_us = std::chrono::microseconds(services.limits.key_retention).count()},
+      lock_(services.database, services.limits, context_) {
   begin_again();
 }
 
 ScriptLoad::~ScriptLoad() {
-  if (progress_) give_up_turn(services_, context_, turn_);
+  lock_.release();
 }
 
 void ScriptLoad::begin_again() {
-  ++attempts_;
   reader_.emplace(services_.dialect, ScriptReader::Results::unwanted, plan_);
   offset_ = 0;
   is_read_ = false;
-  turn_ = random_number() | 1U;
-  progress_.reset();
 }
 
 awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::advance() {
@@ -66,15 +56,9 @@ awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::advance() {
   if (done && *done) (*done)->result = {};
   if (done) co_return done;
   Error& error = done.error();
-  const bool is_lost = has_lost_turn(error);
-  if (is_lost && attempts_ < kMostAttempts) {
+  if (lock_.start_over(error, "script")) {
     begin_again();
     co_return std::nullopt;
-  }
-  if (is_lost) {
-    error = {.code = ErrorCode::node_unavailable,
-             .message = "The script was interrupted " + std::to_string(kMostAttempts) +
-                        " times, by a change of leader or by others who waited to write."};
   }
   plan_.explain(error);
   // They count within a part.
@@ -106,46 +90,33 @@ awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::run_next() {
     Transaction commit = new_step({{.sql = "SELECT 1 AS " + std::string(kLoaded)}});
     commit.keeps_orphans = plan_.keeps_orphans;
     commit.key = key_;
-    const WriteOptions options{.deadline = deadline_after(kLongestStep), .context = context_};
-    co_return co_await write_transaction(services_, std::move(commit), options);
+    co_return co_await lock_.commit(std::move(commit), deadline_after(kLongestStep));
   }
   Result<ScriptPart> part = read_part();
   if (!part) co_return fail(part);
   if (part->statements.empty()) co_return std::nullopt;
-  if (!progress_) {
+  if (!lock_.is_open()) {
     Transaction opening = new_step({{.sql = "SELECT 1"}});
     opening.checks_references_at_end = reader_->checks_references_at_end();
     opening.keeps_orphans = plan_.keeps_orphans;
     if (!options_.is_dry_run) opening.key = key_;
-    progress_.emplace();
     Result<WriteReceipt> opened =
-        co_await try_step(std::move(opening), deadline_after(options_.timeout));
+        co_await lock_.try_step(std::move(opening), deadline_after(options_.timeout));
     if (!opened || is_commit_receipt(*opened)) co_return opened;
     opening_ = std::move(*opened);
   }
   Result<WriteReceipt> tried =
-      co_await try_step(new_step(std::move(part->statements)), deadline_after(kLongestStep));
+      co_await lock_.try_step(new_step(std::move(part->statements)), deadline_after(kLongestStep));
   if (tried) co_return std::nullopt;
   Error& error = tried.error();
   error.outcome = Outcome::not_applied;
-  if (error.statement > 0) {
-    --*error.statement;
-    part->name_line(error);
-    error.statement.reset();
-  }
+  part->name_line(error);
+  error.statement.reset();
   co_return fail(tried);
 }
 
 Transaction ScriptLoad::new_step(std::vector<Statement> statements) const {
-  if (progress_) statements.insert(statements.begin(), continuation(*progress_));
-  return {
-      .statements = std::move(statements), .is_load = true, .mode = options_.mode, .turn = turn_};
-}
-
-awaitable<Result<WriteReceipt>> ScriptLoad::try_step(Transaction step, Deadline deadline) {
-  step.statements.back().repetition = Repetition{.clock_ms = unix_ms(), .seed = random_number()};
-  return send_tried_step(services_, std::move(step), {.deadline = deadline, .context = context_},
-                         &progress_);
+  return {.statements = std::move(statements), .is_load = true, .mode = options_.mode};
 }
 
 }  // namespace quorate

@@ -1,5 +1,5 @@
-// Runs a script of any length as one transaction, in constant memory: as the steps of a turn
-// (core/data/turn_step.hpp). If it loses that turn, as at a change of leader, it begins again.
+// Runs a script of any length as one transaction, in constant memory: in steps, under the write
+// lock. If it loses the lock, as at a change of leader, it begins again.
 //
 // Runs on the connection's strand.
 #pragma once
@@ -11,6 +11,7 @@
 #include <string>
 
 #include "server/api/services.hpp"
+#include "server/api/write_lock_client.hpp"
 #include "server/scripts/script_file.hpp"
 #include "server/scripts/script_reader.hpp"
 
@@ -30,7 +31,7 @@ class ScriptLoad {
   // `services` must outlive it. Without a key, it makes one up.
   ScriptLoad(const Services& services, RequestContext context, ScriptFile file, DumpPlan plan,
              ScriptOptions options, std::optional<std::string> key);
-  // Gives up its turn, if it has one.
+  // Releases the write lock, if it has requested it.
   ~ScriptLoad();
   ScriptLoad(const ScriptLoad&) = delete;
   ScriptLoad& operator=(const ScriptLoad&) = delete;
@@ -46,7 +47,6 @@ class ScriptLoad {
   void begin_again();
   Result<ScriptPart> read_part();
   boost::asio::awaitable<Result<std::optional<WriteReceipt>>> run_next();
-  boost::asio::awaitable<Result<WriteReceipt>> try_step(Transaction step, Deadline deadline);
   Transaction new_step(std::vector<Statement> statements) const;
 
   const Services& services_;
@@ -55,15 +55,12 @@ class ScriptLoad {
   const DumpPlan plan_;
   const ScriptOptions options_;
   const IdempotencyKey key_;
-  int attempts_ = 0;
+  WriteLockClient lock_;
 
   // --- of this attempt ---
   std::optional<ScriptReader> reader_;
   std::uint64_t offset_ = 0;
   bool is_read_ = false;
-  std::uint64_t turn_ = 0;
-  // nullopt until it has asked for its turn.
-  std::optional<Digest> progress_;
   WriteReceipt opening_;
 };
 

@@ -11,12 +11,14 @@ Transaction step_with(std::vector<Statement> earlier, const std::vector<std::str
     earlier.back().repetition = Repetition{.clock_ms = 1'700'000'000'000, .seed = 42};
   }
   Transaction step = transaction(std::move(earlier));
-  step.turn = 7;
+  step.lock = LockStep::opening(7);
   return step;
 }
 
 Transaction next_step(const std::vector<std::string>& fresh) {
-  return step_with({continuation({})}, fresh);
+  Transaction step = step_with({}, fresh);
+  step.lock = LockStep::continuation(7, {});
+  return step;
 }
 
 Result<TransactionResult> outcome_of_step(TestDatabase& engine, const Transaction& step) {
@@ -75,6 +77,7 @@ TEST_CASE("where nothing is open, a continuation is a conflict") {
     const Error error = engine.failure(commit);
     CHECK(error.code == ErrorCode::version_conflict);
     CHECK(error.statement == 0);
+    CHECK(must_reopen(error));
   });
 }
 
@@ -94,6 +97,7 @@ TEST_CASE("an opening checks the answers before it, also of statements that were
     const auto changed = outcome_of_step(engine, again);
     REQUIRE_FALSE(changed);
     CHECK(changed.error().code == ErrorCode::version_conflict);
+    CHECK_FALSE(must_reopen(changed.error()));
     CHECK_FALSE(engine->has_open_turn());
   });
 }

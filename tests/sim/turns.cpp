@@ -19,7 +19,10 @@ struct World::Turn {
   std::int64_t counter = 0;
 
   std::vector<Statement> earlier(bool replays) const {
-    return replays ? answered : std::vector{continuation(progress)};
+    return replays ? answered : std::vector<Statement>();
+  }
+  LockStep lock(bool replays) const {
+    return replays ? LockStep::opening(number) : LockStep::continuation(number, progress);
   }
 };
 
@@ -38,15 +41,17 @@ void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
   if (turn->to_send.empty()) return commit_turn(turn, replays);
   Transaction step{.id = "s" + std::to_string(++next_turn_),
                    .statements = turn->earlier(replays),
-                   .turn = turn->number};
+                   .lock = turn->lock(replays)};
   const bool gives_up = !replays && scheduler_.random.chance(50);
   const Repetition repetition{.clock_ms = 1, .seed = static_cast<std::uint64_t>(next_turn_)};
   step.statements.push_back({.sql = turn->to_send.back(), .repetition = repetition});
-  if (gives_up) step.statements.clear();
-  auto go_on = [this, turn, step, replays, gives_up,
+  if (gives_up) {
+    step.statements.clear();
+    step.lock = LockStep::release(turn->number);
+  }
+  auto go_on = [this, turn, step, gives_up,
                 floor = acknowledged_](const Result<WriteReceipt>& receipt) {
-    const bool is_lost =
-        !replays && !receipt && receipt.error().code == ErrorCode::version_conflict;
+    const bool is_lost = !receipt && must_reopen(receipt.error());
     if (is_lost) return later(0, [this, turn] { send_step(turn, true); });
     if (!receipt || gives_up || scheduler_.random.chance(50)) return run_client(turn->client);
     const StatementResult& result = receipt->result.statements.back();
@@ -76,7 +81,7 @@ void World::commit_turn(const std::shared_ptr<Turn>& turn, bool replays) {
   std::vector<Statement> before = turn->earlier(replays);
   before.push_back({.sql = "DELETE FROM journal WHERE key = -1", .allow_no_rows = true});
   statements.insert(statements.begin(), before.begin(), before.end());
-  write.transaction.turn = turn->number;
+  write.transaction.lock = turn->lock(replays);
   send_write(write, [this, turn, replays, &write] {
     replays || !write.is_refused ? run_client(turn->client) : send_step(turn, true);
   });

@@ -117,6 +117,7 @@ void TransactionRunner::settle() {
 Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
                                                  const PrepareLimits& limits, std::size_t place,
                                                  bool in_savepoint) {
+  if (is_continuation(transaction)) return fail(transaction_not_open());
   const std::uint64_t definitions_before = definitions_;
   const Mark mark = in_savepoint ? set_savepoint() : Mark{};
   begin();
@@ -158,7 +159,7 @@ Result<TransactionResult> TransactionRunner::run_step(const Transaction& step,
     session_.begin(step);
   }
   if (!is_tried) {
-    Result<TransactionResult> result = run_part({.begin = goes_on ? 1U : 0U, .end = fresh.end});
+    Result<TransactionResult> result = run_part({.end = fresh.end});
     if (!result) return end_with(std::move(result));
     keep(step);
     return result;
@@ -268,8 +269,9 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
                                                             const PrepareLimits& limits) {
   ResultBudget budget(limits.max_rows, limits.bytes_for(transaction));
   TransactionResult result;
-  result.statements.reserve(part.end);
-  result.statements.resize(part.begin);
+  const std::size_t first = first_number(transaction);
+  result.statements.reserve(first + part.end);
+  result.statements.resize(first + part.begin);
   std::optional<std::size_t> first_deferred;
   std::optional<std::size_t> last_definition;
   for (std::size_t i = part.begin; i < part.end; ++i) {
@@ -288,16 +290,16 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
       if (error.code == ErrorCode::disk_full && has_room(connection_.handle(), limits))
         error = {.code = ErrorCode::constraint_failed,
                  .message = "An AUTOINCREMENT table has no row id left."};
-      error.statement = i;
+      error.statement = first + i;
       return fail(std::move(error));
     }
     result.statements.push_back(std::move(*done));
     if (definitions_ != definitions_before && to_lower(statement.sql).contains("_cluster"))
-      last_definition = i;
+      last_definition = first + i;
     if (session_.check_deferred()) {
       first_deferred.reset();
     } else if (!first_deferred) {
-      first_deferred = i;
+      first_deferred = first + i;
     }
   }
   if (auto whole = is_only_tried(transaction) ? Result<void>() : session_.check_deferred();

@@ -20,11 +20,6 @@ namespace {
 using boost::asio::awaitable;
 
 constexpr std::int64_t kClockSkewMs = 60'000;
-constexpr std::uint8_t kMostLostTurns = 10;
-
-Repetition new_repetition() {
-  return {.clock_ms = unix_ms(), .seed = random_number()};
-}
 
 bool selects(const std::string& verb) {
   return verb == "SELECT" || verb == "VALUES";
@@ -45,19 +40,6 @@ bool may_be_read(const Statement& statement) {
   return selects(verb) || verb == "EXPLAIN" || (verb == "PRAGMA" && !statement.sql.contains('='));
 }
 
-// Leaves only the results of the last statements, and counts a failed one from the first of them.
-Result<WriteReceipt> of_last(Result<WriteReceipt> receipt, std::size_t earlier, std::size_t last) {
-  if (receipt) {
-    std::vector<StatementResult>& results = receipt->result.statements;
-    const std::size_t count = std::min(last, results.size());
-    results.erase(results.begin(), results.end() - static_cast<std::ptrdiff_t>(count));
-    return receipt;
-  }
-  std::optional<std::size_t>& failed = receipt.error().statement;
-  failed = failed && *failed >= earlier ? std::optional(*failed - earlier) : std::nullopt;
-  return receipt;
-}
-
 }  // namespace
 
 void OpenTransaction::begin(TransactionKind kind, std::optional<std::string> id) {
@@ -74,7 +56,7 @@ void OpenTransaction::begin(TransactionKind kind, std::optional<std::string> id)
   savepoints_ = {};
   savepoints_.are_real = can_run_again();
   began_ms_ = 0;
-  lost_turns_ = 0;
+  lock_.reset({});
   read_index_ = 0;
 }
 
@@ -216,39 +198,34 @@ awaitable<Result<WriteReceipt>> OpenTransaction::read(Statement statement) {
 awaitable<Result<WriteReceipt>> OpenTransaction::step(const std::vector<Statement>& more,
                                                       bool commits) {
   // A commit that has no turn needs none.
-  has_turn_ |= !commits && kind_ == TransactionKind::immediate;
-  Transaction next{.statements = {continuation(log_.progress())},
+  if (!commits && kind_ == TransactionKind::immediate) lock_.request(turn());
+  Transaction next{.statements = more,
                    .checks_references_at_end = checks_references_at_end,
-                   .keeps_orphans = keeps_orphans,
-                   .turn = has_turn_ ? turn() : 0};
-  next.statements.insert(next.statements.end(), more.begin(), more.end());
-  // The key is for the same request, whether the earlier statements are sent or not.
-  if (commits) give_key(next, key(), services_.limits);
-  if (may_continue_) {
-    Result<WriteReceipt> receipt = of_last(co_await write(next), 1, more.size());
-    const bool is_open =
-        receipt || receipt.error().statement || receipt.error().code != ErrorCode::version_conflict;
-    if (is_open) co_return receipt;
-    may_continue_ = false;
-    if (!receipt.error().node.empty() && lost_turns_ < kMostLostTurns) ++lost_turns_;
+                   .keeps_orphans = keeps_orphans};
+  if (commits) {
+    // The key is for the same request, whether the earlier statements are sent or not.
+    next.lock = LockStep::continuation(lock_.state().id, log_.progress());
+    give_key(next, key(), services_.limits);
   }
-  if (lost_turns_ >= kMostLostTurns && !commits) {
+  if (lock_.is_open()) {
+    Result<WriteReceipt> receipt = co_await lock_.send(next, deadline_);
+    if (receipt || !must_reopen(receipt.error())) co_return receipt;
+  }
+  if (lock_.state().losses >= WriteLockClient::kMostLosses && !commits) {
     co_return fail(ErrorCode::statement_timeout,
-                   "The transaction has lost its turn " + std::to_string(kMostLostTurns) +
+                   "The transaction has lost its turn " +
+                       std::to_string(WriteLockClient::kMostLosses) +
                        " times, because others waited to write. Make it shorter, or raise "
                        "--turn-silence-ms and --turn-time-ms.");
   }
   Result<std::vector<Statement>> earlier = earlier_statements();
   if (!earlier) co_return fail(earlier);
+  const std::size_t replayed = earlier->size();
   next.statements = std::move(*earlier);
   next.statements.insert(next.statements.end(), more.begin(), more.end());
   // It must not run on top of its own commit. No request has this digest.
   if (!commits && (may_be_committed_ || may_be_repeated_)) next.key = {.key = key()};
-  co_return of_last(co_await write(std::move(next)), size(), more.size());
-}
-
-awaitable<Result<WriteReceipt>> OpenTransaction::write(Transaction transaction) {
-  return write_transaction(services_, std::move(transaction), options());
+  co_return co_await lock_.send(std::move(next), deadline_, replayed);
 }
 
 void OpenTransaction::end_moment() {
@@ -259,9 +236,9 @@ void OpenTransaction::end_moment() {
 void OpenTransaction::keep(std::vector<Statement> more, const Result<WriteReceipt>& receipt,
                            Purpose purpose) {
   const bool commits = purpose == Purpose::commit;
-  if (commits) may_continue_ = false;
+  if (commits) lock_.reopen();
   if (commits && receipt) {
-    has_turn_ = false;
+    lock_.forget();
     return services_.kept_statements.forget(log_.id());
   }
   // Another connection may answer a PRAGMA differently.
@@ -273,7 +250,7 @@ void OpenTransaction::keep(std::vector<Statement> more, const Result<WriteReceip
   const std::vector<Repetition> answers =
       receipt ? answers_of(sent, receipt->result) : answers_of(sent, receipt.error());
   if (answers.empty()) return;
-  may_continue_ = has_turn_ && !commits;
+  if (!commits) lock_.continue_from(log_.progress());
   if (!receipt) {
     // A commit fails for a deferred foreign key, although each statement has succeeded.
     const auto& constraint = receipt.error().constraint;
@@ -287,6 +264,7 @@ void OpenTransaction::keep(std::vector<Statement> more, const Result<WriteReceip
     sent.statements[i].repetition = answers[i];
     log_.add(std::move(sent.statements[i]));
   }
+  if (!commits) lock_.continue_from(log_.progress());
 }
 
 Result<std::vector<Statement>> OpenTransaction::earlier_statements() const {
@@ -310,7 +288,7 @@ Result<void> OpenTransaction::shorten(std::size_t size) {
   }
   if (!log_.shorten(size)) return fail(earlier_statements());
   savepoints_.note_shortened(size);
-  may_continue_ = false;
+  lock_.reopen();
   return {};
 }
 
@@ -349,22 +327,23 @@ awaitable<Result<void>> OpenTransaction::roll_back() {
     if (*fate != TransactionFate::in_doubt) co_return Result<void>();
   }
   Transaction nothing = rollback_under(key(), services_.limits);
-  if (has_turn_ || kind_ != TransactionKind::concurrent) nothing.turn = turn();
-  const Result<WriteReceipt> taken = co_await write(std::move(nothing));
+  if (lock_.is_requested() || kind_ != TransactionKind::concurrent)
+    nothing.lock = LockStep::opening(turn());
+  const Result<WriteReceipt> taken =
+      co_await write_transaction(services_, std::move(nothing), options());
   if (!taken && taken.error().code == ErrorCode::idempotency_key_reused)
     co_return fail(already_committed());
   if (!taken) co_return fail(taken);
-  has_turn_ = may_continue_ = false;
+  lock_.forget();
   services_.active_transactions.end(turn());
   services_.kept_statements.forget(log_.id());
   co_return Result<void>();
 }
 
 void OpenTransaction::give_up_turn() {
-  may_continue_ = false;
   if (began_ms_ != 0) services_.active_transactions.end(turn());
   end_moment();
-  if (std::exchange(has_turn_, false)) quorate::give_up_turn(services_, request_.context, turn());
+  lock_.release();
 }
 
 void OpenTransaction::put(Encoder& out) const {
@@ -373,9 +352,9 @@ void OpenTransaction::put(Encoder& out) const {
   out.put(static_cast<std::uint8_t>(checks_references_at_end));
   out.put(static_cast<std::uint8_t>(kind_));
   out.put(began_ms_);
-  out.put(static_cast<std::uint8_t>(has_turn_));
-  out.put(static_cast<std::uint8_t>(may_continue_));
-  out.put(lost_turns_);
+  out.put(static_cast<std::uint8_t>(lock_.is_requested()));
+  out.put(static_cast<std::uint8_t>(lock_.is_open()));
+  out.put(lock_.state().losses);
   out.put(read_index_);
 }
 
@@ -388,9 +367,11 @@ Result<void> OpenTransaction::get(Decoder& in) {
   if (kind > static_cast<std::uint8_t>(TransactionKind::concurrent)) in.refuse();
   kind_ = static_cast<TransactionKind>(kind);
   began_ms_ = in.get<std::int64_t>();
-  has_turn_ = in.get_bool();
-  may_continue_ = in.get_bool();
-  lost_turns_ = in.get<std::uint8_t>();
+  const bool is_requested = in.get_bool();
+  const bool is_open = in.get_bool();
+  lock_.reset({.losses = in.get<std::uint8_t>()});
+  if (is_requested && !in.failed()) lock_.request(turn());
+  if (is_open) lock_.continue_from(log_.progress());
   read_index_ = in.get<std::uint64_t>();
   has_read_ = is_reading() && began_ms_ != 0;
   const std::int64_t now = unix_ms();

@@ -15,6 +15,7 @@
 #include "server/api/services.hpp"
 #include "server/api/transactions/savepoints.hpp"
 #include "server/api/transactions/statement_log.hpp"
+#include "server/api/write_lock_client.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
@@ -37,7 +38,8 @@ class OpenTransaction {
       : services_(services),
         request_(request),
         deadline_(deadline),
-        log_(services.kept_statements) {}
+        log_(services.kept_statements),
+        lock_(services.database, services.limits, request.context) {}
 
   // Gives up its turn, forgets all statements, and becomes another transaction.
   // `id` is from KeyedRequest::transaction_id(): an earlier attempt may have had it too.
@@ -93,7 +95,6 @@ class OpenTransaction {
   boost::asio::awaitable<Result<WriteReceipt>> read(Statement statement);
   boost::asio::awaitable<Result<WriteReceipt>> step(const std::vector<Statement>& more,
                                                     bool commits);
-  boost::asio::awaitable<Result<WriteReceipt>> write(Transaction transaction);
   void keep(std::vector<Statement> more, const Result<WriteReceipt>& receipt, Purpose purpose);
   Result<std::vector<Statement>> earlier_statements() const;
   boost::asio::awaitable<Error> explain(Error error);
@@ -124,11 +125,8 @@ class OpenTransaction {
   TransactionKind kind_ = TransactionKind::immediate;
   // When its first statement was sent; 0 before.
   std::int64_t began_ms_ = 0;
-  // It has asked for a turn, and has not given it up.
-  bool has_turn_ = false;
-  // The leader has had it open, just as the log ends.
-  bool may_continue_ = false;
-  std::uint8_t lost_turns_ = 0;
+  // While it is open, its progress is that of the log.
+  WriteLockClient lock_;
   // The moment at which all its reads were last known to hold.
   std::uint64_t read_index_ = 0;
 };

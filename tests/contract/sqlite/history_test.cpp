@@ -97,10 +97,9 @@ TEST_CASE("sqlite: the history has no step of an open transaction that has faile
                                              {"INSERT INTO t VALUES (3, 3)"},
                                              {}}) {
     Transaction step = together(sql);
-    step.turn = 7;
+    step.lock = LockStep::opening(7);
     for (Statement& each : step.statements) each.repetition = Repetition{.clock_ms = 1, .seed = 1};
-    if (!std::exchange(is_first, false))
-      step.statements.insert(step.statements.begin(), continuation({}));
+    if (!std::exchange(is_first, false)) step.lock = LockStep::continuation(7, {});
     expect_value(engine->prepare_step(step, {}));
   }
   engine.commit({});

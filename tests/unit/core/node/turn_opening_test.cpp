@@ -19,7 +19,7 @@ void send_opening(NodePair& pair, NodePair::Answer& answer) {
   pair.a->submit({.transaction = {.id = "opening",
                                   .statements = {{.sql = "SELECT id FROM t",
                                                   .repetition = Repetition{.clock_ms = 1}}},
-                                  .turn = 1},
+                                  .lock = LockStep::opening(1)},
                   .deadline_us = pair.executor.time_us + 60'000'000,
                   .done = [&answer](Result<WriteReceipt> given) { answer = std::move(given); }});
 }

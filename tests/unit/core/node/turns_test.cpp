@@ -8,13 +8,15 @@ namespace {
 constexpr std::int64_t kTurnSecond = 1'000'000;
 
 Transaction step_of(std::uint64_t turn, const std::string& user,
-                    std::vector<Statement> earlier = {}) {
-  earlier.push_back({.sql = "SELECT 1", .repetition = Repetition{.clock_ms = 1, .seed = turn}});
-  return {.statements = std::move(earlier), .login = Login{.user = user}, .turn = turn};
+                    std::optional<Digest> progress = {}) {
+  return {
+      .statements = {{.sql = "SELECT 1", .repetition = Repetition{.clock_ms = 1, .seed = turn}}},
+      .login = Login{.user = user},
+      .lock = progress ? LockStep::continuation(turn, *progress) : LockStep::opening(turn)};
 }
 
 TransactionResult results_for(const Transaction& step) {
-  return {.statements = std::vector<StatementResult>(step.statements.size())};
+  return {.statements = std::vector<StatementResult>(first_number(step) + step.statements.size())};
 }
 
 // Runs the step, and returns the progress that its sender computes.
@@ -28,23 +30,22 @@ Digest run_step_at(Turns& turns, const Transaction& step, Digest progress, std::
 TEST_CASE("only the holder's next step continues a turn") {
   Turns turns{CoreLimits{}};
   const Digest first = run_step_at(turns, step_of(7, "ann"), {}, 0);
-  const Transaction next = step_of(7, "ann", {continuation(first)});
+  const Transaction next = step_of(7, "ann", first);
   CHECK(turns.may_continue(next));
-  CHECK_FALSE(turns.may_continue(step_of(8, "ann", {continuation(first)})));
-  CHECK_FALSE(turns.may_continue(step_of(7, "bob", {continuation(first)})));
+  CHECK_FALSE(turns.may_continue(step_of(8, "ann", first)));
+  CHECK_FALSE(turns.may_continue(step_of(7, "bob", first)));
   const Digest second = run_step_at(turns, next, first, 0);
   CHECK_FALSE(turns.may_continue(next));
 
   // A failure may be kept or not.
-  const Transaction fails = step_of(7, "ann", {continuation(second)});
+  const Transaction fails = step_of(7, "ann", second);
   const Error error{.code = ErrorCode::sql_error, .statement = 1};
   turns.note(fails, fail(error), 0);
   const Digest third = progress_after(second, answers_of(fails, error).front());
-  CHECK(turns.may_continue(step_of(7, "ann", {continuation(third)})));
+  CHECK(turns.may_continue(step_of(7, "ann", third)));
   CHECK(turns.may_continue(fails));
 
-  const Transaction commit{
-      .statements = {continuation(third)}, .login = Login{.user = "ann"}, .turn = 7};
+  const Transaction commit{.login = Login{.user = "ann"}, .lock = LockStep::continuation(7, third)};
   turns.note(commit, results_for(commit), 0);
   CHECK_FALSE(turns.is_held());
 }
@@ -53,9 +54,9 @@ TEST_CASE("a turn lasts while its holder goes on, up to a limit") {
   Turns turns{CoreLimits{}};
   Digest progress = run_step_at(turns, step_of(7, "ann"), {}, 0);
   CHECK(turns.held_until_us() == kTurnSecond);
-  progress = run_step_at(turns, step_of(7, "ann", {continuation(progress)}), progress, 900'000);
+  progress = run_step_at(turns, step_of(7, "ann", progress), progress, 900'000);
   CHECK(turns.held_until_us() == 1'900'000);
-  run_step_at(turns, step_of(7, "ann", {continuation(progress)}), progress, 2'900'000);
+  run_step_at(turns, step_of(7, "ann", progress), progress, 2'900'000);
   CHECK(turns.held_until_us() == 3 * kTurnSecond);
   CHECK_FALSE(turns.is_overdue(2'999'999));
   CHECK(turns.is_overdue(3 * kTurnSecond));

@@ -1,0 +1,145 @@
+// Tests that steps and their errors have the bytes of release 0.3, which knows them only as
+// statements and conflicts.
+#include <doctest/doctest.h>
+
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "core/data/turn_step.hpp"
+#include "core/util/error_reason.hpp"
+#include "core/wire/transaction_codec.hpp"
+#include "core/wire/wire_codec.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::uint8_t kFormatOfRelease03 = 19;
+constexpr Digest kStepProgress{.high = 5, .low = 6};
+
+// Returns a little-endian integer of this width.
+std::string step_integer(char value, std::size_t bytes) {
+  return value + std::string(bytes - 1, '\0');
+}
+
+// A statement without parameters and without expect_rows.
+std::string released_statement(const std::string& sql, char flags) {
+  return step_integer(static_cast<char>(sql.size()), 4) + sql + std::string(4 + 4 + 1 + 8, '\0') +
+         flags;
+}
+
+// The flags say that it is a repetition with an answer. Its clock and seed are 0.
+std::string released_continuation() {
+  return step_integer(2, 4) + released_statement("SELECT 'continued'", 12) + std::string(16, '\0') +
+         step_integer(5, 8) + step_integer(6, 8) + released_statement("SELECT 1", 0);
+}
+
+// A transaction with the id "t" and the lock 7.
+std::string released_step(const std::string& statements) {
+  return step_integer(1, 4) + "t" + statements + std::string(6, '\0') + step_integer(7, 8) +
+         std::string(2 + 4 + 1, '\0');
+}
+
+std::string call_with_step(Transaction step, std::uint8_t version = kFormatOfRelease03) {
+  step.id = "t";
+  return encode({.from = "n1", .to = "n2", .body = Call{.body = WriteCall{.transaction = step}}},
+                version);
+}
+
+Transaction step_in_call(const std::string& bytes) {
+  const Result<Message> message = decode_message(bytes);
+  REQUIRE(message.has_value());
+  return std::get<WriteCall>(std::get<Call>(message->body).body).transaction;
+}
+
+std::string reply_with_error(Error error) {
+  return encode({.from = "n2", .to = "n1", .body = CallReply{.answer = fail(std::move(error))}},
+                kFormatOfRelease03);
+}
+
+Error error_in_reply(const std::string& bytes, const Transaction& sent) {
+  const Result<Message> message = decode_message(bytes);
+  REQUIRE(message.has_value());
+  Error error = std::get<CallReply>(message->body).answer.error();
+  decode_step_error(sent, error);
+  return error;
+}
+
+Transaction selecting_step(LockStep lock) {
+  return {.statements = {{.sql = "SELECT 1"}}, .lock = lock};
+}
+
+TEST_CASE("each kind of step is written and read as by release 0.3") {
+  const auto check = [](const Transaction& step, const std::string& statements) {
+    const std::string bytes = call_with_step(step);
+    CHECK(bytes.contains(released_step(statements)));
+    const Transaction read = step_in_call(bytes);
+    CHECK(read.lock == step.lock);
+    CHECK(read.statements.size() == step.statements.size());
+    CHECK(call_with_step(read) == bytes);
+  };
+  check(selecting_step(LockStep::opening(7)),
+        step_integer(1, 4) + released_statement("SELECT 1", 0));
+  check(selecting_step(LockStep::continuation(7, kStepProgress)), released_continuation());
+  check({.lock = LockStep::release(7)}, step_integer(0, 4));
+}
+
+TEST_CASE("a commit without new statements is not read as a release") {
+  const Transaction commit{.lock = LockStep::continuation(7, kStepProgress)};
+  const Transaction read = step_in_call(call_with_step(commit));
+  CHECK(read.lock == commit.lock);
+  CHECK(read.statements.empty());
+}
+
+TEST_CASE("a client's statement with the text of a continuation stays a statement") {
+  const Transaction step{
+      .statements = {{.sql = "SELECT 'continued'",
+                      .repetition = Repetition{.clock_ms = 1, .answer = kStepProgress}}},
+      .lock = LockStep::opening(7)};
+  const Transaction read = step_in_call(call_with_step(step));
+  CHECK(read.lock == step.lock);
+  CHECK(read.statements.size() == 1);
+}
+
+TEST_CASE("in a format without steps, a continuation begins with a statement that conflicts") {
+  const Transaction step = selecting_step(LockStep::continuation(7, kStepProgress));
+  const Transaction read = step_in_call(call_with_step(step, 16));
+  CHECK_FALSE(is_step(read));
+  REQUIRE(read.statements.size() == 2);
+  CHECK(read.statements.front().repetition == Repetition{.answer = kStepProgress});
+}
+
+TEST_CASE("the digest of a commit is computed from the bytes of release 0.3") {
+  // Also if it takes no lock.
+  Encoder out;
+  put_statements(out, selecting_step(LockStep::continuation(0, kStepProgress)));
+  CHECK(out.take() == released_continuation());
+}
+
+TEST_CASE("a refused continuation is written and read as a conflict at statement 0") {
+  const Transaction sent = selecting_step(LockStep::continuation(7, kStepProgress));
+  Error released = serialization_conflict();
+  released.statement = 0;
+  const std::string not_open = reply_with_error(released);
+  CHECK(reply_with_error(transaction_not_open()) == not_open);
+  CHECK(error_in_reply(not_open, sent).reason == ErrorReason::transaction_not_open);
+
+  released.node = "n2";
+  const std::string lost = reply_with_error(released);
+  CHECK(reply_with_error(lock_lost("n2")) == lost);
+  CHECK(error_in_reply(lost, sent).reason == ErrorReason::lock_lost);
+
+  // These are real conflicts.
+  CHECK_FALSE(must_reopen(error_in_reply(not_open, selecting_step(LockStep::opening(7)))));
+  released.statement = 1;
+  CHECK_FALSE(must_reopen(error_in_reply(reply_with_error(released), sent)));
+}
+
+TEST_CASE("clients see no reason for a refused continuation") {
+  CHECK(to_string(ErrorReason::lock_lost).empty());
+  CHECK(to_string(ErrorReason::transaction_not_open).empty());
+  CHECK(error_reason_named("") == ErrorReason::none);
+}
+
+}  // namespace
+}  // namespace quorate
