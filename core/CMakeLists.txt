@@ -89,6 +89,7 @@ add_library(quorate_core STATIC
   sql/sql_lexer.cpp
   sql/sql_words.cpp
   sql/table_constraints.cpp
+  storage/basic_engine.cpp
   storage/cluster_meta.cpp
   storage/directory_lock.cpp
   storage/file.cpp
