@@ -3,6 +3,8 @@ add_executable(unit_tests ${sources} ../sim/sim_disk.cpp ../sim/sim_log.cpp)
 target_link_libraries(unit_tests PRIVATE doctest_main)
 set_source_files_properties(core/consensus/raft_traces_test.cpp PROPERTIES
   COMPILE_DEFINITIONS "QUORATE_TRACES=\"${CMAKE_CURRENT_SOURCE_DIR}/core/consensus/traces\"")
+set_source_files_properties(example/basic_engine_test.cpp PROPERTIES
+  COMPILE_DEFINITIONS "QUORATE_EXAMPLE_HEADER=\"${CMAKE_CURRENT_SOURCE_DIR}/example/counter_engine.hpp\"")
 foreach(library quorate_core quorate_engines quorate_config quorate_server)
   if(TARGET ${library})
     target_link_libraries(unit_tests PRIVATE ${library})
