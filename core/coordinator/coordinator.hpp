@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/consensus/rules.hpp"
+#include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
 
 namespace quorate {
@@ -18,8 +19,10 @@ struct ServedCall;
 class SnapshotPipe;
 class WitnessNode;
 
-class MultiDbCoordinator final : public Database {
+class MultiDbCoordinator final : public Database, public Cluster {
  public:
+  using Database::Callback;
+
   struct Options {
     // For timers and routing. Must outlive the last callback of this object.
     Executor& executor;

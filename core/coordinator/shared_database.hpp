@@ -6,14 +6,17 @@
 #include <memory>
 #include <string>
 
+#include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
 #include "core/coordinator/shared_mode.hpp"
 #include "core/storage/engine.hpp"
 
 namespace quorate {
 
-class SharedDatabase final : public Database {
+class SharedDatabase final : public Database, public Cluster {
  public:
+  using Database::Callback;
+
   struct Options {
     // Opens a session. Called from any thread; may block for a few seconds.
     std::function<Result<std::unique_ptr<StorageEngine>>()> open;

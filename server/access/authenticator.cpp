@@ -129,8 +129,8 @@ struct Authenticator::RecentLogin {
   }
 };
 
-Authenticator::Authenticator(Database& database, const AuditLog& audit, AccessOptions options)
-    : database_(database), audit_(audit), options_(std::move(options)) {}
+Authenticator::Authenticator(Cluster& cluster, const AuditLog& audit, AccessOptions options)
+    : cluster_(cluster), audit_(audit), options_(std::move(options)) {}
 
 // Users may have been added or removed while this process was down, so it first waits to hear from
 // a leader. If there is none, it goes on with the users that it knows; but that there are none must
@@ -138,11 +138,11 @@ Authenticator::Authenticator(Database& database, const AuditLog& audit, AccessOp
 Authenticator::KnownAccounts Authenticator::certain_accounts() {
   if (!is_settled_) {
     // While only writes wait for an upgrade, the users are known.
-    const Result<void> ready = database_.check_ready();
+    const Result<void> ready = cluster_.check_ready();
     if (ready || ready.error().code == ErrorCode::not_supported)
-      is_settled_ = database_.known_accounts() != nullptr;
+      is_settled_ = cluster_.known_accounts() != nullptr;
   }
-  KnownAccounts known = database_.known_accounts();
+  KnownAccounts known = cluster_.known_accounts();
   if (is_settled_) return known;
   const bool is_cut_off = std::chrono::steady_clock::now() - started_ >= kPatience;
   return known && known->version() != 0 && is_cut_off ? known : nullptr;
@@ -180,7 +180,7 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
     Found* const found = std::get_if<Found>(&look);
     return found == nullptr ? std::nullopt : std::optional(std::move(*found));
   }
-  const KnownAccounts own = database_.known_accounts();
+  const KnownAccounts own = cluster_.known_accounts();
   const bool knows_of_users = has_users_ || (own && own->version() != 0);
   if (!options_.is_local || knows_of_users || is_settled_) return std::nullopt;
   if (needed == Permission::status) return Identity{.role = UserRole::none, .rights = Rights{}};
@@ -209,7 +209,7 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
   if (!known) known = co_await accounts();
   // Its own copy is no newer than what it knows about users.
   if (!known && needs_no_users() && needed == Permission::all_tables)
-    known = database_.known_accounts();
+    known = cluster_.known_accounts();
   // Without a leader, it still has to be seen how the nodes are.
   if (!known && needed == Permission::status && needs_no_users() && !has_users_)
     co_return Identity{.role = UserRole::none, .login = Login{}};
@@ -217,7 +217,7 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
   // This process may lag behind. Without a leader, it goes on with what it knows, but not if it
   // could then wait for a leader with the request of somebody who was removed.
   const TimePoint until = std::chrono::steady_clock::now() + kPatience;
-  const auto ask = [this](auto done) { database_.latest_accounts(std::move(done)); };
+  const auto ask = [this](auto done) { cluster_.latest_accounts(std::move(done)); };
   auto latest = co_await await_result<KnownAccounts>(until, ask);
   asio::steady_timer pause(co_await asio::this_coro::executor);
   while (!latest && needed == Permission::admin && std::chrono::steady_clock::now() < until) {

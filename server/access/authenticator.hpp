@@ -12,7 +12,7 @@
 #include <string_view>
 #include <variant>
 
-#include "core/coordinator/database.hpp"
+#include "core/coordinator/cluster.hpp"
 #include "core/telemetry/repeated_events.hpp"
 #include "server/access/audit_log.hpp"
 #include "server/access/identity.hpp"
@@ -42,7 +42,7 @@ struct AccessOptions {
 class Authenticator {
  public:
   // All arguments must outlive it.
-  Authenticator(Database& database, const AuditLog& audit, AccessOptions options);
+  Authenticator(Cluster& cluster, const AuditLog& audit, AccessOptions options);
 
   // Holds the response to send if the request may not go on: 401, or 429 after many failures.
   using Found = std::expected<Identity, HttpResponse>;
@@ -105,7 +105,7 @@ class Authenticator {
                   std::string_view role = {});
   void note_failure(const HttpRequest& request, std::string_view user);
 
-  Database& database_;
+  Cluster& cluster_;
   const AuditLog& audit_;
   const AccessOptions options_;
   PasswordChecker passwords_;

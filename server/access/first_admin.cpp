@@ -15,7 +15,7 @@ constexpr std::chrono::seconds kAdminPatience{10};
 
 }  // namespace
 
-void create_first_admin(Database& database, const std::stop_token& stop,
+void create_first_admin(Cluster& cluster, const std::stop_token& stop,
                         const std::function<void(const std::string& token)>& tell) {
   const std::string secret = random_secret();
   const std::string id = random_id();
@@ -29,17 +29,17 @@ void create_first_admin(Database& database, const std::stop_token& stop,
   first.apply({.version = 1, .users = {{admin.name, admin}}, .tokens = {{token.id, token}}});
   while (!stop.stop_requested()) {
     std::this_thread::sleep_for(kAdminLookTime);
-    const std::shared_ptr<const Accounts> known = database.known_accounts();
+    const std::shared_ptr<const Accounts> known = cluster.known_accounts();
     if (known && known->version() != 0) {
       // Also after an attempt of its own whose outcome was unclear.
       if (known->tokens().find(id) != nullptr) tell(make_token(id, secret));
       return;
     }
-    if (!database.check_ready()) continue;
+    if (!cluster.check_ready()) continue;
     auto done = std::make_shared<std::promise<void>>();
     std::future<void> answered = done->get_future();
-    database.set_accounts(first, {.deadline = std::chrono::steady_clock::now() + kAdminPatience},
-                          [done](const Result<std::uint64_t>&) { done->set_value(); });
+    cluster.set_accounts(first, {.deadline = std::chrono::steady_clock::now() + kAdminPatience},
+                         [done](const Result<std::uint64_t>&) { done->set_value(); });
     answered.wait();
   }
 }

@@ -5,13 +5,13 @@
 #include <stop_token>
 #include <string>
 
-#include "core/coordinator/database.hpp"
+#include "core/coordinator/cluster.hpp"
 
 namespace quorate {
 
 // Waits until it is certain that there are no users yet, then creates the user "admin", and passes
 // its token to `tell`. Does nothing if there are users, also if another process is faster. Blocks.
-void create_first_admin(Database& database, const std::stop_token& stop,
+void create_first_admin(Cluster& cluster, const std::stop_token& stop,
                         const std::function<void(const std::string& token)>& tell);
 
 }  // namespace quorate

@@ -7,7 +7,6 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "server/api/router.hpp"
-#include "server/api/services.hpp"
 #include "server/http/await_result.hpp"
 
 namespace quorate {
@@ -40,9 +39,9 @@ Result<void> check_query_parameters(const HttpRequest& request,
   return {};
 }
 
-Result<void> check_mode(const Services& services, const Transaction& transaction) {
+Result<void> check_mode(const Cluster& cluster, const Transaction& transaction) {
   if (transaction.mode != ConsistencyMode::quorum) return {};
-  if (services.database.known_mode() == ConsistencyMode::quorum) return {};
+  if (cluster.known_mode() == ConsistencyMode::quorum) return {};
   return fail(
       ErrorCode::malformed_request,
       "/mode \"quorum\" is weaker than the cluster's mode, \"dual_write\". A request may only "
@@ -57,10 +56,10 @@ Result<IntegerStyle> integer_style(const HttpRequest& request) {
               "The query parameter integers must be \"string\" or \"number\".");
 }
 
-boost::asio::awaitable<Result<void>> check_still_permitted(const Services& services,
+boost::asio::awaitable<Result<void>> check_still_permitted(Authenticator& authenticator,
                                                            const HttpRequest& request) {
   const Permission needed = request.route->needs;
-  const auto identity = co_await services.authenticator.identify(request, needed);
+  const auto identity = co_await authenticator.identify(request, needed);
   if (!identity)
     co_return fail(ErrorCode::not_permitted, "You may not do this any more: log in again.");
   // Rights to tables may have changed, and the request goes on with those it began with.
@@ -79,10 +78,9 @@ HttpResponse needs_http_1_1(const HttpRequest& request, std::string_view detail)
   return response;
 }
 
-QueryTimeout::QueryTimeout(const Services& services, Deadline deadline)
+QueryTimeout::QueryTimeout(const CoreLimits& limits, Deadline deadline)
     : deadline_(deadline),
-      is_hurried_(deadline - std::chrono::steady_clock::now() <
-                  services.limits.statement_time * 9 / 10) {}
+      is_hurried_(deadline - std::chrono::steady_clock::now() < limits.statement_time * 9 / 10) {}
 
 Error QueryTimeout::explain(Error error) const {
   const bool is_late = error.code == ErrorCode::statement_timeout && is_hurried_ &&
@@ -92,15 +90,15 @@ Error QueryTimeout::explain(Error error) const {
           .message = "The query did not finish within timeout_ms."};
 }
 
-boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& services, Query query,
-                                                             ReadOptions options) {
+boost::asio::awaitable<Result<QueryResponse>> query_database(const DatabaseAccess& access,
+                                                             Query query, ReadOptions options) {
   query.deadline = options.deadline;
   query.is_abandoned = options.context.is_abandoned;
   const Deadline deadline = options.deadline;
-  const QueryTimeout timeout(services, deadline);
-  auto at_once = services.database.try_fast_query(query, options);
+  const QueryTimeout timeout(access.limits, deadline);
+  auto at_once = access.database.try_fast_query(query, options);
   auto start = [&](Database::Callback<QueryResponse> done) {
-    services.database.query(std::move(query), std::move(options), std::move(done));
+    access.database.query(std::move(query), std::move(options), std::move(done));
   };
   Result<QueryResponse> answer =
       at_once ? std::move(*at_once)
@@ -109,13 +107,13 @@ boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& ser
   co_return answer;
 }
 
-boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& services,
+boost::asio::awaitable<Result<WriteReceipt>> write_transaction(Database& database,
                                                                Transaction transaction,
                                                                WriteOptions options) {
   const Deadline deadline = options.deadline;
-  auto start = [&services, transaction = std::move(transaction),
+  auto start = [&database, transaction = std::move(transaction),
                 options = std::move(options)](Database::Callback<WriteReceipt> done) mutable {
-    services.database.write(std::move(transaction), std::move(options), std::move(done));
+    database.write(std::move(transaction), std::move(options), std::move(done));
   };
   return await_result<WriteReceipt>(deadline, std::move(start));
 }

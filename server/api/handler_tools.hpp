@@ -13,13 +13,13 @@
 #include "core/data/query.hpp"
 #include "core/data/transaction.hpp"
 #include "core/util/error.hpp"
+#include "server/access/authenticator.hpp"
+#include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/json_writer.hpp"
 
 namespace quorate {
-
-struct Services;
 
 // Holds one of `limit` slots for concurrent requests of a kind, and frees it when destroyed.
 class RequestSlot {
@@ -60,7 +60,7 @@ Result<void> check_query_parameters(const HttpRequest& request,
 // Only the former may succeed if it is retried. Must be created when the query begins.
 class QueryTimeout {
  public:
-  QueryTimeout(const Services& services, Deadline deadline);
+  QueryTimeout(const CoreLimits& limits, Deadline deadline);
   // Returns what the client is told about an error of the query.
   Error explain(Error error) const;
 
@@ -70,10 +70,10 @@ class QueryTimeout {
 };
 
 // Runs a query, at once if it is certain to be fast. The options' deadline and client apply to it.
-boost::asio::awaitable<Result<QueryResponse>> query_database(const Services& services, Query query,
-                                                             ReadOptions options);
+boost::asio::awaitable<Result<QueryResponse>> query_database(const DatabaseAccess& access,
+                                                             Query query, ReadOptions options);
 
-boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& services,
+boost::asio::awaitable<Result<WriteReceipt>> write_transaction(Database& database,
                                                                Transaction transaction,
                                                                WriteOptions options);
 
@@ -81,11 +81,11 @@ boost::asio::awaitable<Result<WriteReceipt>> write_transaction(const Services& s
 const std::string& client_name(const HttpRequest& request);
 
 // Returns malformed_request if the transaction asks for a weaker mode than the cluster's.
-Result<void> check_mode(const Services& services, const Transaction& transaction);
+Result<void> check_mode(const Cluster& cluster, const Transaction& transaction);
 
 // Finds out again whether the client may send this request. For changes that take effect long after
 // it was admitted. Error: not_permitted.
-boost::asio::awaitable<Result<void>> check_still_permitted(const Services& services,
+boost::asio::awaitable<Result<void>> check_still_permitted(Authenticator& authenticator,
                                                            const HttpRequest& request);
 
 // Returns the 426 response for an HTTP/1.0 client whose request needs a streamed response.

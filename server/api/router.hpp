@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "core/util/error.hpp"
@@ -13,13 +14,22 @@
 
 namespace quorate {
 
-struct Services;
+struct ClusterServices;
+struct ServedDatabase;
 
 // Api::handle() turns an error into problem+json.
 using HandlerResult = boost::asio::awaitable<Result<HttpResponse>>;
 
-// Runs on the connection's strand. The services and the request must outlive the coroutine.
-using Handler = HandlerResult (*)(const Services& services, const HttpRequest& request);
+// Handlers run on the connection's strand. Their arguments must outlive the coroutine.
+//
+// Serves a route of data, in the database that the request is for.
+using DataHandler = HandlerResult (*)(const ServedDatabase& served, const HttpRequest& request);
+// Serves a route about the cluster or this process.
+using ClusterHandler = HandlerResult (*)(const ClusterServices& services,
+                                         const HttpRequest& request);
+// Serves what is the same everywhere, such as a page.
+using PlainHandler = HandlerResult (*)(const HttpRequest& request);
+using Handler = std::variant<DataHandler, ClusterHandler, PlainHandler>;
 
 // merge_patch also accepts plain JSON. file and ndjson are uploads, of bytes and of lines, which
 // the handler reads as they arrive (HttpRequest::upload).

@@ -6,6 +6,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <exception>
 #include <utility>
+#include <variant>
 
 #include "server/api/router.hpp"
 #include "server/app/page_origin.hpp"
@@ -194,12 +195,29 @@ bool is_long_poll(const HttpRequest& request) {
 
 }  // namespace
 
+// The only place that chooses a request's database. Routes and all later steps look at
+// request.path, so a prefix that names a database belongs in request.path_prefix instead.
+void Api::resolve_database(HttpRequest& request) const {
+  request.database = &services_.main;
+}
+
+HandlerResult Api::call_handler(const HttpRequest& request) const {
+  const Handler& handler = request.route->handler;
+  if (const auto* const of_data = std::get_if<DataHandler>(&handler))
+    return (*of_data)(*request.database, request);
+  if (const auto* const of_cluster = std::get_if<ClusterHandler>(&handler))
+    return (*of_cluster)(services_, request);
+  return std::get<PlainHandler>(handler)(request);
+}
+
 BodyPlan Api::route(HttpRequest& request) const {
+  // The requests on a WebSocket keep the database of its handshake.
+  if (request.database == nullptr) resolve_database(request);
   RouteMatch match = find_route(api_routes(), request.method, request.path);
   request.route = match.route;
   request.path_arguments = std::move(match.path_arguments);
   request.allowed_methods = std::move(match.allow);
-  const HttpLimits& limits = services_.http_limits;
+  const HttpLimits& limits = services_.limits.http;
   const RouteBody body = match.route == nullptr ? RouteBody::none : match.route->body;
   if (body == RouteBody::file) return {.max_bytes = limits.restore_bytes, .is_upload = true};
   if (body == RouteBody::ndjson) return {.max_bytes = limits.ingest_bytes, .is_upload = true};
@@ -213,18 +231,18 @@ boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
   begin(request);
   std::optional<HttpResponse> response = answer_without_route(request);
   if (!response && request.route->needs != Permission::none) {
-    Authenticator& authenticator = services_.authenticator;
+    Authenticator& authenticator = services_.process.authenticator;
     const Permission needed = request.route->needs;
     std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);
     if (!identity) identity = co_await authenticator.identify(request, needed);
     response = admit(request, std::move(*identity));
   }
   if (!response) response = check_body(*request.route, request);
-  if (!response) response = check_page(request, services_.settings.now().cors);
+  if (!response) response = check_page(request, settings_.now().cors);
   if (!response) {
     Result<HttpResponse> result = fail(ErrorCode::internal, "");
     try {
-      result = co_await request.route->handler(services_, request);
+      result = co_await call_handler(request);
     } catch (const std::exception& exception) {
       result = unexpected_error(request, exception);
     }
@@ -237,12 +255,12 @@ boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
 boost::asio::awaitable<std::optional<HttpResponse>> Api::admit_message(HttpRequest& request) const {
   begin(request);
   co_return admit(request,
-                  co_await services_.authenticator.identify(request, request.route->needs));
+                  co_await services_.process.authenticator.identify(request, request.route->needs));
 }
 
 // Returns nullopt if there is a route for the request.
 std::optional<HttpResponse> Api::answer_without_route(const HttpRequest& request) const {
-  if (!request.allowed_methods.empty() && services_.settings.now().cors.is_preflight(request))
+  if (!request.allowed_methods.empty() && settings_.now().cors.is_preflight(request))
     return CorsPolicy::answer_preflight(request.allowed_methods);
   if (request.route != nullptr) return std::nullopt;
   if (!request.allowed_methods.empty()) return method_not_allowed(request);
@@ -266,8 +284,7 @@ std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Foun
   }
   context.rights = std::move(identity->rights);
   context.login = std::move(identity->login);
-  auto slot =
-      services_.quota.begin(context.user, identity->limits, std::chrono::steady_clock::now());
+  auto slot = quota_.begin(context.user, identity->limits, std::chrono::steady_clock::now());
   if (!slot) return refusal(request, std::move(slot.error()));
   if (*slot && !is_long_poll(request)) request.slot = std::move(*slot);
   return std::nullopt;
@@ -298,31 +315,35 @@ HttpResponse Api::reject(HttpRequest& request, HttpProblem problem, std::string_
 void Api::begin(HttpRequest& request) const {
   take_token_of_web_socket(request);
   take_token_of_event_source(request);
-  request.client = client_of(request, services_.settings.now().trusted_proxies);
+  request.client = client_of(request, settings_.now().trusted_proxies);
   request.context.id = choose_request_id(request.headers.find("X-Request-Id"));
   const std::string_view trace = request.headers.find("traceparent");
   const bool is_good = request.headers.count("traceparent") == 1 && is_trace_parent(trace);
   request.context.trace = is_good ? trace : "";
-  begin_span(request, services_.trace_sampling);
+  begin_span(request, trace_sampling_);
 }
 
 void Api::complete(HttpResponse& response, const HttpRequest& request) const {
   if (response.problem && request.route != nullptr && request.route->body == RouteBody::libsql)
     explain_to_libsql(response);
-  if (services_.draining) response.close = true;
-  if (!response.index) response.index = services_.database.applied_index();
+  if (services_.process.draining) response.close = true;
+  if (!response.index) {
+    // A request may be rejected before it is routed.
+    const ServedDatabase& served = request.database != nullptr ? *request.database : services_.main;
+    response.index = served.access.database.applied_index();
+  }
   // If the memory budget is exhausted, the response is sent anyway, because it may report a
   // committed write. Further results are rejected until memory is free again.
   response.memory.shrink_to(response.body.capacity());
   [[maybe_unused]] const bool is_counted = response.memory.grow_to(response.body.capacity());
   response.headers.emplace_back("X-Request-Id", request.context.id);
-  services_.settings.now().cors.complete(response, request);
+  settings_.now().cors.complete(response, request);
 }
 
 void Api::note(const CompletedRequest& answered) const {
   services_.metrics.count(answered.request.route, answered.response.status, answered.duration,
                           answered.bytes);
-  log_request(answered, services_.settings.now().log_requests);
+  log_request(answered, settings_.now().log_requests);
   end_span(answered);
   const HttpRequest& request = answered.request;
   const bool changes_cluster = request.route != nullptr &&
@@ -330,7 +351,7 @@ void Api::note(const CompletedRequest& answered) const {
                                 request.route->path.starts_with("/v1/users/")) &&
                                request.method != HttpMethod::get &&
                                request.method != HttpMethod::head;
-  if (changes_cluster) services_.authenticator.note_change(request, answered.response);
+  if (changes_cluster) services_.process.authenticator.note_change(request, answered.response);
 }
 
 }  // namespace quorate

@@ -5,15 +5,21 @@
 #include <boost/asio/awaitable.hpp>
 #include <string_view>
 
-#include "server/api/services.hpp"
+#include "config/trace_options.hpp"
+#include "server/access/user_quota.hpp"
+#include "server/api/cluster_services.hpp"
+#include "server/api/live_settings.hpp"
+#include "server/api/router.hpp"
 #include "server/http/application.hpp"
 
 namespace quorate {
 
 class Api final : public Application {
  public:
-  // The services must outlive this object.
-  explicit Api(const Services& services) : services_(services) {}
+  // The references must outlive this object.
+  Api(const ClusterServices& services, const LiveSettings& settings, UserQuota& quota,
+      TraceSampling trace_sampling)
+      : services_(services), settings_(settings), quota_(quota), trace_sampling_(trace_sampling) {}
 
   BodyPlan route(HttpRequest& request) const override;
   // Turns errors, including exceptions thrown by a handler, into problem responses.
@@ -27,12 +33,17 @@ class Api final : public Application {
   std::atomic<std::int64_t>& connections() const override { return services_.metrics.connections; }
 
  private:
+  void resolve_database(HttpRequest& request) const;
+  HandlerResult call_handler(const HttpRequest& request) const;
   std::optional<HttpResponse> answer_without_route(const HttpRequest& request) const;
   std::optional<HttpResponse> admit(HttpRequest& request, Authenticator::Found identity) const;
   void begin(HttpRequest& request) const;
   void complete(HttpResponse& response, const HttpRequest& request) const;
 
-  const Services& services_;
+  const ClusterServices& services_;
+  const LiveSettings& settings_;
+  UserQuota& quota_;
+  const TraceSampling trace_sampling_;
 };
 
 }  // namespace quorate

@@ -22,10 +22,10 @@ namespace {
 // A handler of rows looks up the table's columns first, and they may change before its statement
 // runs. Nothing has been written then.
 template <auto handler>
-HandlerResult with_current_columns(const Services& services, const HttpRequest& request) {
+HandlerResult with_current_columns(const ServedDatabase& served, const HttpRequest& request) {
   constexpr int kMostAttempts = 4;
   for (int attempt = 1;; ++attempt) {
-    Result<HttpResponse> response = co_await handler(services, request);
+    Result<HttpResponse> response = co_await handler(served, request);
     const bool may_have_changed =
         !response && response.error().reason == ErrorReason::unknown_column;
     if (!may_have_changed || attempt == kMostAttempts) co_return response;

@@ -144,7 +144,7 @@ Result<void> BackupKeeper::keep_rest(const ClusterStatus& status) {
 
 Result<void> BackupKeeper::keep_last_writes() {
   for (int round = 0; round < kLastRounds; ++round) {
-    const ClusterStatus status = cluster_.database().known_status();
+    const ClusterStatus status = cluster_.cluster().known_status();
     const bool is_others_turn = !status.leader.empty() && status.leader != status.source;
     if (is_others_turn || find_node(cluster_.config(), status.source) == nullptr) return {};
     if (round != 0 && log_.end() >= status.commit_index) return {};
@@ -163,7 +163,7 @@ Result<void> BackupKeeper::keep_last_writes() {
 
 Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   const std::int64_t now_ms = unix_ms();
-  const ClusterStatus status = cluster_.database().known_status();
+  const ClusterStatus status = cluster_.cluster().known_status();
   const NodeConfig* const node = find_node(cluster_.config(), status.leader);
   leads_ = node != nullptr && status.source == status.leader;
   if (!leads_) {
@@ -331,7 +331,7 @@ Result<void> BackupKeeper::add_file(const std::string& name,
   if (held || held.error().code != ErrorCode::leadership_lost) return held;
   // The other process may have missed the file. Unless it is this node's successor, it may go on
   // with another history.
-  const ClusterStatus status = cluster_.database().known_status();
+  const ClusterStatus status = cluster_.cluster().known_status();
   if (status.leader != status.source) return held;
   const Result<void> removed = store_->remove(path_of(name));
   return removed ? held : removed;
@@ -406,7 +406,7 @@ Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& st
 // A large snapshot takes long, and the latest writes should not wait for it.
 Result<void> BackupKeeper::keep_log_meanwhile(const NodeConfig& node) {
   const std::int64_t now_ms = unix_ms();
-  const ClusterStatus status = cluster_.database().known_status();
+  const ClusterStatus status = cluster_.cluster().known_status();
   const auto own = std::ranges::find(status.nodes, node.id, &NodeStatus::id);
   if (status.source != node.id || status.leader != node.id || own == status.nodes.end()) return {};
   if (auto kept = keep_log(node, *own, now_ms); !kept)

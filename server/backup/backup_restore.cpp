@@ -244,7 +244,7 @@ Result<void> apply_log(const NodeConfig& node, const RestoredNode& restored) {
   auto moved_at = std::chrono::steady_clock::now();
   Index applied = 0;
   for (auto now = moved_at; now < latest; now = std::chrono::steady_clock::now()) {
-    const ClusterStatus status = (*cluster)->database().known_status();
+    const ClusterStatus status = (*cluster)->cluster().known_status();
     const NodeStatus own = status.nodes.empty() ? NodeStatus() : status.nodes.front();
     if (own.state == "failed" || own.state == "quarantined")
       return fail(ErrorCode::corrupt, "What was restored cannot be used: " + own.detail);

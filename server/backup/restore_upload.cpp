@@ -11,18 +11,18 @@ namespace {
 
 namespace fs = std::filesystem;
 
-fs::path scratch_of(const ClusterConfig& config) {
-  return config.nodes.front().log + ".replacement-upload";
+fs::path scratch_of(const UploadPlace& place) {
+  return place.log + ".replacement-upload";
 }
 
 }  // namespace
 
-RestoreUpload::RestoreUpload(const ClusterConfig& config)
-    : directory_(scratch_of(config)), engine_name_(config.engine), node_(config.nodes.front().id) {}
+RestoreUpload::RestoreUpload(const UploadPlace& place)
+    : directory_(scratch_of(place)), engine_name_(place.engine), node_(place.node) {}
 
-Result<std::shared_ptr<RestoreUpload>> RestoreUpload::begin(const ClusterConfig& config) {
-  remove_leftovers(config);
-  std::shared_ptr<RestoreUpload> upload(new RestoreUpload(config));
+Result<std::shared_ptr<RestoreUpload>> RestoreUpload::begin(const UploadPlace& place) {
+  remove_leftovers(place);
+  std::shared_ptr<RestoreUpload> upload(new RestoreUpload(place));
   std::error_code error;
   fs::create_directory(upload->directory_, error);
   if (error) {
@@ -35,9 +35,9 @@ Result<std::shared_ptr<RestoreUpload>> RestoreUpload::begin(const ClusterConfig&
   return upload;
 }
 
-void RestoreUpload::remove_leftovers(const ClusterConfig& config) {
+void RestoreUpload::remove_leftovers(const UploadPlace& place) {
   std::error_code ignored;
-  if (!config.nodes.front().log.empty()) fs::remove_all(scratch_of(config), ignored);
+  if (!place.log.empty()) fs::remove_all(scratch_of(place), ignored);
 }
 
 RestoreUpload::~RestoreUpload() {

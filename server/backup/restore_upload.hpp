@@ -10,17 +10,17 @@
 #include <string>
 #include <string_view>
 
-#include "core/cluster/cluster_config.hpp"
 #include "core/storage/disk.hpp"
+#include "server/backup/upload_place.hpp"
 
 namespace quorate {
 
 class RestoreUpload {
  public:
   // A process may have one at a time. Errors: io_error, disk_full.
-  static Result<std::shared_ptr<RestoreUpload>> begin(const ClusterConfig& config);
+  static Result<std::shared_ptr<RestoreUpload>> begin(const UploadPlace& place);
   // Removes what a process has left that ended during a restore.
-  static void remove_leftovers(const ClusterConfig& config);
+  static void remove_leftovers(const UploadPlace& place);
 
   RestoreUpload(const RestoreUpload&) = delete;
   RestoreUpload& operator=(const RestoreUpload&) = delete;
@@ -39,7 +39,7 @@ class RestoreUpload {
   Result<std::string> read(std::uint64_t offset, std::size_t max_bytes) const;
 
  private:
-  explicit RestoreUpload(const ClusterConfig& config);
+  explicit RestoreUpload(const UploadPlace& place);
   std::filesystem::path path() const { return directory_ / "upload"; }
 
   const std::filesystem::path directory_;

@@ -2,8 +2,8 @@
 // filters, and numbers the events. Blocks, so it runs in a lane unless the block is tiny.
 #include "engines/sqlite/base/request_limits.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/changes/history_cursor.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/history_access.hpp"
@@ -30,10 +30,10 @@ class HistoryCursor::BlockWalk {
         spot_(cursor.spot_),
         block_(block),
         index_(block.stored().place.index) {
-    RequestLimits limits{.deadline = deadline_after(options_.services.limits.statement_time)};
+    RequestLimits limits{.deadline = deadline_after(options_.feeds.access.limits.statement_time)};
     if (options_.request != nullptr)
       limits.is_abandoned = options_.request->context.is_abandoned.get();
-    limits.stop = [&stopping = options_.services.stopping] {
+    limits.stop = [&stopping = options_.feeds.process.stopping] {
       return stopping ? std::optional(server_is_stopping()) : std::nullopt;
     };
     guard_.begin(std::move(limits));

@@ -5,8 +5,8 @@
 
 namespace quorate {
 
-HandlerResult get_changes(const Services& services, const HttpRequest& request);
-HandlerResult get_live(const Services& services, const HttpRequest& request);
-HandlerResult post_live(const Services& services, const HttpRequest& request);
+HandlerResult get_changes(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_live(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult post_live(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

@@ -29,8 +29,10 @@ Error server_is_stopping() {
           .message = "The server is stopping. Continue on another node, or retry."};
 }
 
-ChangeHub::ChangeHub(Database& database, const HistoryOptions& options, std::size_t connections)
+ChangeHub::ChangeHub(Database& database, const Cluster& cluster, const HistoryOptions& options,
+                     std::size_t connections)
     : database_(database),
+      cluster_(cluster),
       most_subscribers_(std::min(options.subscribers, connections - connections / 10)),
       sending_(options.subscriber_memory_bytes / 4 + 1),
       blocks_(database, options.subscriber_memory_bytes / 4),
@@ -116,7 +118,7 @@ std::optional<Result<HistoryPage>> ChangeHub::read_page(HistoryPlace from,
 void ChangeHub::look_around(TimePoint now) {
   if (now - looked_at_ < kLookEvery) return;
   looked_at_ = now;
-  const Result<void> ready = read_failure_ ? fail(*read_failure_) : database_.check_ready();
+  const Result<void> ready = read_failure_ ? fail(*read_failure_) : cluster_.check_ready();
   // While only writes wait for an upgrade, there is nothing to miss.
   if (ready || ready.error().code == ErrorCode::not_supported) {
     healthy_at_ = now;
@@ -126,7 +128,7 @@ void ChangeHub::look_around(TimePoint now) {
     set_trouble(Error{.code = is_retryable(code) ? code : ErrorCode::node_unavailable,
                       .message = ready.error().message + " Continue on another node."});
   }
-  const auto accounts = database_.known_accounts();
+  const auto accounts = cluster_.known_accounts();
   if (!accounts || accounts->version() == accounts_version_) return;
   if (now - accounts_told_at_ < kAccountsEvery) return;
   accounts_version_ = accounts->version();

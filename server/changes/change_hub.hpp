@@ -1,6 +1,6 @@
-// What the subscribers of a process share. While there are any, its thread follows the history of a
-// node of this process, tells RecentChanges and LiveQueries what is new, and watches whether that
-// node is still part of its cluster. Thread-safe.
+// What the subscribers of one database share. While there are any, its thread follows the history
+// of a node of this process, tells RecentChanges and LiveQueries what is new, and watches whether
+// that node is still part of its cluster. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "config/history_options.hpp"
+#include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
 #include "server/access/shared_slots.hpp"
 #include "server/changes/live_queries.hpp"
@@ -26,8 +27,10 @@ Error server_is_stopping();
 
 class ChangeHub {
  public:
-  // The database must outlive it. Subscribers leave a tenth of the `connections` to other clients.
-  ChangeHub(Database& database, const HistoryOptions& options, std::size_t connections);
+  // The database and the cluster must outlive it. Subscribers leave a tenth of the `connections` to
+  // other clients.
+  ChangeHub(Database& database, const Cluster& cluster, const HistoryOptions& options,
+            std::size_t connections);
 
   // Counts a subscriber of this client. Errors: overloaded; those of check_health().
   Result<SharedSlots::Slot> admit(const std::string& client);
@@ -64,6 +67,7 @@ class ChangeHub {
   void set_trouble(Error trouble);
 
   Database& database_;
+  const Cluster& cluster_;
   const std::size_t most_subscribers_;
   SharedSlots slots_;
   SharedSlots row_reads_;

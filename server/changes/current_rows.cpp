@@ -8,7 +8,6 @@
 #include "core/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/query/result_body.hpp"
-#include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
 #include "server/changes/subscription.hpp"
 #include "server/http/await_result.hpp"
@@ -29,12 +28,12 @@ constexpr std::chrono::seconds kUsualTurn{1};
 constexpr std::chrono::seconds kLargeTurn{5};
 
 // Waits until `take` returns a slot.
-RowAnswer<SharedSlots::Slot> wait_for_slot(const Services& services, const HttpRequest& request,
+RowAnswer<SharedSlots::Slot> wait_for_slot(const ServerProcess& process, const HttpRequest& request,
                                            Deadline deadline,
                                            std::function<SharedSlots::Slot()> take) {
   while (true) {
     if (SharedSlots::Slot slot = take()) co_return slot;
-    if (deadline_after(2 * kStreamRetryPause) >= deadline || services.stopping ||
+    if (deadline_after(2 * kStreamRetryPause) >= deadline || process.stopping ||
         has_client_left(request))
       co_return fail(ErrorCode::overloaded, "Too many results are being streamed. Retry shortly.");
     co_await pause_subscriber(kStreamRetryPause);
@@ -43,7 +42,7 @@ RowAnswer<SharedSlots::Slot> wait_for_slot(const Services& services, const HttpR
 
 }  // namespace
 
-RowAnswer<HistoryTable> stored_columns(const Services& services, const RowOptions& options,
+RowAnswer<HistoryTable> stored_columns(const DatabaseAccess& access, const RowOptions& options,
                                        const TableDescription& table) {
   std::vector<Row> virtual_columns;
   if (std::ranges::any_of(table.columns, &ColumnDescription::generated)) {
@@ -51,7 +50,7 @@ RowAnswer<HistoryTable> stored_columns(const Services& services, const RowOption
     of_server.context = {.id = options.context.id};
     Query query{.sql = "SELECT name FROM pragma_table_xinfo(?) WHERE hidden = 2",
                 .parameters = {.positional = {table.name}, .named = {}}};
-    Result<QueryResponse> response = co_await read_rows(services, of_server, std::move(query));
+    Result<QueryResponse> response = co_await read_rows(access, of_server, std::move(query));
     if (!response) co_return fail(response);
     virtual_columns = std::move(response->result.rows);
   }
@@ -92,10 +91,10 @@ Query select_current_rows(const std::vector<HistoryTable>& tables, std::vector<R
   return query;
 }
 
-CurrentRows::CurrentRows(const Services& services, const HttpRequest& request)
-    : services_(services), request_(request), charge_(services.changes->large_texts().memory()) {}
+CurrentRows::CurrentRows(const FeedServices& feeds, const HttpRequest& request)
+    : feeds_(feeds), request_(request), charge_(feeds.hub.large_texts().memory()) {}
 
-RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open(const Services& services,
+RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open(const FeedServices& feeds,
                                                           const HttpRequest& request,
                                                           const RowOptions& options,
                                                           std::vector<HistoryTable> tables,
@@ -105,24 +104,24 @@ RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open(const Services& servic
                                                   std::to_string(kMostTablesWithRows) +
                                                   " tables. Name them with the parameter tables.");
   }
-  auto rows = std::make_unique<CurrentRows>(services, request);
+  auto rows = std::make_unique<CurrentRows>(feeds, request);
   const auto take = [&] {
-    return services.streams.take(client_name(request), services.limits.streams);
+    return feeds.process.streams.take(client_name(request), feeds.access.limits.streams);
   };
   Result<SharedSlots::Slot> slot =
-      co_await wait_for_slot(services, request, options.deadline, take);
+      co_await wait_for_slot(feeds.process, request, options.deadline, take);
   if (!slot) co_return fail(slot);
   rows->slot_ = std::move(*slot);
   const auto turn = co_await rows->take_turn(options.deadline);
   if (!turn) co_return fail(turn);
-  query.max_bytes = services.limits.result_bytes;
+  query.max_bytes = feeds.access.limits.result_bytes;
   query.is_abandoned = options.context.is_abandoned;
   const ReadOptions local{.consistency = ReadConsistency::local,
                           .min_index = options.min_index,
                           .deadline = options.deadline,
                           .context = options.context};
   auto start = [&](Database::Callback<std::unique_ptr<QueryStream>> done) {
-    services.database.open_stream(std::move(query), local, std::move(done));
+    feeds.access.database.open_stream(std::move(query), local, std::move(done));
   };
   auto stream = co_await await_result<std::unique_ptr<QueryStream>>(options.deadline, start);
   if (!stream) co_return fail(stream);
@@ -135,7 +134,7 @@ RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open(const Services& servic
 }
 
 RowAnswer<boost::asio::steady_timer> CurrentRows::take_turn(Deadline deadline) {
-  ChangeHub& hub = *services_.changes;
+  ChangeHub& hub = feeds_.hub;
   SubscriberMemory& large = hub.large_texts().memory();
   const auto has_large = [&large] { return large.used() >= kLargeTextBytes; };
   const auto take = [&]() -> SharedSlots::Slot {
@@ -144,7 +143,7 @@ RowAnswer<boost::asio::steady_timer> CurrentRows::take_turn(Deadline deadline) {
       return {};
     return hub.row_reads().take("", has_large() ? 1 : kMostRowReads);
   };
-  Result<SharedSlots::Slot> slot = co_await wait_for_slot(services_, request_, deadline, take);
+  Result<SharedSlots::Slot> slot = co_await wait_for_slot(feeds_.process, request_, deadline, take);
   if (!slot) co_return fail(slot);
   boost::asio::steady_timer turn(co_await boost::asio::this_coro::executor,
                                  has_large() ? kLargeTurn : kUsualTurn);
@@ -185,12 +184,12 @@ std::vector<CurrentRows::Part> CurrentRows::parts() {
 
 RowAnswer<void> CurrentRows::append_next(OutgoingText& out, Render render) {
   if (!chunk_) {
-    const auto turn = co_await take_turn(deadline_after(services_.limits.max_timeout));
+    const auto turn = co_await take_turn(deadline_after(feeds_.access.limits.max_timeout));
     if (!turn) co_return fail(turn);
     const Result<void> read = co_await read_chunk();
     if (!read) co_return fail(read);
   }
-  ChangeHub& hub = *services_.changes;
+  ChangeHub& hub = feeds_.hub;
   const bool is_large = chunk_bytes_ >= kLargeTextBytes;
   const auto work = [&] {
     std::string large;

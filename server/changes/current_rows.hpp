@@ -1,5 +1,5 @@
 // Reads the rows that tables have at one moment, in the form in which the history has their
-// changes. The services and all reference arguments must outlive each coroutine.
+// changes. All reference arguments must outlive each coroutine.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -8,6 +8,7 @@
 
 #include "core/history/history_block.hpp"
 #include "core/node/query_stream.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/changes/outgoing_text.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_filter.hpp"
@@ -16,7 +17,7 @@ namespace quorate {
 
 // Returns the columns that the history records, without their collations. Errors: those of
 // read_rows().
-RowAnswer<HistoryTable> stored_columns(const Services& services, const RowOptions& options,
+RowAnswer<HistoryTable> stored_columns(const DatabaseAccess& access, const RowOptions& options,
                                        const TableDescription& table);
 
 // Selects the tables' columns. There is at least one table, and only one if there are filters.
@@ -34,11 +35,11 @@ class CurrentRows {
   };
   using Render = std::function<void(const Part&, std::string&)>;
 
-  CurrentRows(const Services& services, const HttpRequest& request);
+  CurrentRows(const FeedServices& feeds, const HttpRequest& request);
   // The query is that of select_current_rows(), or selects the columns of the only table. It reads
   // a node of this process at `options.min_index` or later. Errors: limit_exceeded; those of
   // Database::open_stream().
-  static RowAnswer<std::unique_ptr<CurrentRows>> open(const Services& services,
+  static RowAnswer<std::unique_ptr<CurrentRows>> open(const FeedServices& feeds,
                                                       const HttpRequest& request,
                                                       const RowOptions& options,
                                                       std::vector<HistoryTable> tables,
@@ -57,7 +58,7 @@ class CurrentRows {
   RowAnswer<void> read_chunk();
   std::vector<Part> parts();
 
-  const Services& services_;
+  const FeedServices& feeds_;
   const HttpRequest& request_;
   std::vector<HistoryTable> tables_;
   std::uint64_t index_ = 0;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
 
 namespace quorate {
@@ -25,12 +24,12 @@ std::size_t slice_bytes(const SubscriberMemory& memory) {
 
 }  // namespace
 
-CountedBody::CountedBody(const Services& services, const HttpRequest& request,
+CountedBody::CountedBody(const FeedServices& feeds, const HttpRequest& request,
                          std::unique_ptr<Subscription> subscription)
-    : services_(services),
+    : feeds_(feeds),
       request_(request),
       subscription_(std::move(subscription)),
-      unsent_(services.changes->sending()) {}
+      unsent_(feeds.hub.sending()) {}
 
 void CountedBody::attach(std::unique_ptr<CountedBody> body, bool is_complete,
                          HttpResponse& response) {
@@ -78,7 +77,7 @@ void CountedBody::take_chunk(std::string& out) {
 }
 
 ChangeHub& CountedBody::hub() const {
-  return *services_.changes;
+  return feeds_.hub;
 }
 
 void CountedBody::abandon() {

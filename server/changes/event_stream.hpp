@@ -3,6 +3,7 @@
 // strand.
 #pragma once
 
+#include "server/changes/feed_services.hpp"
 #include "server/changes/subscription.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/http/subscriber_body.hpp"
@@ -16,8 +17,8 @@ inline constexpr std::size_t kWholeBodyBytes = 64UL * 1024;
 // A body whose chunks count in the subscribers' memory until they are sent.
 class CountedBody : public SubscriberBody {
  public:
-  // The services and the request must outlive it. The subscription may be null.
-  CountedBody(const Services& services, const HttpRequest& request,
+  // `feeds` and the request must outlive it. The subscription may be null.
+  CountedBody(const FeedServices& feeds, const HttpRequest& request,
               std::unique_ptr<Subscription> subscription);
 
   // Makes it the response's stream, or its whole body if it is complete and short.
@@ -35,7 +36,7 @@ class CountedBody : public SubscriberBody {
   // Like next(), but appends to text(), which is empty. It is called again if it appends nothing.
   virtual boost::asio::awaitable<Progress> produce() = 0;
 
-  const Services& services() const { return services_; }
+  const FeedServices& feeds() const { return feeds_; }
   const HttpRequest& request() const { return request_; }
   Subscription* subscription() const { return subscription_.get(); }
   ChangeHub& hub() const;
@@ -47,7 +48,7 @@ class CountedBody : public SubscriberBody {
  private:
   void take_chunk(std::string& out);
 
-  const Services& services_;
+  const FeedServices& feeds_;
   const HttpRequest& request_;
   const std::unique_ptr<Subscription> subscription_;
   OutgoingText text_;

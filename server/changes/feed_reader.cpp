@@ -6,15 +6,15 @@
 
 namespace quorate {
 
-FeedReader::FeedReader(const Services& services, const HttpRequest& request, FeedStart start,
+FeedReader::FeedReader(const FeedServices& feeds, const HttpRequest& request, FeedStart start,
                        EventFormat format, std::unique_ptr<Subscription> given)
-    : CountedBody(services, request, std::move(given)),
+    : CountedBody(feeds, request, std::move(given)),
       ChangeSink(format.integers),
       own_interest_(std::move(start.interest)),
       interest_(subscription() == nullptr ? own_interest_ : subscription()->interest()),
       format_(std::move(format)),
       rows_(std::move(start.rows)),
-      cursor_({.services = services,
+      cursor_({.feeds = feeds,
                .interest = interest_,
                .sink = *this,
                .request = &request,
@@ -33,7 +33,8 @@ boost::asio::awaitable<OrProblem<void>> FeedReader::read(Deadline wait_until) {
   }
   if (std::exchange(is_redefined_, false)) {
     const std::uint64_t index = cursor_.spot().position.index();
-    const auto usable = co_await check_filtered_columns(services(), request(), interest_, index);
+    const auto usable =
+        co_await check_filtered_columns(feeds().access, request(), interest_, index);
     // If that cannot be told now, the next row shows it.
     if (!usable && !is_retryable(usable.error().code))
       co_return problem_of(usable.error(), request());

@@ -10,7 +10,7 @@ namespace quorate {
 class FeedReader : public CountedBody, private ChangeSink {
  public:
   // Without a subscription, it ends at FeedStart::index or soon after.
-  FeedReader(const Services& services, const HttpRequest& request, FeedStart start,
+  FeedReader(const FeedServices& feeds, const HttpRequest& request, FeedStart start,
              EventFormat format, std::unique_ptr<Subscription> subscription);
 
   HistoryCursor& cursor() { return cursor_; }

@@ -1,5 +1,5 @@
 // Checks a request for a feed against the cluster's current state, and finds where the feed begins.
-// The services and all reference arguments must outlive each coroutine.
+// All reference arguments must outlive each coroutine.
 #pragma once
 
 #include <memory>
@@ -8,6 +8,7 @@
 #include "server/changes/current_rows.hpp"
 #include "server/changes/event_stream.hpp"
 #include "server/changes/feed_request.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/changes/watch_index.hpp"
 
 namespace quorate {
@@ -25,11 +26,11 @@ struct FeedStart {
 
 // Reads the settings and the latest index, which a majority confirms. Errors: those of
 // read_history().
-boost::asio::awaitable<Result<HistoryPage>> read_latest_head(const Services& services,
+boost::asio::awaitable<Result<HistoryPage>> read_latest_head(const DatabaseAccess& access,
                                                              const HttpRequest& request,
                                                              std::uint64_t min_index = 0);
 
-boost::asio::awaitable<OrProblem<FeedStart>> start_feed(const Services& services,
+boost::asio::awaitable<OrProblem<FeedStart>> start_feed(const FeedServices& feeds,
                                                         const HttpRequest& request,
                                                         const FeedRequest& feed);
 
@@ -39,7 +40,7 @@ OrProblem<void> check_reach(const HistoryPage& head, const Interest& interest, s
 
 // Fails if the table exists, at this index or later, without a column that a filter needs. Other
 // errors: those of read_rows().
-boost::asio::awaitable<Result<void>> check_filtered_columns(const Services& services,
+boost::asio::awaitable<Result<void>> check_filtered_columns(const DatabaseAccess& access,
                                                             const HttpRequest& request,
                                                             const Interest& interest,
                                                             std::uint64_t index);

@@ -3,10 +3,11 @@
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/changes/change_handlers.hpp"
 #include "server/changes/change_hub.hpp"
 #include "server/changes/feed_reader.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/history/history_access.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/problem.hpp"
@@ -24,9 +25,9 @@ constexpr std::chrono::milliseconds kPageSearchTime{5'000};
 // have their own status. After a later one, the page ends, and the next request gets the error.
 class FeedPage final : public FeedReader {
  public:
-  FeedPage(const Services& services, const HttpRequest& request, FeedStart start,
+  FeedPage(const FeedServices& feeds, const HttpRequest& request, FeedStart start,
            const FeedRequest& feed, std::unique_ptr<Subscription> subscription)
-      : FeedReader(services, request, std::move(start), feed.format, std::move(subscription)),
+      : FeedReader(feeds, request, std::move(start), feed.format, std::move(subscription)),
         has_only_rows_(feed.wants_rows),
         wait_until_(deadline_after(feed.wait)),
         search_until_(deadline_after(std::max(feed.wait, kPageSearchTime))) {
@@ -97,7 +98,7 @@ class FeedStream final : public FeedReader {
       append_progress_event(text().own, cursor().spot().position, mark());
       is_current_ = cursor().has_caught_up();
     }
-    if (!text().empty()) progress_at_ = deadline_after(services().history.progress_every);
+    if (!text().empty()) progress_at_ = deadline_after(feeds().options.progress_every);
     co_return Progress::more;
   }
 
@@ -115,12 +116,12 @@ class FeedStream final : public FeedReader {
 
   // The client has been told that the stream has caught up.
   bool is_current_ = false;
-  Deadline progress_at_ = deadline_after(services().history.progress_every);
+  Deadline progress_at_ = deadline_after(feeds().options.progress_every);
 };
 
 }  // namespace
 
-HandlerResult get_changes(const Services& services, const HttpRequest& request) {
+HandlerResult get_changes(const ServedDatabase& served, const HttpRequest& request) {
   constexpr std::array<std::string_view, 2> kOffered{"application/json", kEventStreamType};
   const std::optional<std::size_t> media = choose_media(request.headers.joined("Accept"), kOffered);
   if (!media) {
@@ -129,31 +130,32 @@ HandlerResult get_changes(const Services& services, const HttpRequest& request) 
                                request.context.id);
   }
   const bool is_stream = kOffered.at(*media) == kEventStreamType;
-  Result<FeedRequest> feed = decode_feed_request(request, services.limits, is_stream);
+  Result<FeedRequest> feed = decode_feed_request(request, served.limits.core, is_stream);
   if (!feed) co_return fail(feed);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
-  const std::string cluster_id = services.database.known_cluster_id();
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
+  const std::string cluster_id = served.access.cluster.known_cluster_id();
   if (cluster_id.empty())
     co_return fail(ErrorCode::node_unavailable, "No node is running here yet. Retry shortly.");
   feed->format.mark = mark_of_cluster(cluster_id);
-  OrProblem<FeedStart> start = co_await start_feed(services, request, *feed);
+  OrProblem<FeedStart> start = co_await start_feed(*served.feeds, request, *feed);
   if (!start) co_return std::move(start.error());
   const std::uint64_t index = start->index;
   std::unique_ptr<Subscription> subscription;
   if (is_stream || (feed->wait.count() != 0 && !feed->wants_rows)) {
-    auto opened =
-        co_await Subscription::open(services, request, std::exchange(start->interest, {}), index);
+    auto opened = co_await Subscription::open(served.feeds->hub, request,
+                                              std::exchange(start->interest, {}), index);
     if (!opened) co_return fail(opened);
     subscription = std::move(*opened);
   }
   HttpResponse response;
   if (is_stream) {
-    auto body = std::make_unique<FeedStream>(services, request, std::move(*start), feed->format,
-                                             std::move(subscription));
+    auto body = std::make_unique<FeedStream>(*served.feeds, request, std::move(*start),
+                                             feed->format, std::move(subscription));
     body->text().own = kEventStreamStart;
     response = event_stream_response(std::move(body), index);
   } else {
-    auto page = std::make_unique<FeedPage>(services, request, std::move(*start), *feed,
+    auto page = std::make_unique<FeedPage>(*served.feeds, request, std::move(*start), *feed,
                                            std::move(subscription));
     OrProblem<bool> continues = co_await page->fill();
     if (!continues) co_return std::move(continues.error());

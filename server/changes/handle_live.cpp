@@ -4,9 +4,10 @@
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/changes/change_handlers.hpp"
 #include "server/changes/change_hub.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/changes/feed_start.hpp"
 #include "server/history/history_access.hpp"
 #include "server/http/accepted_media.hpp"
@@ -42,7 +43,7 @@ class LiveStream final : public CountedBody {
     options.context.rights = shared.rights;
     options.context.login = {};
     const Result<QueryResponse> response =
-        co_await query_database(services(), shared.request.query, std::move(options));
+        co_await query_database(feeds().access, shared.request.query, std::move(options));
     if (!response) co_return fail(response);
     const auto took = std::chrono::steady_clock::now() - began;
     Result<void> offered;
@@ -58,7 +59,8 @@ class LiveStream final : public CountedBody {
       if (const Result<void> healthy = hub().check_health(); !healthy)
         co_return problem_of(healthy.error(), request());
       LiveQueries::State state = hub().live().state_of(*query_);
-      OrProblem<SharedValue<Rights>> rights = co_await current_rights(services(), request());
+      OrProblem<SharedValue<Rights>> rights =
+          co_await current_rights(feeds().process.authenticator, request());
       if (!rights) co_return std::unexpected(std::move(rights.error()));
       if (*rights == LiveQueries::definition_of(*query_).rights) {
         if (!state.result) co_return problem_of(state.result.error(), request());
@@ -84,7 +86,7 @@ class LiveStream final : public CountedBody {
     } else if (std::chrono::steady_clock::now() >= progress_at_) {
       append_progress_event(text().own, FeedPosition::after(state->index));
     }
-    if (!text().empty()) progress_at_ = deadline_after(services().history.progress_every);
+    if (!text().empty()) progress_at_ = deadline_after(feeds().options.progress_every);
     co_return Progress::more;
   }
 
@@ -94,14 +96,14 @@ class LiveStream final : public CountedBody {
   Deadline progress_at_;
 };
 
-Result<LiveDefinition> decode_live(const Services& services, const HttpRequest& request,
+Result<LiveDefinition> decode_live(const DatabaseAccess& access, const HttpRequest& request,
                                    JsonValue& body) {
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) return fail(integers);
-  Result<QueryRequest> query = decode_query(body, services.limits);
+  Result<QueryRequest> query = decode_query(body, access.limits);
   if (!query) return fail(query);
   if (!query->node.empty()) {
-    const std::vector<NodeStatus> nodes = services.database.known_status().nodes;
+    const std::vector<NodeStatus> nodes = access.cluster.known_status().nodes;
     if (std::ranges::find(nodes, query->node, &NodeStatus::id) == nodes.end()) {
       return fail(ErrorCode::not_found, "This cluster has no node \"" + query->node +
                                             "\". GET /v1/cluster lists its nodes.");
@@ -111,12 +113,13 @@ Result<LiveDefinition> decode_live(const Services& services, const HttpRequest& 
       .request = std::move(*query), .integers = *integers, .rights = request.context.rights};
 }
 
-HandlerResult answer_live(const Services& services, const HttpRequest& request,
+HandlerResult answer_live(const ServedDatabase& served, const HttpRequest& request,
                           Result<JsonValue> body) {
   if (!body) co_return fail(body);
-  Result<LiveDefinition> definition = decode_live(services, request, *body);
+  Result<LiveDefinition> definition = decode_live(served.access, request, *body);
   if (!definition) co_return fail(definition);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
   const std::string accept = request.headers.joined("Accept");
   // This is what `curl --json` sends with a body.
   const bool is_curl = request.method == HttpMethod::post && accept == "application/json";
@@ -125,11 +128,11 @@ HandlerResult answer_live(const Services& services, const HttpRequest& request,
                                request.context.id);
   }
   const Result<HistoryPage> head =
-      co_await read_latest_head(services, request, definition->request.min_index);
+      co_await read_latest_head(served.access, request, definition->request.min_index);
   if (!head) co_return fail(head);
-  auto subscription = co_await Subscription::open(services, request, {}, head->through);
+  auto subscription = co_await Subscription::open(served.feeds->hub, request, {}, head->through);
   if (!subscription) co_return fail(subscription);
-  auto stream = std::make_unique<LiveStream>(services, request, std::move(*subscription));
+  auto stream = std::make_unique<LiveStream>(*served.feeds, request, std::move(*subscription));
   const Result<void> joined = co_await stream->join(std::move(*definition), head->through);
   if (!joined) co_return fail(joined);
   stream->text().own = kEventStreamStart;
@@ -138,19 +141,19 @@ HandlerResult answer_live(const Services& services, const HttpRequest& request,
 
 }  // namespace
 
-HandlerResult get_live(const Services& services, const HttpRequest& request) {
+HandlerResult get_live(const ServedDatabase& served, const HttpRequest& request) {
   const Result<void> known =
       check_query_parameters(request, {"sql", "params", "consistency", "min_index", "max_rows",
                                        "timeout_ms", "shape", "node", "integers"});
   if (!known) co_return fail(known);
-  Result<JsonValue> body = query_parameters_as_json(request.query, services.json_limits);
-  co_return co_await answer_live(services, request, std::move(body));
+  Result<JsonValue> body = query_parameters_as_json(request.query, served.limits.json);
+  co_return co_await answer_live(served, request, std::move(body));
 }
 
-HandlerResult post_live(const Services& services, const HttpRequest& request) {
+HandlerResult post_live(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {"integers"}); !known) co_return fail(known);
-  Result<JsonValue> body = co_await read_body(request.body, services.json_limits);
-  co_return co_await answer_live(services, request, std::move(body));
+  Result<JsonValue> body = co_await read_body(request.body, served.limits.json);
+  co_return co_await answer_live(served, request, std::move(body));
 }
 
 }  // namespace quorate

@@ -1,7 +1,6 @@
 #include "server/changes/history_cursor.hpp"
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
 #include "server/changes/feed_start.hpp"
 #include "server/history/history_access.hpp"
@@ -40,7 +39,7 @@ Result<void> check_kept_rights(const Interest& interest, const SharedValue<Right
 
 HistoryCursor::HistoryCursor(Options options, Spot start)
     : options_(options),
-      hub_(*options.services.changes),
+      hub_(options.feeds.hub),
       spot_(std::move(start)),
       rights_index_(options.goal),
       known_index_(options.goal) {
@@ -49,7 +48,7 @@ HistoryCursor::HistoryCursor(Options options, Spot start)
 
 awaitable<OrProblem<CursorStep>> HistoryCursor::read_for_client(Deadline wait_until) {
   const HttpRequest& request = *options_.request;
-  const bool needs_hub = options_.subscription != nullptr || options_.services.stopping;
+  const bool needs_hub = options_.subscription != nullptr || options_.feeds.process.stopping;
   Result<void> usable = needs_hub ? hub_.check_health() : Result<void>();
   if (has_client_left(request)) usable = fail(ErrorCode::deadline_exceeded, "The client has left.");
   if (!usable) co_return problem_of(usable.error(), request);
@@ -74,7 +73,7 @@ awaitable<Result<CursorStep>> HistoryCursor::read(Deadline wait_until) {
   must_wait_ = step == Step::caught_up && options_.subscription != nullptr;
   const Deadline now = std::chrono::steady_clock::now();
   failing_since_ = step ? std::nullopt : std::optional(failing_since_.value_or(now));
-  if (step || !is_retryable(step.error().code) || options_.services.stopping ||
+  if (step || !is_retryable(step.error().code) || options_.feeds.process.stopping ||
       now - *failing_since_ >= kStoredPatience)
     co_return step;
   must_pause_ = true;
@@ -109,7 +108,7 @@ awaitable<Result<CursorStep>> HistoryCursor::try_read() {
                                            is_behind ? spot_.next.index : seen_index(news.run.end)),
                      .deadline = deadline_after(kStoredPatience)};
     const HistoryQuery query{.wants_notes = options_.request == nullptr};
-    Result<HistoryPage> head = co_await read_history(options_.services, query, std::move(read));
+    Result<HistoryPage> head = co_await read_history(options_.feeds.access, query, std::move(read));
     if (!head) co_return fail(head);
     head_ = std::make_shared<const HistoryPage>(std::move(*head));
     known_index_ = std::max(known_index_, head_->through);
@@ -150,7 +149,7 @@ awaitable<Result<CursorStep>> HistoryCursor::read_blocks(std::uint64_t through, 
     const Result<BlockRun> run = hub_.blocks().read(spot_.next, through);
     step = run ? walk(*run, WorkLanes::ceiling_of(cost)) : fail(run);
   };
-  const Deadline limit = deadline_after(options_.services.limits.default_timeout);
+  const Deadline limit = deadline_after(options_.feeds.access.limits.default_timeout);
   bool has_run = true;
   if (spot_.next.index <= through) has_run = co_await hub_.lanes().run(cost, work, limit);
   if (!has_run) {
@@ -200,7 +199,8 @@ void HistoryCursor::move_to(HistoryPlace place) {
 awaitable<OrProblem<void>> HistoryCursor::check_rights() {
   const HttpRequest& request = *options_.request;
   has_checked_rights_ = true;
-  OrProblem<SharedValue<Rights>> rights = co_await current_rights(options_.services, request);
+  OrProblem<SharedValue<Rights>> rights =
+      co_await current_rights(options_.feeds.process.authenticator, request);
   if (!rights) co_return std::unexpected(std::move(rights.error()));
   if (*rights == rights_) co_return OrProblem<void>();
   const Result<void> kept = check_kept_rights(options_.interest, rights_, *rights);
@@ -208,7 +208,7 @@ awaitable<OrProblem<void>> HistoryCursor::check_rights() {
   // A table that the client has gained joins between two entries.
   if (!is_between_entries()) co_return OrProblem<void>();
   rights_ = std::move(*rights);
-  rights_index_ = std::max(rights_index_, options_.services.database.applied_index());
+  rights_index_ = std::max(rights_index_, options_.feeds.access.database.applied_index());
   co_return OrProblem<void>();
 }
 

@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "server/changes/feed_services.hpp"
 #include "server/changes/subscription.hpp"
 #include "server/history/feed_position.hpp"
 
@@ -79,7 +80,7 @@ class HistoryCursor {
   };
   // All that it refers to must outlive the cursor.
   struct Options {
-    const Services& services;
+    const FeedServices& feeds;
     const Interest& interest;
     ChangeSink& sink;
     // A client has a request, with its permissions. A webhook sees all. It judges each head, with

@@ -5,16 +5,14 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/router.hpp"
-#include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
 #include "server/http/problem.hpp"
 
 namespace quorate {
 
 boost::asio::awaitable<Result<std::unique_ptr<Subscription>>> Subscription::open(
-    const Services& services, const HttpRequest& request, Interest interest, std::uint64_t index) {
+    ChangeHub& hub, const HttpRequest& request, Interest interest, std::uint64_t index) {
   const boost::asio::any_io_executor strand = co_await boost::asio::this_coro::executor;
-  ChangeHub& hub = *services.changes;
   Result<SharedSlots::Slot> slot = hub.admit(client_name(request));
   if (!slot) co_return fail(slot);
   co_return std::make_unique<Subscription>(
@@ -49,9 +47,8 @@ std::unexpected<HttpResponse> problem_of(const Error& error, const HttpRequest& 
   return std::unexpected(problem_response(error, request.context.id));
 }
 
-boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(const Services& services,
+boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(Authenticator& authenticator,
                                                                       const HttpRequest& request) {
-  Authenticator& authenticator = services.authenticator;
   const Permission needed = request.route->needs;
   std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);
   if (!identity) identity = co_await authenticator.identify(request, needed);

@@ -5,6 +5,7 @@
 #include <expected>
 #include <memory>
 
+#include "server/access/authenticator.hpp"
 #include "server/access/shared_slots.hpp"
 #include "server/changes/outgoing_text.hpp"
 #include "server/changes/recent_changes.hpp"
@@ -14,14 +15,13 @@
 namespace quorate {
 
 class ChangeHub;
-struct Services;
 
 class Subscription {
  public:
-  // The subscriber has all entries up to `index`. The services must outlive the subscription.
+  // The subscriber has all entries up to `index`. The hub must outlive the subscription.
   // Errors: overloaded (too many subscribers), and those of ChangeHub::check_health().
   static boost::asio::awaitable<Result<std::unique_ptr<Subscription>>> open(
-      const Services& services, const HttpRequest& request, Interest interest, std::uint64_t index);
+      ChangeHub& hub, const HttpRequest& request, Interest interest, std::uint64_t index);
 
   Subscription(ChangeHub& hub, SharedSlots::Slot slot, Watch watch, std::uint64_t index);
   ~Subscription();
@@ -52,7 +52,7 @@ using OrProblem = std::expected<T, HttpResponse>;
 std::unexpected<HttpResponse> problem_of(const Error& error, const HttpRequest& request);
 
 // Finds out again who has sent the request. Returns their rights as they are now.
-boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(const Services& services,
+boost::asio::awaitable<OrProblem<SharedValue<Rights>>> current_rights(Authenticator& authenticator,
                                                                       const HttpRequest& request);
 
 }  // namespace quorate

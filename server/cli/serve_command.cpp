@@ -25,7 +25,7 @@
 #include "server/app/api.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
-#include "server/changes/change_hub.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
@@ -131,20 +131,22 @@ void announce(const RunningCluster& cluster, const HttpServer& server) {
 
 // The order matters: leave the cluster's work to others, stop accepting requests, complete those in
 // progress, stop the nodes, then close the connections.
-void shut_down(Services& services, HttpServer& server, RunningCluster& cluster,
-               std::chrono::milliseconds delay, std::chrono::milliseconds time_to_finish) {
+void shut_down(const ClusterServices& services, HttpServer& server, std::chrono::milliseconds delay,
+               std::chrono::milliseconds time_to_finish) {
   const Deadline deadline = std::chrono::steady_clock::now() + delay + time_to_finish;
-  drain_process(services, delay, deadline - time_to_finish / 2);
-  services.stopping = true;
+  const ServedDatabase& main = services.main;
+  drain_process(services.process, services.running, main.transactions.active, delay,
+                deadline - time_to_finish / 2);
+  services.process.stopping = true;
   server.begin_stop();
-  if (services.changes) services.changes->stop();
-  if (services.webhooks) services.webhooks->stop();
+  if (main.feeds) main.feeds->hub.stop();
+  if (main.webhooks) main.webhooks->stop();
   const auto time_left = deadline - std::chrono::steady_clock::now();
   if (!server.wait_for_connections(std::chrono::ceil<std::chrono::milliseconds>(time_left))) {
     spdlog::warn("some requests were not finished in time");
   }
   if (services.backup_keeper) services.backup_keeper->finish();
-  if (!cluster.stop(time_to_finish)) spdlog::warn("some accepted writes got no response");
+  if (!services.running.stop(time_to_finish)) spdlog::warn("some accepted writes got no response");
   server.wait_for_connections(kLastAnswers);
   server.stop();
 }
@@ -193,6 +195,35 @@ LiveSettings::Values live_settings(const ServeConfig& config) {
   return {.cors = CorsPolicy(config.http.cors_origins),
           .log_requests = config.http.log_requests,
           .trusted_proxies = config.http.trusted_proxies};
+}
+
+ApiLimits api_limits(const ServeConfig& config) {
+  const HttpLimits& http = config.http.limits;
+  return {.core = config.cluster.limits,
+          .json = {.depth = http.json_depth, .values = http.json_values},
+          .http = http,
+          .history = config.history};
+}
+
+ServedDatabase serve_main(RunningCluster& running, const ApiLimits& limits,
+                          ServerProcess& process) {
+  const ClusterConfig& config = running.config();
+  const SqlDialect dialect =
+      config.engine == "postgres" ? SqlDialect::postgres : SqlDialect::sqlite;
+  return {.access = {.database = running.database(),
+                     .dialect = dialect,
+                     .limits = limits.core,
+                     .cluster = running.cluster()},
+          .limits = limits,
+          .process = process,
+          .file = config.nodes.front().database};
+}
+
+// Does nothing if the engine keeps no history.
+void start_feeds(ServedDatabase& served) {
+  if (served.access.dialect != SqlDialect::sqlite) return;
+  served.feeds = std::make_shared<FeedServices>(served.access, served.limits, served.process);
+  served.webhooks = std::make_shared<WebhookSender>(*served.feeds);
 }
 
 // Takes over what may change while the server runs, and names the rest.
@@ -260,10 +291,10 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
     return EXIT_SUCCESS;
   }
   if (!cluster) return report(cluster.error());
-  RestoreUpload::remove_leftovers(config.cluster);
+  RestoreUpload::remove_leftovers(UploadPlace::of(config.cluster));
   HttpMetrics metrics;
   const AuditLog audit(config.audit_log);
-  Authenticator authenticator((*cluster)->database(), audit, std::move(*access));
+  Authenticator authenticator((*cluster)->cluster(), audit, std::move(*access));
   if (find_shared_engine(config.cluster.engine) && authenticator.needs_first_user()) {
     return report({.code = ErrorCode::malformed_request,
                    .message = "Other machines can reach --listen, and there are no users for this "
@@ -271,20 +302,17 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   }
   UserQuota quota;
   LiveSettings settings(live_settings(config));
-  Services services{
-      .cluster = **cluster,
-      .database = (*cluster)->database(),
-      .dialect = config.cluster.engine == "postgres" ? SqlDialect::postgres : SqlDialect::sqlite,
-      .limits = config.cluster.limits,
-      .json_limits = {.depth = config.http.limits.json_depth,
-                      .values = config.http.limits.json_values},
-      .http_limits = config.http.limits,
-      .settings = settings,
-      .metrics = metrics,
-      .authenticator = authenticator,
-      .quota = quota,
-      .trace_sampling = config.trace.sampling,
-      .legacy_roles = config.legacy_roles};
+  const ApiLimits limits = api_limits(config);
+  ServerProcess process{.cluster = (*cluster)->cluster(),
+                        .authenticator = authenticator,
+                        .uploads = UploadPlace::of((*cluster)->config())};
+  ServedDatabase main = serve_main(**cluster, limits, process);
+  ClusterServices services{.running = **cluster,
+                           .process = process,
+                           .limits = limits,
+                           .metrics = metrics,
+                           .main = main,
+                           .legacy_roles = config.legacy_roles};
   services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
   services.certificates.erase("");
   if (!config.backup.to.empty()) {
@@ -293,21 +321,16 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
     services.backup_keeper =
         std::make_unique<BackupKeeper>(**cluster, std::move(*store), config.backup);
   }
-  services.history = config.history;
-  if (services.dialect == SqlDialect::sqlite) {
-    services.changes = std::make_shared<ChangeHub>(services.database, services.history,
-                                                   services.http_limits.connections);
-    services.webhooks = std::make_shared<WebhookSender>(services);
-  }
-  const Api api(services);
+  start_feeds(main);
+  const Api api(services, settings, quota, config.trace.sampling);
   Result<std::unique_ptr<HttpServer>> server = HttpServer::start(config.http, api);
   if (!server) return report(server.error());
 
   announce(**cluster, **server);
   std::jthread first_admin;
   if (authenticator.needs_first_user()) {
-    first_admin = std::jthread([&database = services.database](const std::stop_token& stop) {
-      create_first_admin(database, stop, announce_admin);
+    first_admin = std::jthread([&process](const std::stop_token& stop) {
+      create_first_admin(process.cluster, stop, announce_admin);
     });
   }
   wait_for_ending_signal([&] { reload(read_config, loaded.given, settings); });
@@ -317,15 +340,15 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
       !config.cluster.member.id.empty() || loaded.given.contains("shutdown-delay-ms");
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
-  shut_down(services, **server, **cluster, delay, config.http.timeouts.shutdown);
+  shut_down(services, **server, delay, config.http.timeouts.shutdown);
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();
   // Ended before the server, because late responses still need the server's io_context.
-  services.restore_check = {};
+  process.restore_check = {};
   cluster->reset();
   // Likewise, late responses to webhooks still need their sender.
-  services.webhooks.reset();
-  services.changes.reset();
+  main.webhooks.reset();
+  main.feeds.reset();
   spdlog::info("stopped");
   return EXIT_SUCCESS;
 }

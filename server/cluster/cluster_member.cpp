@@ -129,7 +129,7 @@ bool ClusterMember::Impl::was_removed(const Member& member) {
 }
 
 void ClusterMember::Impl::add_once_connected(NodeId node, std::string peer, Deadline deadline,
-                                             Database::Callback<std::uint64_t> done) {
+                                             Cluster::Callback<std::uint64_t> done) {
   if (const auto member = introduced(node)) {
     if (was_removed(*member)) {
       return done(
@@ -234,7 +234,7 @@ const ClusterConfig& ClusterMember::config() const {
 }
 
 void ClusterMember::add_node(NodeId node, std::string peer, Deadline deadline,
-                             Database::Callback<std::uint64_t> done) {
+                             Cluster::Callback<std::uint64_t> done) {
   impl_->endpoint->set_address(node, peer);
   impl_->nodes->executor().post([impl = impl_.get(), node = std::move(node), peer = std::move(peer),
                                  deadline, done = std::move(done)]() mutable {

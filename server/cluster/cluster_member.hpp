@@ -27,10 +27,11 @@ class ClusterMember final : public RunningCluster {
   ClusterMember(const ClusterMember&) = delete;
 
   MultiDbCoordinator& coordinator();
+  Cluster& cluster() override { return coordinator(); }
   Database& database() override { return coordinator(); }
   const ClusterConfig& config() const override;
   void add_node(NodeId node, std::string peer, Deadline deadline,
-                Database::Callback<std::uint64_t> done) override;
+                Cluster::Callback<std::uint64_t> done) override;
   void announce_stop() override { coordinator().announce_stop(); }
   bool stop(std::chrono::milliseconds grace) override;
 

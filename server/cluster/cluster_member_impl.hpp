@@ -89,7 +89,7 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   // Returns whether the node has files of this cluster but is no longer a member.
   bool was_removed(const Member& member);
   void add_once_connected(NodeId node, std::string peer, Deadline deadline,
-                          Database::Callback<std::uint64_t> done);
+                          Cluster::Callback<std::uint64_t> done);
 
   NodeId id;
   // From the configuration or the files. Set before the endpoint starts.

@@ -55,7 +55,7 @@ const ClusterConfig& EmbeddedCluster::config() const {
 }
 
 void EmbeddedCluster::add_node(NodeId, std::string, Deadline,
-                               Database::Callback<std::uint64_t> done) {
+                               Cluster::Callback<std::uint64_t> done) {
   done(fail(
       ErrorCode::malformed_request,
       "All nodes of this cluster run in one process, which names them when it starts (--db)."));

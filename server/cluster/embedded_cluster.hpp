@@ -28,10 +28,11 @@ class EmbeddedCluster final : public RunningCluster {
   EmbeddedCluster(const EmbeddedCluster&) = delete;
 
   MultiDbCoordinator& coordinator();
+  Cluster& cluster() override { return coordinator(); }
   Database& database() override { return coordinator(); }
   const ClusterConfig& config() const override;
   void add_node(NodeId node, std::string peer, Deadline deadline,
-                Database::Callback<std::uint64_t> done) override;
+                Cluster::Callback<std::uint64_t> done) override;
 
   // Takes a node down as a failing disk would: at once, without notifying the others.
   void stop_node(const std::string& id);

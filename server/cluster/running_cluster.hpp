@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "core/cluster/cluster_config.hpp"
+#include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
 
 namespace quorate {
@@ -12,6 +13,8 @@ namespace quorate {
 class RunningCluster {
  public:
   virtual ~RunningCluster() = default;
+  virtual Cluster& cluster() = 0;
+  // The database `main`.
   virtual Database& database() = 0;
   virtual const ClusterConfig& config() const = 0;
   // Lets the node whose peer port is at `peer` (HOST:PORT) join; see
@@ -19,7 +22,7 @@ class RunningCluster {
   // or to this one. Additional errors: node_unavailable (no response from it before the deadline),
   // malformed_request (all nodes of this cluster run in this process).
   virtual void add_node(NodeId node, std::string peer, Deadline deadline,
-                        Database::Callback<std::uint64_t> done) = 0;
+                        Cluster::Callback<std::uint64_t> done) = 0;
   // Tells the other processes of the cluster, if there are any, that this one will stop soon.
   virtual void announce_stop() {}
   // Waits up to `grace` for accepted writes, then stops all nodes and closes their files. Returns

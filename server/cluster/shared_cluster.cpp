@@ -47,7 +47,7 @@ Result<std::unique_ptr<SharedCluster>> SharedCluster::open(ClusterConfig config,
 }
 
 void SharedCluster::add_node(NodeId node, std::string, Deadline deadline,
-                             Database::Callback<std::uint64_t> done) {
+                             Cluster::Callback<std::uint64_t> done) {
   database_->change_member({.member = {.id = std::move(node)}}, {.deadline = deadline},
                            std::move(done));
 }

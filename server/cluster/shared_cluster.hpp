@@ -26,10 +26,11 @@ class SharedCluster final : public RunningCluster {
   static Result<std::unique_ptr<SharedCluster>> open(ClusterConfig config, SharedEngine engine,
                                                      const Options& options);
 
+  Cluster& cluster() override { return *database_; }
   Database& database() override { return *database_; }
   const ClusterConfig& config() const override { return config_; }
   void add_node(NodeId node, std::string peer, Deadline deadline,
-                Database::Callback<std::uint64_t> done) override;
+                Cluster::Callback<std::uint64_t> done) override;
   bool stop(std::chrono::milliseconds grace) override { return database_->stop(grace); }
 
  private:

@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "server/api/services.hpp"
 #include "server/health/cluster_verdicts.hpp"
 #include "server/http/await_result.hpp"
 
@@ -23,17 +22,17 @@ HealthReason reason_of_unreadiness(ErrorCode code) {
 }
 
 // The read describes a table, because a statement would count in the metrics as a client's.
-boost::asio::awaitable<Verdict> judge_reads_until(const Services& services, Deadline deadline) {
-  if (services.draining)
+boost::asio::awaitable<Verdict> judge_reads_until(const ServerProcess& process, Database& database,
+                                                  Deadline deadline) {
+  if (process.draining)
     co_return Verdict{.reason = HealthReason::stopping, .detail = "This server is shutting down."};
-  if (const Result<void> ready = services.database.check_ready(); !ready) {
+  if (const Result<void> ready = process.cluster.check_ready(); !ready) {
     co_return Verdict{.reason = reason_of_unreadiness(ready.error().code),
                       .detail = ready.error().message};
   }
-  auto start = [&services, deadline](Database::Callback<QueryResponse> done) {
-    services.database.query(
-        {.kind = QueryKind::schema, .sql = "_cluster_meta", .deadline = deadline},
-        {.deadline = deadline}, std::move(done));
+  auto start = [&database, deadline](Database::Callback<QueryResponse> done) {
+    database.query({.kind = QueryKind::schema, .sql = "_cluster_meta", .deadline = deadline},
+                   {.deadline = deadline}, std::move(done));
   };
   const Result<QueryResponse> read =
       co_await await_result<QueryResponse>(deadline, std::move(start));
@@ -49,21 +48,23 @@ boost::asio::awaitable<Verdict> judge_reads_until(const Services& services, Dead
 
 }  // namespace
 
-boost::asio::awaitable<Verdict> judge_reads(const Services& services) {
-  return judge_reads_until(services, std::chrono::steady_clock::now() + kHealthTime);
+boost::asio::awaitable<Verdict> judge_reads(const ServerProcess& process, Database& database) {
+  return judge_reads_until(process, database, std::chrono::steady_clock::now() + kHealthTime);
 }
 
-boost::asio::awaitable<Health> judge_health(const Services& services, RequestContext context) {
+boost::asio::awaitable<Health> judge_health(const ClusterServices& services,
+                                            RequestContext context) {
   const Deadline deadline = std::chrono::steady_clock::now() + kHealthTime;
-  auto start = [&services, &context, deadline](Database::Callback<ClusterStatus> done) {
-    services.database.status({.deadline = deadline, .context = context}, std::move(done));
+  auto start = [&services, &context, deadline](Cluster::Callback<ClusterStatus> done) {
+    services.process.cluster.status({.deadline = deadline, .context = context}, std::move(done));
   };
   Result<ClusterStatus> status = co_await await_result<ClusterStatus>(deadline, std::move(start));
-  Health health{.cluster = status ? std::move(*status) : services.database.known_status()};
-  health.can_read = co_await judge_reads_until(services, deadline);
+  Health health{.cluster = status ? std::move(*status) : services.process.cluster.known_status()};
+  health.can_read =
+      co_await judge_reads_until(services.process, services.main.access.database, deadline);
 
-  const ClusterConfig& config = services.cluster.config();
-  const CommitRules rules{.is_shared = services.dialect == SqlDialect::postgres,
+  const ClusterConfig& config = services.running.config();
+  const CommitRules rules{.is_shared = services.main.access.dialect == SqlDialect::postgres,
                           .degrades = config.dual_write_degrade};
   std::set<std::string> own;
   for (const NodeConfig& node : config.nodes) own.insert(node.id);

@@ -8,11 +8,10 @@
 
 #include "core/data/answers.hpp"
 #include "core/data/request_context.hpp"
+#include "server/api/cluster_services.hpp"
 #include "server/health/verdict.hpp"
 
 namespace quorate {
-
-struct Services;
 
 struct Health {
   // The leader's view, or this process's if the leader does not respond.
@@ -27,9 +26,10 @@ struct Health {
 
 // Judges whether this process can serve reads, by making a linearizable one. Takes at most a
 // second.
-boost::asio::awaitable<Verdict> judge_reads(const Services& services);
+boost::asio::awaitable<Verdict> judge_reads(const ServerProcess& process, Database& database);
 
 // Takes at most a second, too.
-boost::asio::awaitable<Health> judge_health(const Services& services, RequestContext context);
+boost::asio::awaitable<Health> judge_health(const ClusterServices& services,
+                                            RequestContext context);
 
 }  // namespace quorate

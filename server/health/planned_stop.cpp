@@ -7,7 +7,9 @@
 #include <thread>
 #include <tuple>
 
-#include "server/api/services.hpp"
+#include "server/api/active_transactions.hpp"
+#include "server/api/server_process.hpp"
+#include "server/cluster/running_cluster.hpp"
 
 namespace quorate {
 namespace {
@@ -23,15 +25,15 @@ std::vector<NodeStatus> successors(ClusterStatus status) {
   return std::move(status.nodes);
 }
 
-void transfer_leadership_away(Database& database, const NodeId& own, Deadline deadline) {
-  for (const NodeStatus& successor : successors(database.known_status())) {
-    if (database.known_status().leader != own) return;
+void transfer_leadership_away(Cluster& cluster, const NodeId& own, Deadline deadline) {
+  for (const NodeStatus& successor : successors(cluster.known_status())) {
+    if (cluster.known_status().leader != own) return;
     std::promise<Result<std::uint64_t>> promise;
     std::future<Result<std::uint64_t>> future = promise.get_future();
-    database.transfer_leadership(successor.id, {.deadline = deadline},
-                                 [promise = std::move(promise)](auto result) mutable {
-                                   promise.set_value(std::move(result));
-                                 });
+    cluster.transfer_leadership(successor.id, {.deadline = deadline},
+                                [promise = std::move(promise)](auto result) mutable {
+                                  promise.set_value(std::move(result));
+                                });
     if (future.wait_until(deadline) != std::future_status::ready) return;
     const Result<std::uint64_t> result = future.get();
     if (result) return spdlog::info("transferred leadership to node {}", successor.id);
@@ -41,13 +43,15 @@ void transfer_leadership_away(Database& database, const NodeId& own, Deadline de
 
 }  // namespace
 
-void drain_process(Services& services, std::chrono::milliseconds delay, Deadline deadline) {
-  services.draining = true;
-  services.cluster.announce_stop();
+void drain_process(ServerProcess& process, RunningCluster& running,
+                   ActiveTransactions& transactions, std::chrono::milliseconds delay,
+                   Deadline deadline) {
+  process.draining = true;
+  running.announce_stop();
   std::this_thread::sleep_for(delay);
-  services.active_transactions.wait_for_present(deadline);
-  if (const NodeId& own = services.cluster.config().member.id; !own.empty())
-    transfer_leadership_away(services.database, own, deadline);
+  transactions.wait_for_present(deadline);
+  if (const NodeId& own = running.config().member.id; !own.empty())
+    transfer_leadership_away(process.cluster, own, deadline);
 }
 
 }  // namespace quorate

@@ -8,7 +8,6 @@
 #include "core/history/table_lineage.hpp"
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/history/history_access.hpp"
@@ -156,7 +155,7 @@ std::string BackwardList::body(bool has_more, std::uint64_t index, std::uint64_t
 
 }  // namespace
 
-boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& services,
+boost::asio::awaitable<Result<HttpResponse>> list_backwards(const DatabaseAccess& access,
                                                             const HttpRequest& request,
                                                             Listing listing) {
   const Result<TransactionPlace> before = read_before(request);
@@ -170,10 +169,10 @@ boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& serv
                      .is_backwards = true,
                      .max_bytes = kScanPageBytes,
                      .row = listing.row};
-  ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
+  ReadOptions options{.deadline = deadline_after(access.limits.default_timeout),
                       .context = request.context};
   for (std::size_t scanned = kScanPageBytes;; scanned += kScanPageBytes) {
-    const Result<HistoryPage> page = co_await read_history(services, query, options);
+    const Result<HistoryPage> page = co_await read_history(access, query, options);
     if (!page) co_return fail(page);
     if (const auto gap = find_gap(*page, listing.table, page->through))
       co_return gap_response(*gap, request.context.id);

@@ -12,12 +12,11 @@
 
 #include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
+#include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_writer.hpp"
 
 namespace quorate {
-
-struct Services;
 
 // What one transaction, or the part of it in one block, adds to a listing.
 class TransactionSummary {
@@ -47,9 +46,9 @@ struct Listing {
 };
 
 // Responds with {NAME:[...],"next_before":...,"index":...}, by the query parameters before, limit
-// and integers. A page may be short, or even empty, without being the last. The services and the
+// and integers. A page may be short, or even empty, without being the last. `access` and the
 // request must outlive the coroutine.
-boost::asio::awaitable<Result<HttpResponse>> list_backwards(const Services& services,
+boost::asio::awaitable<Result<HttpResponse>> list_backwards(const DatabaseAccess& access,
                                                             const HttpRequest& request,
                                                             Listing listing);
 

@@ -5,7 +5,7 @@
 
 #include "core/history/history_commands.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/history/history_access.hpp"
 #include "server/history/history_handlers.hpp"
 #include "server/json/json_tree.hpp"
@@ -26,8 +26,9 @@ struct SettingsChange {
   std::optional<std::int64_t> keep_bytes;
 };
 
-Result<SettingsChange> decode_settings_change(const Services& services, std::string_view text) {
-  Result<JsonValue> body = read_json(text, services.json_limits);
+Result<SettingsChange> decode_settings_change(const JsonLimits& json_limits,
+                                              std::string_view text) {
+  Result<JsonValue> body = read_json(text, json_limits);
   if (!body) return fail(body);
   const JsonPointer root;
   const Result<JsonValue::Object*> object = expect_object(root, *body);
@@ -89,31 +90,33 @@ HttpResponse settings_response(const HistoryPage& page, const SharedValue<Rights
 
 }  // namespace
 
-HandlerResult get_history(const Services& services, const HttpRequest& request) {
+HandlerResult get_history(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
-  const ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
+  const ReadOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
                             .context = request.context};
-  const Result<HistoryPage> page = co_await read_history(services, {}, options);
+  const Result<HistoryPage> page = co_await read_history(served.access, {}, options);
   if (!page) co_return fail(page);
   co_return settings_response(*page, request.context.rights);
 }
 
-HandlerResult put_history(const Services& services, const HttpRequest& request) {
+HandlerResult put_history(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  const Result<SettingsChange> change = decode_settings_change(services, request.body);
+  const Result<SettingsChange> change = decode_settings_change(served.limits.json, request.body);
   if (!change) co_return fail(change);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
-  ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
+  ReadOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
                       .context = request.context};
-  const Result<HistoryPage> before = co_await read_history(services, {}, options);
+  const Result<HistoryPage> before = co_await read_history(served.access, {}, options);
   if (!before) co_return fail(before);
-  const Result<WriteReceipt> receipt =
-      co_await write_transaction(services, settings_command(with_change(before->settings, *change)),
-                                 {.deadline = options.deadline, .context = request.context});
+  const Result<WriteReceipt> receipt = co_await write_transaction(
+      served.access.database, settings_command(with_change(before->settings, *change)),
+      {.deadline = options.deadline, .context = request.context});
   if (!receipt) co_return fail(receipt);
   options.min_index = receipt->index;
-  Result<HistoryPage> after = co_await read_history(services, {}, options);
+  Result<HistoryPage> after = co_await read_history(served.access, {}, options);
   if (after) co_return settings_response(*after, {});
   after.error().outcome = Outcome::applied;
   co_return fail(after);

@@ -5,6 +5,7 @@
 
 #include "core/util/ascii.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/served_database.hpp"
 #include "server/history/backward_scan.hpp"
 #include "server/history/history_access.hpp"
 #include "server/history/history_handlers.hpp"
@@ -80,11 +81,12 @@ class TableCounts final : public TransactionSummary {
 
 }  // namespace
 
-HandlerResult get_timeline(const Services& services, const HttpRequest& request) {
+HandlerResult get_timeline(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {"before", "limit", "table", "integers"});
       !known)
     co_return fail(known);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
   const std::string* const given = request.find_query("table");
   const std::string table = given == nullptr ? "" : *given;
   const SharedValue<Rights>& rights = request.context.rights;
@@ -92,7 +94,7 @@ HandlerResult get_timeline(const Services& services, const HttpRequest& request)
     co_return fail(may);
   Listing listing{.name = "transactions", .table = table, .has_restores = true, .summarize = {}};
   listing.summarize = [&rights, &table] { return std::make_unique<TableCounts>(rights, table); };
-  co_return co_await list_backwards(services, request, std::move(listing));
+  co_return co_await list_backwards(served.access, request, std::move(listing));
 }
 
 }  // namespace quorate

@@ -5,7 +5,6 @@
 
 #include "core/history/table_lineage.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/http/problem.hpp"
 
 namespace quorate {
@@ -20,17 +19,17 @@ std::optional<std::uint64_t> earliest_since(const HistorySettings& settings) {
 
 }  // namespace
 
-Result<void> check_history_engine(const Services& services) {
-  if (services.dialect == SqlDialect::sqlite) return {};
+Result<void> check_history_engine(SqlDialect dialect) {
+  if (dialect == SqlDialect::sqlite) return {};
   return fail(ErrorCode::not_supported,
               "Quorate keeps no history of rows for PostgreSQL. Use its logical decoding: a "
               "publication and a replication slot.");
 }
 
-boost::asio::awaitable<Result<HistoryPage>> read_history(const Services& services,
+boost::asio::awaitable<Result<HistoryPage>> read_history(const DatabaseAccess& access,
                                                          HistoryQuery query, ReadOptions options) {
   Result<QueryResponse> response =
-      co_await query_database(services, to_query(query), std::move(options));
+      co_await query_database(access, to_query(query), std::move(options));
   if (!response) co_return fail(response);
   co_return history_page_in(std::move(response->result));
 }

@@ -1,4 +1,4 @@
-// What the routes that read the history of rows share. The services and all reference arguments
+// What the routes that read the history of rows share. All reference arguments
 // must outlive each coroutine.
 #pragma once
 
@@ -11,18 +11,17 @@
 #include "core/coordinator/database.hpp"
 #include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
+#include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
 
-struct Services;
-
 // Error: not_supported, which names what to use with an engine that keeps no history.
-Result<void> check_history_engine(const Services& services);
+Result<void> check_history_engine(SqlDialect dialect);
 
 // With ReadOptions::min_index, this is also the way to wait for the next entry. It checks no
 // rights. Errors: those of Database::query().
-boost::asio::awaitable<Result<HistoryPage>> read_history(const Services& services,
+boost::asio::awaitable<Result<HistoryPage>> read_history(const DatabaseAccess& access,
                                                          HistoryQuery query, ReadOptions options);
 
 // Error: not_permitted.

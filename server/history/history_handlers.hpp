@@ -5,8 +5,8 @@
 
 namespace quorate {
 
-HandlerResult get_history(const Services& services, const HttpRequest& request);
-HandlerResult put_history(const Services& services, const HttpRequest& request);
-HandlerResult get_timeline(const Services& services, const HttpRequest& request);
+HandlerResult get_history(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult put_history(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_timeline(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

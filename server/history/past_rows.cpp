@@ -5,7 +5,6 @@
 
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/history_access.hpp"
 
@@ -27,14 +26,14 @@ Result<Moment> parse_moment(std::string_view text) {
 
 }  // namespace
 
-boost::asio::awaitable<Result<PastRows>> read_past(const Services& services, std::string as_of,
+boost::asio::awaitable<Result<PastRows>> read_past(const DatabaseAccess& access, std::string as_of,
                                                    std::vector<std::string> tables, Query query,
                                                    ReadOptions options) {
   const Result<Moment> moment = parse_moment(as_of);
   if (!moment) co_return fail(moment);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  if (auto supported = check_history_engine(access.dialect); !supported) co_return fail(supported);
   const Result<HistoryPage> page =
-      co_await read_history(services, {.time_us = moment->time_us}, options);
+      co_await read_history(access, {.time_us = moment->time_us}, options);
   if (!page) co_return fail(page);
   const std::uint64_t index = moment->index.value_or(page->index_at_time);
   if (index > page->through && options.consistency != ReadConsistency::local) {
@@ -47,9 +46,9 @@ boost::asio::awaitable<Result<PastRows>> read_past(const Services& services, std
       co_return PastRows{.refusal = gap_response(*gap, request_id)};
   }
   query.as_of = AsOf{.index = index, .tables = std::move(tables)};
-  query.max_bytes = services.limits.result_bytes;
+  query.max_bytes = access.limits.result_bytes;
   options.min_index = std::max(options.min_index, index);
-  Result<QueryResponse> rows = co_await query_database(services, std::move(query), options);
+  Result<QueryResponse> rows = co_await query_database(access, std::move(query), options);
   if (rows) co_return PastRows{.rows = std::move(*rows)};
   if (rows.error().code != ErrorCode::precondition_failed) co_return fail(rows);
   const HistoryGap gap{.detail = rows.error().message, .oldest = rows.error().params_index};

@@ -9,11 +9,10 @@
 #include <vector>
 
 #include "core/coordinator/database.hpp"
+#include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
-
-struct Services;
 
 // The rows, or the response that says why the history does not reach that far.
 struct PastRows {
@@ -21,9 +20,9 @@ struct PastRows {
   std::optional<HttpResponse> refusal = {};
 };
 
-// Runs a query that reads only these tables. The services must outlive the coroutine. Errors: those
+// Runs a query that reads only these tables. `access` must outlive the coroutine. Errors: those
 // of Database::query(); malformed_request, not_supported.
-boost::asio::awaitable<Result<PastRows>> read_past(const Services& services, std::string as_of,
+boost::asio::awaitable<Result<PastRows>> read_past(const DatabaseAccess& access, std::string as_of,
                                                    std::vector<std::string> tables, Query query,
                                                    ReadOptions options);
 

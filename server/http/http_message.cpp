@@ -48,12 +48,14 @@ void HttpRequest::clear() {
   keep_alive = true;
   target.clear();
   path.clear();
+  path_prefix.clear();
   query.clear();
   path_arguments.clear();
   headers.clear();
   context = {};
   client_span.clear();
   route = nullptr;
+  database = nullptr;
   allowed_methods.clear();
   upload = nullptr;
   slot.reset();

@@ -20,6 +20,7 @@ namespace quorate {
 
 // Defined by the application.
 struct Route;
+struct ServedDatabase;
 class Application;
 class MessageChannel;
 
@@ -42,8 +43,10 @@ struct HttpRequest {
   bool keep_alive = true;
   // The request target as sent.
   std::string target;
-  // Without the query string; percent-encoded.
+  // Without the query string and `path_prefix`; percent-encoded.
   std::string path;
+  // The start of the target that names the database, for URLs in the response. Empty for `main`.
+  std::string path_prefix;
   // Percent-decoded, in the order sent.
   std::vector<QueryParameter> query;
   // Values of the {names} in the route's path, percent-encoded.
@@ -52,6 +55,8 @@ struct HttpRequest {
   std::string body;
   // The route that handles the request; nullptr if there is none.
   const Route* route = nullptr;
+  // The database that the request is for; nullptr until it has been routed.
+  const ServedDatabase* database = nullptr;
   // If there is no route: the methods that the path supports, for the Allow header.
   std::string allowed_methods;
   // Set when the application begins to handle the request.

@@ -2,6 +2,7 @@
 #include <limits>
 
 #include "server/api/handler_tools.hpp"
+#include "server/api/served_database.hpp"
 #include "server/libsql/libsql_cursor.hpp"
 #include "server/libsql/libsql_handlers.hpp"
 #include "server/libsql/libsql_response.hpp"
@@ -49,14 +50,14 @@ class PipelineRun {
 
  private:
   awaitable<Result<void>> run(std::string_view type, JsonValue& request) {
-    if (type == "store_sql") co_return store_.store(request, call_.services.limits);
+    if (type == "store_sql") co_return store_.store(request, call_.served.limits.core);
     if (type == "close_sql") co_return store_.close(request);
     if (type == "close") {
       is_closed_ = true;
       co_return Result<void>();
     }
     Result<LibsqlRequest> decoded =
-        decode_libsql_request(type, request, call_.stream.stored_sql(), call_.services);
+        decode_libsql_request(type, request, call_.stream.stored_sql(), call_.served.access);
     if (!decoded) co_return fail(decoded);
     co_return co_await answer_libsql_request(call_, std::move(*decoded), out_);
   }
@@ -96,8 +97,9 @@ class CursorBody final : public BodyStream {
 };
 
 // JavaScript sends 1e19 with all its digits.
-awaitable<Result<JsonValue>> read_exactly(const Services& services, const HttpRequest& request) {
-  JsonLimits limits = services.json_limits;
+awaitable<Result<JsonValue>> read_exactly(const JsonLimits& json_limits,
+                                          const HttpRequest& request) {
+  JsonLimits limits = json_limits;
   limits.keeps_digits = true;
   co_return co_await read_body(request.body, limits);
 }
@@ -124,13 +126,13 @@ Result<void> check_pipeline(JsonValue::Array& requests) {
 }
 
 // In version 1, the body is a single request without a "type".
-HandlerResult answer_alone(const Services& services, const HttpRequest& request,
+HandlerResult answer_alone(const ServedDatabase& served, const HttpRequest& request,
                            std::string_view type) {
-  Result<JsonValue> body = co_await read_exactly(services, request);
+  Result<JsonValue> body = co_await read_exactly(served.limits.json, request);
   if (!body) co_return fail(body);
-  Result<LibsqlRequest> decoded = decode_libsql_request(type, *body, {}, services);
+  Result<LibsqlRequest> decoded = decode_libsql_request(type, *body, {}, served.access);
   if (!decoded) co_return fail(decoded);
-  LibsqlCall call(services, request);
+  LibsqlCall call(served, request);
   if (auto valid = call.stream.use_key(); !valid) co_return fail(valid);
   LibsqlOutput out;
   const Result<void> done = co_await answer_libsql_request(call, std::move(*decoded), out);
@@ -147,14 +149,14 @@ HandlerResult answer_alone(const Services& services, const HttpRequest& request,
 
 }  // namespace
 
-HandlerResult get_libsql(const Services&, const HttpRequest&) {
+HandlerResult get_libsql(const ServedDatabase&, const HttpRequest&) {
   co_return HttpResponse{.body = "{}"};
 }
 
-HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& request) {
-  Result<JsonValue> body = co_await read_exactly(services, request);
+HandlerResult post_libsql_pipeline(const ServedDatabase& served, const HttpRequest& request) {
+  Result<JsonValue> body = co_await read_exactly(served.limits.json, request);
   if (!body) co_return fail(body);
-  LibsqlCall call(services, request);
+  LibsqlCall call(served, request);
   if (auto resumed = resume(call.stream, *body); !resumed) co_return fail(resumed);
   auto* const requests = find_member<JsonValue::Array>(*body, "requests");
   if (requests == nullptr)
@@ -179,13 +181,13 @@ HandlerResult post_libsql_pipeline(const Services& services, const HttpRequest& 
   co_return response;
 }
 
-HandlerResult post_libsql_cursor(const Services& services, const HttpRequest& request) {
-  Result<JsonValue> body = co_await read_exactly(services, request);
+HandlerResult post_libsql_cursor(const ServedDatabase& served, const HttpRequest& request) {
+  Result<JsonValue> body = co_await read_exactly(served.limits.json, request);
   if (!body) co_return fail(body);
-  LibsqlCall call(services, request);
+  LibsqlCall call(served, request);
   if (auto resumed = resume(call.stream, *body); !resumed) co_return fail(resumed);
   Result<LibsqlRequest> batch =
-      decode_libsql_request("batch", *body, call.stream.stored_sql(), services);
+      decode_libsql_request("batch", *body, call.stream.stored_sql(), served.access);
   if (!batch) co_return fail(batch);
   LibsqlCursor cursor(
       co_await run_libsql_batch(call, std::move(batch->steps), LongResults::streamed),
@@ -206,12 +208,12 @@ HandlerResult post_libsql_cursor(const Services& services, const HttpRequest& re
   co_return response;
 }
 
-HandlerResult post_libsql_execute(const Services& services, const HttpRequest& request) {
-  return answer_alone(services, request, "execute");
+HandlerResult post_libsql_execute(const ServedDatabase& served, const HttpRequest& request) {
+  return answer_alone(served, request, "execute");
 }
 
-HandlerResult post_libsql_batch(const Services& services, const HttpRequest& request) {
-  return answer_alone(services, request, "batch");
+HandlerResult post_libsql_batch(const ServedDatabase& served, const HttpRequest& request) {
+  return answer_alone(served, request, "batch");
 }
 
 }  // namespace quorate

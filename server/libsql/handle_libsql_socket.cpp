@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "core/util/ascii.hpp"
+#include "server/api/served_database.hpp"
 #include "server/api/web_socket_upgrade.hpp"
 #include "server/libsql/libsql_handlers.hpp"
 #include "server/libsql/libsql_socket.hpp"
@@ -26,18 +27,18 @@ std::string_view choose_hrana_version(std::string offered) {
   return {};
 }
 
-boost::asio::awaitable<void> serve_libsql_socket(const Services& services,
+boost::asio::awaitable<void> serve_libsql_socket(const ServedDatabase& served,
                                                  const Application& application,
                                                  const HttpRequest& handshake,
                                                  MessageChannel& channel) {
-  LibsqlSocket socket(services, application, handshake, channel,
+  LibsqlSocket socket(served, application, handshake, channel,
                       co_await boost::asio::this_coro::executor);
   co_await socket.serve();
 }
 
 }  // namespace
 
-HandlerResult get_libsql_socket(const Services& services, const HttpRequest& request) {
+HandlerResult get_libsql_socket(const ServedDatabase& served, const HttpRequest& request) {
   if (request.method != HttpMethod::get || !asks_for_web_socket(request)) {
     co_return fail(ErrorCode::not_found,
                    "There is nothing at / but the WebSocket for clients of libSQL. /openapi.yaml "
@@ -54,9 +55,9 @@ HandlerResult get_libsql_socket(const Services& services, const HttpRequest& req
     }
     response.headers.emplace_back("Sec-WebSocket-Protocol", version);
   }
-  response.conversation = [&services, &request](MessageChannel& channel,
-                                                const Application& application) {
-    return serve_libsql_socket(services, application, request, channel);
+  response.conversation = [&served, &request](MessageChannel& channel,
+                                              const Application& application) {
+    return serve_libsql_socket(served, application, request, channel);
   };
   co_return response;
 }

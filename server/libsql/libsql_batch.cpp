@@ -17,7 +17,7 @@ using boost::asio::awaitable;
 std::vector<bool> find_queries_apart(const LibsqlCall& call, const std::vector<LibsqlStep>& steps,
                                      LongResults long_results) {
   const auto scan_of = [&call](const LibsqlStep& step) {
-    return scan_sql(step.statement.statement.sql, call.services.dialect);
+    return scan_sql(step.statement.statement.sql, call.served.access.dialect);
   };
   std::vector<bool> is_apart(steps.size());
   for (std::size_t i = 0; i < steps.size(); ++i) {
@@ -109,7 +109,7 @@ awaitable<BatchResults> run_libsql_batch(LibsqlCall& call, std::vector<LibsqlSte
 
 awaitable<Result<LibsqlAnswer>> run_libsql_statement(LibsqlCall& call, LibsqlStatement statement) {
   if (!statement.wants_rows && call.stream.is_autocommit() &&
-      is_plain_query(scan_sql(statement.statement.sql, call.services.dialect)))
+      is_plain_query(scan_sql(statement.statement.sql, call.served.access.dialect)))
     co_return co_await run_without_rows(call, statement.statement);
   Result<LibsqlAnswer> answer = co_await call.stream.run(std::move(statement.statement));
   if (answer && !statement.wants_rows) drop_rows(*answer);

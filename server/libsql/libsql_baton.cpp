@@ -30,11 +30,11 @@ Result<std::string> LibsqlStream::baton() const {
     out.put(std::string_view(sql));
   }
   pragmas_.put(out);
-  return to_token(services_, request_, out.take());
+  return to_token(access_, request_, out.take());
 }
 
 Result<void> LibsqlStream::resume(std::string_view baton) {
-  const Result<std::string> state = from_token(services_, request_, baton);
+  const Result<std::string> state = from_token(access_, request_, baton);
   if (!state) return fail(state);
   has_baton_ = true;
   Decoder in(*state);

@@ -6,24 +6,25 @@
 #include <optional>
 
 #include "server/api/handler_tools.hpp"
+#include "server/api/served_database.hpp"
 #include "server/libsql/libsql_stream.hpp"
 
 namespace quorate {
 
 struct LibsqlCall {
   // Both must outlive it. The request must have been admitted.
-  LibsqlCall(const Services& used, const HttpRequest& admitted)
-      : services(used),
+  LibsqlCall(const ServedDatabase& used, const HttpRequest& admitted)
+      : served(used),
         request(admitted),
-        deadline(deadline_after(used.limits.default_timeout)),
-        stream(used, admitted, deadline) {}
+        deadline(deadline_after(used.limits.core.default_timeout)),
+        stream(used.access, used.transactions, admitted, deadline) {}
 
   // For a query that has run apart from the stream.
   void note_read(std::uint64_t seen) { read_index = std::max(read_index, std::optional(seen)); }
   // The latest that an answer is based on.
   std::optional<std::uint64_t> index() const { return std::max(read_index, stream.index()); }
 
-  const Services& services;
+  const ServedDatabase& served;
   const HttpRequest& request;
   const Deadline deadline;
   LibsqlStream stream;

@@ -26,9 +26,9 @@ awaitable<Result<BegunQuery>> read_whole(LibsqlCall& call, const Statement& quer
 
 // Error: result_too_large, if it is not short.
 awaitable<Result<BegunQuery>> read_short(LibsqlCall& call, const Statement& query) {
-  const CoreLimits& limits = call.services.limits;
+  const CoreLimits& limits = call.served.limits.core;
   Result<QueryResponse> response =
-      co_await query_database(call.services,
+      co_await query_database(call.served.access,
                               {.sql = query.sql,
                                .parameters = query.parameters,
                                .max_rows = std::min(kShortResultRows, limits.result_rows),
@@ -45,19 +45,21 @@ awaitable<Result<BegunQuery>> read_short(LibsqlCall& call, const Statement& quer
 }
 
 awaitable<Result<BegunQuery>> begin_streaming(LibsqlCall& call, const Statement& query) {
-  const Services& services = call.services;
+  const ServedDatabase& served = call.served;
   const RequestContext& context = call.request.context;
   BegunQuery begun;
-  begun.rest.slot = services.streams.take(client_name(call.request), services.limits.streams);
+  begun.rest.slot =
+      served.process.streams.take(client_name(call.request), served.limits.core.streams);
   if (!begun.rest.slot)
     co_return fail(ErrorCode::overloaded, "Too many results are being streamed. Retry shortly.");
   auto start = [&](Database::Callback<std::unique_ptr<QueryStream>> done) {
-    services.database.open_stream({.sql = query.sql,
-                                   .parameters = query.parameters,
-                                   .max_rows = std::numeric_limits<std::int64_t>::max(),
-                                   .max_bytes = services.limits.result_bytes,
-                                   .is_abandoned = context.is_abandoned},
-                                  {.deadline = call.deadline, .context = context}, std::move(done));
+    served.access.database.open_stream({.sql = query.sql,
+                                        .parameters = query.parameters,
+                                        .max_rows = std::numeric_limits<std::int64_t>::max(),
+                                        .max_bytes = served.limits.core.result_bytes,
+                                        .is_abandoned = context.is_abandoned},
+                                       {.deadline = call.deadline, .context = context},
+                                       std::move(done));
   };
   Result<std::unique_ptr<QueryStream>> opened =
       co_await await_result<std::unique_ptr<QueryStream>>(call.deadline, std::move(start));

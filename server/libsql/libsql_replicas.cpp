@@ -30,7 +30,7 @@ HttpResponse refuse_grpc_replica() {
 
 // After an error here, a client would try gRPC. After this, it asks for /export/1 or /sync/1/...,
 // and shows the text that it gets.
-HandlerResult get_libsql_info(const Services&, const HttpRequest&) {
+HandlerResult get_libsql_info(const ServedDatabase&, const HttpRequest&) {
   co_return HttpResponse{.body = R"({"current_generation":1})"};
 }
 

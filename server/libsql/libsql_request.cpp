@@ -34,9 +34,9 @@ std::string libsql_type_of(JsonValue& object) {
 }
 
 Result<LibsqlRequest> decode_libsql_request(std::string_view type, JsonValue& request,
-                                            const StoredSql& stored, const Services& services) {
+                                            const StoredSql& stored, const DatabaseAccess& access) {
   using Kind = LibsqlRequest::Kind;
-  const CoreLimits& limits = services.limits;
+  const CoreLimits& limits = access.limits;
   LibsqlRequest decoded;
   if (type == "execute") {
     const Result<JsonValue*> given = need_member(request, "stmt");
@@ -62,7 +62,7 @@ Result<LibsqlRequest> decode_libsql_request(std::string_view type, JsonValue& re
                 "There is no request of the type \"" + std::string(type) + "\".");
   }
   for (LibsqlStep& step : decoded.steps) {
-    if (auto bound = bind_names_by_position(step.statement.statement, services.dialect, limits);
+    if (auto bound = bind_names_by_position(step.statement.statement, access.dialect, limits);
         !bound)
       return fail(bound);
   }

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "server/api/services.hpp"
+#include "server/api/database_access.hpp"
 #include "server/libsql/libsql_json.hpp"
 
 namespace quorate {
@@ -30,7 +30,7 @@ std::string libsql_type_of(JsonValue& object);
 
 // Errors: malformed_request, also for any other type; limit_exceeded.
 Result<LibsqlRequest> decode_libsql_request(std::string_view type, JsonValue& request,
-                                            const StoredSql& stored, const Services& services);
+                                            const StoredSql& stored, const DatabaseAccess& access);
 
 // Error: malformed_request, if the object has no such member that is an integer.
 Result<std::int64_t> need_libsql_id(JsonValue& object, std::string_view name);

@@ -36,11 +36,11 @@ void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers,
 
 // Runs a SELECT with nulls, and no row is asked for.
 awaitable<Result<void>> append_description(LibsqlCall& call, std::string sql, std::string& out) {
-  const Services& services = call.services;
-  const SqlScan scan = scan_sql(sql, services.dialect);
+  const DatabaseAccess& access = call.served.access;
+  const SqlScan scan = scan_sql(sql, access.dialect);
   if (!scan.has_statement)
     co_return fail(ErrorCode::sql_error, ErrorReason::no_statement, "There is no SQL statement.");
-  const auto names = parameter_names(sql, services.dialect, services.limits);
+  const auto names = parameter_names(sql, access.dialect, access.limits);
   if (!names) co_return fail(names);
   out += "{\"params\":[";
   for (const std::string& name : *names) {
@@ -50,7 +50,7 @@ awaitable<Result<void>> append_description(LibsqlCall& call, std::string sql, st
   }
   Statement statement{.sql = std::move(sql)};
   statement.parameters.positional.resize(names->size());
-  if (auto bound = bind_names_by_position(statement, services.dialect, services.limits); !bound)
+  if (auto bound = bind_names_by_position(statement, access.dialect, access.limits); !bound)
     co_return bound;
   const bool is_explain = scan.verb == "EXPLAIN";
   const Result<LibsqlAnswer> columns = co_await call.stream.describe(std::move(statement));
@@ -94,7 +94,7 @@ awaitable<Result<void>> answer_libsql_request(LibsqlCall& call, LibsqlRequest re
     out.text.append(",\"is_autocommit\":").append(call.stream.is_autocommit() ? "true" : "false");
     co_return Result<void>();
   }
-  const bool may_write = !only_queries(request.steps, call.services.dialect);
+  const bool may_write = !only_queries(request.steps, call.served.access.dialect);
   const InfinityStyle infinity = infinity_style_of(call.request);
   out.text += ",\"result\":";
   if (request.kind == Kind::describe) {

@@ -33,7 +33,7 @@ LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
   }
   if (is_about_keys && !is_in_transaction_) {
     transaction_.checks_references_at_end = !*use.value;
-  } else if (!is_off_for_stream && services_.dialect == SqlDialect::sqlite) {
+  } else if (!is_off_for_stream && access_.dialect == SqlDialect::sqlite) {
     pragmas_.set(use.pragma, *use.value);
   }
   note_orphans();
@@ -77,7 +77,7 @@ awaitable<Result<WriteReceipt>> LibsqlStream::write_with_pragmas(
 // An upsert that updates, or an INSERT that is ignored, leaves the last row id as it was. Any other
 // INSERT reports none: its row has the id 0, or no id at all.
 void LibsqlStream::add_row_id(LibsqlAnswer& answer, std::string_view sql) const {
-  if (answer.last_insert_id != 0 || services_.dialect != SqlDialect::sqlite) return;
+  if (answer.last_insert_id != 0 || access_.dialect != SqlDialect::sqlite) return;
   const std::string verb = read_sql(sql).verb;
   answer.is_insert =
       (verb == "INSERT" || verb == "REPLACE") && (answer.rows_affected == 0 || has_do_update(sql));

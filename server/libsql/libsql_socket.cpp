@@ -24,13 +24,13 @@ LibsqlOutput begin_socket_response(std::int64_t id, std::string_view type) {
 
 }  // namespace
 
-LibsqlSocket::LibsqlSocket(const Services& services, const Application& application,
+LibsqlSocket::LibsqlSocket(const ServedDatabase& served, const Application& application,
                            const HttpRequest& handshake, MessageChannel& channel,
                            const boost::asio::any_io_executor& strand)
-    : services_(services),
+    : served_(served),
       channel_(channel),
       strand_(strand),
-      login_(services, application, handshake),
+      login_(served.process.authenticator, application, handshake),
       room_(strand),
       changed_(strand) {}
 
@@ -84,7 +84,7 @@ void LibsqlSocket::spawn(awaitable<void> task, std::size_t& count) {
 }
 
 awaitable<void> LibsqlSocket::read_messages() {
-  const HttpLimits& limits = services_.http_limits;
+  const HttpLimits& limits = served_.limits.http;
   while (!end_) {
     if (queued_requests_ >= kMaxQueuedRequests || queued_bytes_ >= kMaxQueuedBytes) {
       co_await room_.wait();
@@ -103,7 +103,7 @@ awaitable<void> LibsqlSocket::read_messages() {
 
 awaitable<void> LibsqlSocket::take_message(MessageChannel::Message message) {
   // JavaScript sends 1e19 with all its digits.
-  JsonLimits limits = services_.json_limits;
+  JsonLimits limits = served_.limits.json;
   limits.keeps_digits = true;
   Result<JsonValue> parsed = co_await read_body(message.text, limits);
   if (end_) co_return;
@@ -130,7 +130,7 @@ awaitable<void> LibsqlSocket::take_hello(JsonValue& message) {
   const std::string* const token = find_member<std::string>(message, "jwt");
   if (token == nullptr && find_member(message, "jwt") != nullptr)
     co_return end({CloseCode::invalid_data, "The \"jwt\" must be a string or null."});
-  if (token != nullptr && token->size() > services_.http_limits.header_bytes)
+  if (token != nullptr && token->size() > served_.limits.http.header_bytes)
     co_return end({CloseCode::invalid_data, "The \"jwt\" is too long."});
   const Result<void> known = co_await login_.hello(token);
   std::string text = known ? R"({"type":"hello_ok")" : R"({"type":"hello_error","error":)";

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 
+#include "server/api/served_database.hpp"
 #include "server/http/message_channel.hpp"
 #include "server/http/strand_signal.hpp"
 #include "server/libsql/socket_stream.hpp"
@@ -22,7 +23,7 @@ namespace quorate {
 class LibsqlSocket {
  public:
   // All references must outlive it.
-  LibsqlSocket(const Services& services, const Application& application,
+  LibsqlSocket(const ServedDatabase& served, const Application& application,
                const HttpRequest& handshake, MessageChannel& channel,
                const boost::asio::any_io_executor& strand);
 
@@ -75,7 +76,7 @@ class LibsqlSocket {
   Result<Taken> use_cursor(JsonValue& request, Job job);
   std::unexpected<Error> violation(std::string text);
 
-  const Services& services_;
+  const ServedDatabase& served_;
   MessageChannel& channel_;
   const boost::asio::any_io_executor strand_;
   SocketLogin login_;

@@ -29,7 +29,7 @@ Result<LibsqlSocket::Taken> LibsqlSocket::open_stream(JsonValue& request) {
     return fail(ErrorCode::overloaded,
                 "A connection has at most " + std::to_string(kMaxStreams) + " open streams.");
   }
-  lanes_.emplace(*id, std::make_shared<Lane>(SocketStream(services_, login_)));
+  lanes_.emplace(*id, std::make_shared<Lane>(SocketStream(served_, login_)));
   return Taken::done;
 }
 
@@ -53,7 +53,7 @@ Result<LibsqlSocket::Taken> LibsqlSocket::change_stored_sql(JsonValue& request,
   if (type == "store_sql" && stored_.contains(*id))
     return violation("SQL text " + std::to_string(*id) + " is already stored.");
   const Result<void> done =
-      type == "store_sql" ? store_.store(request, services_.limits) : store_.close(request);
+      type == "store_sql" ? store_.store(request, served_.limits.core) : store_.close(request);
   if (!done) return fail(done);
   return Taken::done;
 }
@@ -61,7 +61,7 @@ Result<LibsqlSocket::Taken> LibsqlSocket::change_stored_sql(JsonValue& request,
 Result<LibsqlSocket::Taken> LibsqlSocket::use_stream(JsonValue& request, Job job) {
   const bool opens_cursor = job.type == "open_cursor";
   const std::string_view type = opens_cursor ? std::string_view("batch") : job.type;
-  Result<LibsqlRequest> work = decode_libsql_request(type, request, stored_, services_);
+  Result<LibsqlRequest> work = decode_libsql_request(type, request, stored_, served_.access);
   if (!work) return fail(work);
   const Result<std::int64_t> id = need_libsql_id(request, "stream_id");
   if (!id) return fail(id);

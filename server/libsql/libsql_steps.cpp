@@ -137,7 +137,7 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
     if (!follows) co_return false;
     const SqlScan scan = read_sql(steps[last].statement.statement.sql);
     if (is_control(scan) || (!may_write && !is_query(scan))) break;
-    if (stream_pragma_of(scan, services_.dialect) ||
+    if (stream_pragma_of(scan, access_.dialect) ||
         (pragmas_.is_on(StreamPragma::query_only) && may_write_database(scan)))
       co_return false;
     only_reads &= scan.verb == "SELECT" || scan.verb == "VALUES";
@@ -151,7 +151,7 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
   if (!is_whole || statements.empty()) co_return false;
   Result<WriteReceipt> receipt = WriteReceipt{};
   if (only_reads) {
-    receipt = co_await read_together(services_, request_, std::move(statements), deadline_);
+    receipt = co_await read_together(access_, request_, std::move(statements), deadline_);
   } else {
     receipt = co_await write_with_pragmas(std::move(statements));
   }

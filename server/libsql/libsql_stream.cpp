@@ -62,7 +62,7 @@ std::optional<Result<LibsqlAnswer>> LibsqlStream::control(const SqlScan& scan) {
     if (is_in_transaction_) return std::nullopt;
     return fail(ErrorCode::sql_error, "cannot end a transaction - no transaction is active");
   }
-  if (const auto use = stream_pragma_of(scan, services_.dialect)) return use_pragma(*use);
+  if (const auto use = stream_pragma_of(scan, access_.dialect)) return use_pragma(*use);
   if (const Value* value = connection_setting(scan))
     return LibsqlAnswer{.columns = {"value"}, .rows = {{*value}}};
   return std::nullopt;
@@ -173,7 +173,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run_alone(Statement statement, con
   const bool may_read = first == "SELECT" || first == "VALUES" || first == "WITH" ||
                         first == "EXPLAIN" || first == "PRAGMA";
   if (may_read) {
-    Result<LibsqlAnswer> answer = co_await read(statement, services_.limits.result_rows);
+    Result<LibsqlAnswer> answer = co_await read(statement, access_.limits.result_rows);
     const bool is_write = !answer && answer.error().code == ErrorCode::forbidden_sql;
     if (!is_write || first == "EXPLAIN") co_return answer;
   }
@@ -236,7 +236,7 @@ std::optional<LibsqlAnswer> LibsqlStream::answer_about_writes(const Statement& s
 awaitable<Result<LibsqlAnswer>> LibsqlStream::describe(Statement statement) {
   const SqlScan scan = read_sql(statement.sql);
   if (is_control(scan)) co_return LibsqlAnswer{};
-  if (const auto use = stream_pragma_of(scan, services_.dialect))
+  if (const auto use = stream_pragma_of(scan, access_.dialect))
     co_return use->value ? LibsqlAnswer{} : use_pragma(*use);
   if (connection_setting(scan) != nullptr) co_return LibsqlAnswer{.columns = {"value"}};
   Result<LibsqlAnswer> answer = co_await read(statement, 0);
@@ -246,7 +246,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::describe(Statement statement) {
   if (!answer && answer.error().code == ErrorCode::forbidden_sql && has_no_rows)
     co_return LibsqlAnswer{};
   const bool may_be_new = !answer && answer.error().code == ErrorCode::sql_error;
-  const bool may_try = is_in_transaction_ && services_.dialect == SqlDialect::sqlite;
+  const bool may_try = is_in_transaction_ && access_.dialect == SqlDialect::sqlite;
   if (!may_be_new || !may_try || transaction_.size() == 0) co_return answer;
   // It may be about a table that only the transaction has.
   Result<WriteReceipt> receipt = co_await transaction_.preview(std::move(statement));
@@ -258,11 +258,11 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::describe(Statement statement) {
 awaitable<Result<LibsqlAnswer>> LibsqlStream::read(const Statement& statement,
                                                    std::size_t max_rows) {
   Result<QueryResponse> response =
-      co_await query_database(services_,
+      co_await query_database(access_,
                               {.sql = statement.sql,
                                .parameters = statement.parameters,
                                .max_rows = max_rows,
-                               .max_bytes = max_rows == 0 ? 0 : services_.limits.result_bytes},
+                               .max_bytes = max_rows == 0 ? 0 : access_.limits.result_bytes},
                               {.deadline = deadline_, .context = request_.context});
   if (!response) co_return fail(response);
   QueryResult& result = response->result;
@@ -270,7 +270,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::read(const Statement& statement,
   if (result.truncated && max_rows != 0) {
     co_return fail(
         ErrorCode::result_too_large,
-        "The result has more than " + std::to_string(services_.limits.result_rows) + " rows.");
+        "The result has more than " + std::to_string(access_.limits.result_rows) + " rows.");
   }
   co_return LibsqlAnswer{.columns = std::move(result.columns),
                          .types = std::move(result.types),
@@ -283,9 +283,10 @@ awaitable<Result<WriteReceipt>> LibsqlStream::write(std::vector<Statement> state
                           .keeps_orphans = transaction_.keeps_orphans};
   transaction.statements = std::move(statements);
   if (const std::optional<std::string> id = keyed_.transaction_id())
-    give_key(transaction, commit_key(*id), services_.limits);
-  Result<WriteReceipt> receipt = co_await write_transaction(
-      services_, std::move(transaction), {.deadline = deadline_, .context = request_.context});
+    give_key(transaction, commit_key(*id), access_.limits);
+  Result<WriteReceipt> receipt =
+      co_await write_transaction(access_.database, std::move(transaction),
+                                 {.deadline = deadline_, .context = request_.context});
   if (receipt) note_index(receipt->index);
   co_return receipt;
 }

@@ -11,7 +11,8 @@
 #include <vector>
 
 #include "core/sql/sql_words.hpp"
-#include "server/api/services.hpp"
+#include "server/api/database_access.hpp"
+#include "server/api/interactive_transactions.hpp"
 #include "server/api/transactions/keyed_request.hpp"
 #include "server/api/transactions/open_transaction.hpp"
 #include "server/http/http_message.hpp"
@@ -23,11 +24,12 @@ namespace quorate {
 class LibsqlStream {
  public:
   // All must outlive it.
-  LibsqlStream(const Services& services, const HttpRequest& request, Deadline deadline)
-      : services_(services),
+  LibsqlStream(const DatabaseAccess& access, InteractiveTransactions& transactions,
+               const HttpRequest& request, Deadline deadline)
+      : access_(access),
         request_(request),
         deadline_(deadline),
-        transaction_(services, request, deadline) {}
+        transaction_(access, transactions, request, deadline) {}
 
   // A stream for which its client has no baton is closed, unless a retry is to continue it.
   ~LibsqlStream() {
@@ -90,7 +92,7 @@ class LibsqlStream {
   std::optional<Result<LibsqlAnswer>> control(const SqlScan& scan);
   std::optional<LibsqlAnswer> answer_about_writes(const Statement& statement,
                                                   const SqlScan& scan) const;
-  SqlScan read_sql(std::string_view text) const { return scan_sql(text, services_.dialect); }
+  SqlScan read_sql(std::string_view text) const { return scan_sql(text, access_.dialect); }
   // Notes what last_insert_rowid() and changes() return.
   void note_write(const LibsqlAnswer& answer);
   void note_index(std::uint64_t index);
@@ -108,7 +110,7 @@ class LibsqlStream {
   void begin(TransactionKind kind);
   void end();
 
-  const Services& services_;
+  const DatabaseAccess& access_;
   const HttpRequest& request_;
   const Deadline deadline_;
   KeyedRequest keyed_;

@@ -29,7 +29,7 @@ awaitable<Result<void>> SocketLogin::hello(const std::string* token) {
     model.headers.remove("Authorization");
     model.headers.add("Authorization", "Bearer " + *token);
   }
-  const auto identity = co_await services_.authenticator.identify(model, model.route->needs);
+  const auto identity = co_await authenticator_.identify(model, model.route->needs);
   if (!identity) co_return error_of_refusal(identity.error());
   // The open streams belong to the first one.
   if (model_ && identity->user != user_)
@@ -52,7 +52,7 @@ awaitable<Result<void>> SocketLogin::admit(HttpRequest& request) {
 // The client may have renewed its token since.
 awaitable<Result<void>> SocketLogin::check_again(const HttpRequest& admitted) {
   const HttpRequest request = *model_;
-  const auto identity = co_await services_.authenticator.identify(request, request.route->needs);
+  const auto identity = co_await authenticator_.identify(request, request.route->needs);
   model_->login = request.login;
   if (!identity) co_return error_of_refusal(identity.error());
   if (identity->rights == admitted.context.rights) co_return Result<void>();

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "server/api/services.hpp"
+#include "server/access/authenticator.hpp"
 #include "server/http/application.hpp"
 
 namespace quorate {
@@ -18,9 +18,9 @@ namespace quorate {
 class SocketLogin {
  public:
   // All must outlive it.
-  SocketLogin(const Services& services, const Application& application,
+  SocketLogin(Authenticator& authenticator, const Application& application,
               const HttpRequest& handshake)
-      : services_(services), application_(application), handshake_(handshake) {}
+      : authenticator_(authenticator), application_(application), handshake_(handshake) {}
 
   // Without a token, the handshake's Authorization header or certificate counts. A later `hello`
   // must be of the same user. Errors: not_permitted, overloaded.
@@ -40,7 +40,7 @@ class SocketLogin {
   bool is_abandoned() const { return *is_abandoned_; }
 
  private:
-  const Services& services_;
+  Authenticator& authenticator_;
   const Application& application_;
   const HttpRequest& handshake_;
   // What each request is a copy of.

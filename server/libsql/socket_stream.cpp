@@ -28,7 +28,7 @@ awaitable<Result<void>> SocketStream::answer(SocketRequest request, LibsqlOutput
 }
 
 awaitable<Result<void>> SocketStream::run(SocketRequest request, LibsqlOutput& out) {
-  LibsqlCall call(services_, admitted_);
+  LibsqlCall call(served_, admitted_);
   if (!baton_.empty()) {
     if (auto resumed = call.stream.resume(baton_); !resumed) co_return resumed;
   }
@@ -81,7 +81,7 @@ void SocketStream::close_cursor() {
 void SocketStream::close() {
   close_cursor();
   if (is_in_transaction_) {
-    LibsqlCall last(services_, admitted_);
+    LibsqlCall last(served_, admitted_);
     if (last.stream.resume(baton_)) last.stream.close();
   }
   baton_ = std::string();

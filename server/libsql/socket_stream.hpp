@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "server/api/served_database.hpp"
 #include "server/libsql/libsql_cursor.hpp"
 #include "server/libsql/libsql_response.hpp"
 #include "server/libsql/socket_login.hpp"
@@ -26,7 +27,7 @@ struct SocketRequest {
 class SocketStream {
  public:
   // Both must outlive it.
-  SocketStream(const Services& services, SocketLogin& login) : services_(services), login_(login) {}
+  SocketStream(const ServedDatabase& served, SocketLogin& login) : served_(served), login_(login) {}
 
   // Appends what answer_libsql_request() does. The last request of every stream is `close_stream`.
   boost::asio::awaitable<Result<void>> answer(SocketRequest request, LibsqlOutput& out);
@@ -41,7 +42,7 @@ class SocketStream {
   void close_cursor();
   void close();
 
-  const Services& services_;
+  const ServedDatabase& served_;
   SocketLogin& login_;
   // The latest request that was admitted. It counts towards its user's limits while it runs, or
   // while its cursor is open.

@@ -3,7 +3,7 @@
 #include <numeric>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
@@ -95,15 +95,15 @@ Result<RowBatch> decode_batch(JsonValue& body, const RowTable& table, const Core
 
 }  // namespace
 
-HandlerResult post_row_batch(const Services& services, const HttpRequest& request) {
+HandlerResult post_row_batch(const ServedDatabase& served, const HttpRequest& request) {
   Result<RowOptions> options =
-      decode_row_options(request, services.limits, {"mode", "timeout_ms", "integers"});
+      decode_row_options(request, served.limits.core, {"mode", "timeout_ms", "integers"});
   if (!options) co_return fail(options);
-  Result<JsonValue> body = co_await read_row_body(services, request);
+  Result<JsonValue> body = co_await read_row_body(served.limits.json, request);
   if (!body) co_return fail(body);
-  const Result<RowTable> table = co_await find_row_table(services, *options, request);
+  const Result<RowTable> table = co_await find_row_table(served.access, *options, request);
   if (!table) co_return fail(table);
-  Result<RowBatch> batch = decode_batch(*body, *table, services.limits);
+  Result<RowBatch> batch = decode_batch(*body, *table, served.limits.core);
   if (!batch) co_return fail(batch);
 
   const bool has_rows = !batch->omits_rows;
@@ -111,7 +111,7 @@ HandlerResult post_row_batch(const Services& services, const HttpRequest& reques
   for (const Statement& each : batch->statements)
     sizes.push_back(std::max<std::size_t>(each.rows.count(), 1));
   Result<WriteReceipt> receipt =
-      co_await write_rows(services, *options, request, std::move(batch->statements));
+      co_await write_rows(served.access, *options, request, std::move(batch->statements));
   if (!receipt) {
     Error& error = receipt.error();
     // The client sent rows, not statements.

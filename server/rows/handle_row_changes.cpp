@@ -2,7 +2,7 @@
 #include <functional>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/http/problem.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/rows/row_access.hpp"
@@ -33,11 +33,11 @@ struct RowChange {
 // Returns the statement that makes the change if the row meets the condition.
 using ChangeStatement = std::function<Statement(const RowCondition&)>;
 
-RowAnswer<RowChange> prepare_change(const Services& services, const HttpRequest& request) {
+RowAnswer<RowChange> prepare_change(const DatabaseAccess& access, const HttpRequest& request) {
   Result<RowOptions> options =
-      decode_row_options(request, services.limits, {"mode", "timeout_ms", "integers"});
+      decode_row_options(request, access.limits, {"mode", "timeout_ms", "integers"});
   if (!options) co_return fail(options);
-  Result<RowTable> table = co_await find_row_table(services, *options, request);
+  Result<RowTable> table = co_await find_row_table(access, *options, request);
   if (!table) co_return fail(table);
   Result<RowKey> key = parse_row_key(request.path_arguments.back(), table->description);
   if (!key) co_return fail(key);
@@ -50,9 +50,9 @@ RowAnswer<RowChange> prepare_change(const Services& services, const HttpRequest&
                       .precondition = std::move(*precondition)};
 }
 
-RowAnswer<ColumnValues> read_change(const Services& services, const HttpRequest& request,
-                                    const RowChange& change) {
-  Result<JsonValue> body = co_await read_row_body(services, request);
+RowAnswer<ColumnValues> read_change(const DatabaseAccess& access, const JsonLimits& json_limits,
+                                    const HttpRequest& request, const RowChange& change) {
+  Result<JsonValue> body = co_await read_row_body(json_limits, request);
   if (!body) co_return fail(body);
   Result<ColumnValues> values = decode_row(JsonPointer(), *body, change.table.description,
                                            change.table.layout, RowUse::change);
@@ -62,7 +62,7 @@ RowAnswer<ColumnValues> read_change(const Services& services, const HttpRequest&
   if (differs_from_key(*values, layout, key)) {
     // The path may spell the key in another way that the database takes for equal.
     const Result<QueryResponse> found =
-        co_await read_rows(services, change.options, select_row(layout, change.key));
+        co_await read_rows(access, change.options, select_row(layout, change.key));
     if (!found) co_return fail(found);
     key = found->result.rows.empty() ? change.key.values
                                      : pick(found->result.rows.front(), layout.key);
@@ -71,10 +71,10 @@ RowAnswer<ColumnValues> read_change(const Services& services, const HttpRequest&
 }
 
 // Reads the row that a refused change was about.
-RowAnswer<QueryResponse> read_back(const Services& services, const RowChange& change) {
+RowAnswer<QueryResponse> read_back(const DatabaseAccess& access, const RowChange& change) {
   RowOptions options = change.options;
   options.consistency = ReadConsistency::linearizable;
-  co_return co_await read_rows(services, options, select_row(change.table.layout, change.key));
+  co_return co_await read_rows(access, options, select_row(change.table.layout, change.key));
 }
 
 bool is_met(const RowChange& change, const QueryResult& found) {
@@ -113,32 +113,32 @@ Result<HttpResponse> explain_refusal(const HttpRequest& request, const RowChange
 }
 
 // Fails with row_count_mismatch if the row does not meet the precondition.
-RowAnswer<WriteReceipt> try_change(const Services& services, const HttpRequest& request,
+RowAnswer<WriteReceipt> try_change(const DatabaseAccess& access, const HttpRequest& request,
                                    const RowChange& change, const ChangeStatement& statement_for) {
   const RowLayout& layout = change.table.layout;
   if (layout.version || change.precondition.kind != RowPrecondition::Kind::version) {
     Statement statement = statement_for(version_condition(layout, change.precondition));
-    co_return co_await write_row(services, change.options, request, std::move(statement));
+    co_return co_await write_row(access, change.options, request, std::move(statement));
   }
   const Result<QueryResponse> found = co_await read_rows(
-      services, change.options, select_content(layout, change.key, services.dialect));
+      access, change.options, select_content(layout, change.key, access.dialect));
   if (!found) co_return fail(found);
   // A row with another tag gets a statement too. If this request is a retry, its first attempt may
   // be what changed the row, and the Idempotency-Key then returns that outcome.
   Statement identity = statement_for(no_content(change.precondition.tag));
   Statement statement =
       is_met(change, found->result)
-          ? statement_for(same_content(layout, found->result.rows.front(), services.dialect))
+          ? statement_for(same_content(layout, found->result.rows.front(), access.dialect))
           : identity;
-  co_return co_await write_row(services, change.options, request, std::move(statement),
+  co_return co_await write_row(access, change.options, request, std::move(statement),
                                std::move(identity));
 }
 
-HandlerResult run_change(const Services& services, const HttpRequest& request,
+HandlerResult run_change(const DatabaseAccess& access, const HttpRequest& request,
                          const RowChange& change, ChangeStatement statement_for) {
-  Result<WriteReceipt> receipt = co_await try_change(services, request, change, statement_for);
+  Result<WriteReceipt> receipt = co_await try_change(access, request, change, statement_for);
   for (int tries = 1; !receipt && receipt.error().code == ErrorCode::row_count_mismatch; ++tries) {
-    const Result<QueryResponse> found = co_await read_back(services, change);
+    const Result<QueryResponse> found = co_await read_back(access, change);
     if (!found) co_return fail(found);
     if (!is_met(change, found->result)) co_return explain_refusal(request, change, found->result);
     if (tries == kMaxTries) {
@@ -146,15 +146,15 @@ HandlerResult run_change(const Services& services, const HttpRequest& request,
                      "The table \"" + change.table.layout.table +
                          "\" keeps the row as it is: one of its triggers ignores the change.");
     }
-    receipt = co_await try_change(services, request, change, statement_for);
+    receipt = co_await try_change(access, request, change, statement_for);
   }
   if (!receipt) co_return fail(receipt);
   HttpResponse response{.status = 204};
   if (!receipt->result.statements.front().rows.empty()) {
-    const Result<Row> row = co_await stored_row(services, change.options, change.table, *receipt);
+    const Result<Row> row = co_await stored_row(access, change.options, change.table, *receipt);
     const RowLayout& layout = change.table.layout;
     response = change.precondition.kind == RowPrecondition::Kind::absent
-                   ? created_response(layout, *row, change.options.integers)
+                   ? created_response(request.path_prefix, layout, *row, change.options.integers)
                    : row_response(200, layout, *row, change.options.integers);
   }
   response.index = receipt->index;
@@ -163,10 +163,11 @@ HandlerResult run_change(const Services& services, const HttpRequest& request,
 
 }  // namespace
 
-HandlerResult put_row(const Services& services, const HttpRequest& request) {
-  const Result<RowChange> change = co_await prepare_change(services, request);
+HandlerResult put_row(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<RowChange> change = co_await prepare_change(served.access, request);
   if (!change) co_return fail(change);
-  Result<ColumnValues> values = co_await read_change(services, request, *change);
+  Result<ColumnValues> values =
+      co_await read_change(served.access, served.limits.json, request, *change);
   if (!values) co_return fail(values);
   const RowLayout& layout = change->table.layout;
   const ChangeStatement statement_for = [&](const RowCondition& condition) {
@@ -175,27 +176,28 @@ HandlerResult put_row(const Services& services, const HttpRequest& request) {
     return replace_row(layout, change->key, condition, *values,
                        writable_columns(change->table.description, layout));
   };
-  co_return co_await run_change(services, request, *change, statement_for);
+  co_return co_await run_change(served.access, request, *change, statement_for);
 }
 
-HandlerResult patch_row(const Services& services, const HttpRequest& request) {
-  const Result<RowChange> change = co_await prepare_change(services, request);
+HandlerResult patch_row(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<RowChange> change = co_await prepare_change(served.access, request);
   if (!change) co_return fail(change);
-  Result<ColumnValues> values = co_await read_change(services, request, *change);
+  Result<ColumnValues> values =
+      co_await read_change(served.access, served.limits.json, request, *change);
   if (!values) co_return fail(values);
   const ChangeStatement statement_for = [&](const RowCondition& condition) {
     return change_row(change->table.layout, change->key, condition, *values);
   };
-  co_return co_await run_change(services, request, *change, statement_for);
+  co_return co_await run_change(served.access, request, *change, statement_for);
 }
 
-HandlerResult delete_row(const Services& services, const HttpRequest& request) {
-  const Result<RowChange> change = co_await prepare_change(services, request);
+HandlerResult delete_row(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<RowChange> change = co_await prepare_change(served.access, request);
   if (!change) co_return fail(change);
   const ChangeStatement statement_for = [&](const RowCondition& condition) {
     return remove_row(change->table.layout, change->key, condition);
   };
-  co_return co_await run_change(services, request, *change, statement_for);
+  co_return co_await run_change(served.access, request, *change, statement_for);
 }
 
 }  // namespace quorate

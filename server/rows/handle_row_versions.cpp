@@ -6,6 +6,7 @@
 
 #include "engines/sqlite/values/key_equality.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/served_database.hpp"
 #include "server/history/backward_scan.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/history_access.hpp"
@@ -99,13 +100,14 @@ class RowVersion final : public TransactionSummary {
 
 }  // namespace
 
-HandlerResult get_row_versions(const Services& services, const HttpRequest& request) {
+HandlerResult get_row_versions(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {"before", "limit", "integers"}); !known)
     co_return fail(known);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
-  RowOptions options{.deadline = deadline_after(services.limits.default_timeout),
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
+  RowOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
                      .context = request.context};
-  const Result<RowTable> table = co_await find_row_table(services, options, request);
+  const Result<RowTable> table = co_await find_row_table(served.access, options, request);
   if (!table) co_return fail(table);
   const Result<RowKey> key = parse_row_key(request.path_arguments.back(), table->description);
   if (!key) co_return fail(key);
@@ -121,11 +123,11 @@ HandlerResult get_row_versions(const Services& services, const HttpRequest& requ
     HttpRequest newest;
     newest.query.push_back({.name = "limit", .value = "1"});
     newest.context = request.context;
-    const Result<HttpResponse> listed = co_await list_backwards(services, newest, listing);
+    const Result<HttpResponse> listed = co_await list_backwards(served.access, newest, listing);
     if (!listed) co_return fail(listed);
     if (!wanted.was_found()) wanted = WantedKey(key->as_text);
   }
-  co_return co_await list_backwards(services, request, std::move(listing));
+  co_return co_await list_backwards(served.access, request, std::move(listing));
 }
 
 }  // namespace quorate

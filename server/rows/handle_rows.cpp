@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/history/past_rows.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
@@ -18,8 +18,8 @@ namespace quorate {
 namespace {
 
 // Finds what `embed` names: tables, each perhaps with a dot and the column of the foreign key.
-RowAnswer<void> add_embedded(const Services& services, RowOptions& options, const RowTable& table,
-                             RowPage& page) {
+RowAnswer<void> add_embedded(const DatabaseAccess& access, RowOptions& options,
+                             const RowTable& table, RowPage& page) {
   constexpr std::size_t kMaxEmbedded = 10;
   const std::string list = options.embed + (options.embed.empty() ? "" : ",");
   for (std::size_t at = 0; at < list.size();) {
@@ -27,12 +27,12 @@ RowAnswer<void> add_embedded(const Services& services, RowOptions& options, cons
     std::string name = list.substr(at, end - at);
     at = end + 1;
     std::string column;
-    Result<RowTable> other = co_await find_row_table(services, options, name);
+    Result<RowTable> other = co_await find_row_table(access, options, name);
     const std::size_t dot = name.rfind('.');
     if (!other && dot != std::string::npos) {
       column = name.substr(dot + 1);
       name.resize(dot);
-      other = co_await find_row_table(services, options, name);
+      other = co_await find_row_table(access, options, name);
     }
     if (!other) co_return fail(other);
     Result<EmbeddedRows> embedded = find_embedded(table, *other, column);
@@ -46,45 +46,45 @@ RowAnswer<void> add_embedded(const Services& services, RowOptions& options, cons
   co_return Result<void>();
 }
 
-RowAnswer<void> add_indexes(const Services& services, RowOptions options, RowPage& page) {
+RowAnswer<void> add_indexes(const DatabaseAccess& access, RowOptions options, RowPage& page) {
   const bool is_by_one_key = options.order.empty() && page.layout.key.size() == 1;
   if (page.layout.dialect != SqlDialect::sqlite || is_by_one_key) co_return Result<void>();
   // The user may not be allowed to read the schema, and sees nothing of this.
   options.context = {.id = options.context.id};
   const Result<QueryResponse> found =
-      co_await read_rows(services, options, select_indexed_columns(page.layout.table));
+      co_await read_rows(access, options, select_indexed_columns(page.layout.table));
   if (!found) co_return fail(found);
   page.indexed = indexed_columns_in(found->result);
   co_return Result<void>();
 }
 
-RowAnswer<PastRows> read_former_rows(const Services& services, const RowOptions& options,
+RowAnswer<PastRows> read_former_rows(const DatabaseAccess& access, const RowOptions& options,
                                      std::vector<std::string> tables, Query query) {
   const ReadOptions reading{.consistency = options.consistency,
                             .min_index = options.min_index,
                             .deadline = options.deadline,
                             .context = options.context};
-  return read_past(services, options.as_of, std::move(tables), std::move(query), reading);
+  return read_past(access, options.as_of, std::move(tables), std::move(query), reading);
 }
 
-RowAnswer<PastRows> read_page(const Services& services, const RowOptions& options,
+RowAnswer<PastRows> read_page(const DatabaseAccess& access, const RowOptions& options,
                               const RowPage& page) {
-  Query query = select_page(page, services.limits.result_rows);
+  Query query = select_page(page, access.limits.result_rows);
   if (!options.as_of.empty()) {
     std::vector<std::string> tables{page.layout.table};
     for (const EmbeddedRows& each : page.embedded) tables.push_back(each.layout.table);
-    co_return co_await read_former_rows(services, options, std::move(tables), std::move(query));
+    co_return co_await read_former_rows(access, options, std::move(tables), std::move(query));
   }
-  Result<QueryResponse> rows = co_await read_rows(services, options, std::move(query));
+  Result<QueryResponse> rows = co_await read_rows(access, options, std::move(query));
   if (!rows) co_return fail(rows);
   co_return PastRows{.rows = std::move(*rows)};
 }
 
-HandlerResult get_former_row(const Services& services, const RowOptions& options,
+HandlerResult get_former_row(const DatabaseAccess& access, const RowOptions& options,
                              const RowLayout& layout, const RowKey& key, const std::string& id) {
   const std::vector<std::string> tables{layout.table};
   Result<PastRows> past =
-      co_await read_former_rows(services, options, tables, select_row(layout, key));
+      co_await read_former_rows(access, options, tables, select_row(layout, key));
   if (!past) co_return fail(past);
   if (past->refusal) co_return std::move(*past->refusal);
   const QueryResult& found = past->rows.result;
@@ -105,30 +105,30 @@ HttpResponse not_modified(const std::optional<std::string>& tag, const QueryResu
 
 }  // namespace
 
-HandlerResult get_rows(const Services& services, const HttpRequest& request) {
-  Result<RowOptions> options = decode_page_options(request, services.limits);
+HandlerResult get_rows(const ServedDatabase& served, const HttpRequest& request) {
+  Result<RowOptions> options = decode_page_options(request, served.limits.core);
   if (!options) co_return fail(options);
-  const Result<RowTable> table = co_await find_row_table(services, *options, request);
+  const Result<RowTable> table = co_await find_row_table(served.access, *options, request);
   if (!table) co_return fail(table);
   Result<RowPage> page = choose_page(*options, *table);
   if (!page) co_return fail(page);
-  const Result<void> embedded = co_await add_embedded(services, *options, *table, *page);
+  const Result<void> embedded = co_await add_embedded(served.access, *options, *table, *page);
   if (!embedded) co_return fail(embedded);
-  const Result<void> indexed = co_await add_indexes(services, *options, *page);
+  const Result<void> indexed = co_await add_indexes(served.access, *options, *page);
   if (!indexed) co_return fail(indexed);
 
-  Result<PastRows> read = co_await read_page(services, *options, *page);
+  Result<PastRows> read = co_await read_page(served.access, *options, *page);
   if (!read && read.error().code == ErrorCode::limit_exceeded) {
     // The longer a statement is, the shorter the values that it may read.
     page->may_seek = false;
-    read = co_await read_page(services, *options, *page);
+    read = co_await read_page(served.access, *options, *page);
   }
   if (!read) co_return fail(read);
   if (read->refusal) co_return std::move(*read->refusal);
   const QueryResult& result = read->rows.result;
   if (std::ranges::any_of(result.others, &QueryResult::truncated)) {
     co_return fail(ErrorCode::result_too_large,
-                   "More than " + std::to_string(services.limits.result_rows) +
+                   "More than " + std::to_string(served.limits.core.result_rows) +
                        " rows would be embedded. Ask for a smaller page.");
   }
   HttpResponse response{.index = result.index};
@@ -138,11 +138,11 @@ HandlerResult get_rows(const Services& services, const HttpRequest& request) {
   co_return response;
 }
 
-HandlerResult get_row(const Services& services, const HttpRequest& request) {
+HandlerResult get_row(const ServedDatabase& served, const HttpRequest& request) {
   Result<RowOptions> options = decode_row_options(
-      request, services.limits, {"consistency", "min_index", "timeout_ms", "integers", "as_of"});
+      request, served.limits.core, {"consistency", "min_index", "timeout_ms", "integers", "as_of"});
   if (!options) co_return fail(options);
-  const Result<RowTable> table = co_await find_row_table(services, *options, request);
+  const Result<RowTable> table = co_await find_row_table(served.access, *options, request);
   if (!table) co_return fail(table);
   const RowLayout& layout = table->layout;
   const std::string& id = request.path_arguments.back();
@@ -151,19 +151,19 @@ HandlerResult get_row(const Services& services, const HttpRequest& request) {
 
   if (const std::string* const as_of = request.find_query("as_of")) {
     options->as_of = *as_of;
-    co_return co_await get_former_row(services, *options, layout, *key, id);
+    co_return co_await get_former_row(served.access, *options, layout, *key, id);
   }
   // The client may have the row already, however long it is.
   if (layout.version && request.headers.count("If-None-Match") != 0) {
     const Result<QueryResponse> found =
-        co_await read_rows(services, *options, select_version(layout, *key));
+        co_await read_rows(served.access, *options, select_version(layout, *key));
     if (!found) co_return fail(found);
     const std::vector<Row>& rows = found->result.rows;
     const auto tag = rows.empty() ? std::nullopt : entity_tag(rows.front().front());
     if (!rows.empty() && is_not_modified(request, tag)) co_return not_modified(tag, found->result);
   }
   const Result<QueryResponse> answer =
-      co_await read_rows(services, *options, select_row(layout, *key));
+      co_await read_rows(served.access, *options, select_row(layout, *key));
   if (!answer) co_return fail(answer);
   if (answer->result.rows.empty()) {
     co_return fail(ErrorCode::not_found,
@@ -178,13 +178,13 @@ HandlerResult get_row(const Services& services, const HttpRequest& request) {
   co_return response;
 }
 
-HandlerResult post_row(const Services& services, const HttpRequest& request) {
+HandlerResult post_row(const ServedDatabase& served, const HttpRequest& request) {
   Result<RowOptions> options =
-      decode_row_options(request, services.limits, {"mode", "timeout_ms", "integers"});
+      decode_row_options(request, served.limits.core, {"mode", "timeout_ms", "integers"});
   if (!options) co_return fail(options);
-  Result<JsonValue> body = co_await read_row_body(services, request);
+  Result<JsonValue> body = co_await read_row_body(served.limits.json, request);
   if (!body) co_return fail(body);
-  const Result<RowTable> table = co_await find_row_table(services, *options, request);
+  const Result<RowTable> table = co_await find_row_table(served.access, *options, request);
   if (!table) co_return fail(table);
   Result<ColumnValues> values =
       decode_row(JsonPointer(), *body, table->description, table->layout, RowUse::insertion);
@@ -192,10 +192,11 @@ HandlerResult post_row(const Services& services, const HttpRequest& request) {
 
   Statement statement = insert_row(table->layout, std::move(*values));
   const Result<WriteReceipt> receipt =
-      co_await write_row(services, *options, request, std::move(statement));
+      co_await write_row(served.access, *options, request, std::move(statement));
   if (!receipt) co_return fail(receipt);
-  const Result<Row> stored = co_await stored_row(services, *options, *table, *receipt);
-  HttpResponse response = created_response(table->layout, *stored, options->integers);
+  const Result<Row> stored = co_await stored_row(served.access, *options, *table, *receipt);
+  HttpResponse response =
+      created_response(request.path_prefix, table->layout, *stored, options->integers);
   response.index = receipt->index;
   co_return response;
 }

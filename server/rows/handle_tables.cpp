@@ -1,5 +1,5 @@
 // GET /v1/tables and GET /v1/tables/{table}
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/http/request_target.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_handlers.hpp"
@@ -7,11 +7,11 @@
 
 namespace quorate {
 
-HandlerResult get_tables(const Services& services, const HttpRequest& request) {
+HandlerResult get_tables(const ServedDatabase& served, const HttpRequest& request) {
   Result<RowOptions> options =
-      decode_row_options(request, services.limits, {"consistency", "min_index", "timeout_ms"});
+      decode_row_options(request, served.limits.core, {"consistency", "min_index", "timeout_ms"});
   if (!options) co_return fail(options);
-  const Result<SchemaDescription> schema = co_await read_schema(services, *options, "");
+  const Result<SchemaDescription> schema = co_await read_schema(served.access, *options, "");
   if (!schema) co_return fail(schema);
   JsonTree tables = JsonTree::array();
   for (const TableDescription& table : schema->tables) tables.push_back(to_json(table));
@@ -19,12 +19,12 @@ HandlerResult get_tables(const Services& services, const HttpRequest& request) {
   co_return HttpResponse{.index = schema->index, .body = to_text(body)};
 }
 
-HandlerResult get_table(const Services& services, const HttpRequest& request) {
+HandlerResult get_table(const ServedDatabase& served, const HttpRequest& request) {
   Result<RowOptions> options =
-      decode_row_options(request, services.limits, {"consistency", "min_index", "timeout_ms"});
+      decode_row_options(request, served.limits.core, {"consistency", "min_index", "timeout_ms"});
   if (!options) co_return fail(options);
   const std::string name = percent_decoded(request.path_arguments.front());
-  const Result<SchemaDescription> schema = co_await read_schema(services, *options, name);
+  const Result<SchemaDescription> schema = co_await read_schema(served.access, *options, name);
   if (!schema) co_return fail(schema);
   co_return HttpResponse{.index = schema->index, .body = to_text(to_json(schema->tables.front()))};
 }

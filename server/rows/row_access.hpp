@@ -1,4 +1,4 @@
-// Cluster access for the handlers of tables and rows. The services and all reference arguments must
+// Database access for the handlers of tables and rows. All reference arguments must
 // outlive each coroutine.
 #pragma once
 
@@ -8,8 +8,9 @@
 
 #include "core/data/answers.hpp"
 #include "core/data/table_description.hpp"
-#include "server/api/services.hpp"
+#include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
+#include "server/json/json_reader.hpp"
 #include "server/json/json_value.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_options.hpp"
@@ -21,13 +22,13 @@ using RowAnswer = boost::asio::awaitable<Result<T>>;
 
 // Runs a query with the consistency, index and deadline in `options`. Errors: those of
 // Database::query().
-RowAnswer<QueryResponse> read_rows(const Services& services, const RowOptions& options,
+RowAnswer<QueryResponse> read_rows(const DatabaseAccess& access, const RowOptions& options,
                                    Query query);
 
 // Returns all tables, or only `table` unless it is empty. Updates `options` so that subsequent
 // reads are just as consistent and see this state or a later one, without another confirmation by a
 // majority. Errors: those of read_rows(); not_found if there is no such table.
-RowAnswer<SchemaDescription> read_schema(const Services& services, RowOptions& options,
+RowAnswer<SchemaDescription> read_schema(const DatabaseAccess& access, RowOptions& options,
                                          const std::string& table);
 
 // Everything that a request needs to know about the table of a row.
@@ -36,26 +37,27 @@ struct RowTable {
   RowLayout layout;
 };
 // Returns the table named in the path. Errors: those of read_schema(); not_a_table.
-RowAnswer<RowTable> find_row_table(const Services& services, RowOptions& options,
+RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& options,
                                    const HttpRequest& request);
-RowAnswer<RowTable> find_row_table(const Services& services, RowOptions& options, std::string name);
+RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& options,
+                                   std::string name);
 
 // Returns the row that this write of a single row has left. Its RETURNING shows the row as it was
 // before triggers changed it.
-RowAnswer<Row> stored_row(const Services& services, const RowOptions& options,
+RowAnswer<Row> stored_row(const DatabaseAccess& access, const RowOptions& options,
                           const RowTable& table, const WriteReceipt& receipt);
 
 // Reads the body with all digits of its numbers, for columns that hold JSON.
-RowAnswer<JsonValue> read_row_body(const Services& services, const HttpRequest& request);
+RowAnswer<JsonValue> read_row_body(const JsonLimits& json_limits, const HttpRequest& request);
 
 // Runs the statement as a transaction, with the request's Idempotency-Key if it has one. Errors:
 // those of Database::write(); malformed_request for an invalid key or a mode weaker than the
 // cluster's. If the statement depends on what the server has read, `identity` is one that depends
 // on the request alone; the key is then valid for all requests with that identity.
-RowAnswer<WriteReceipt> write_row(const Services& services, const RowOptions& options,
+RowAnswer<WriteReceipt> write_row(const DatabaseAccess& access, const RowOptions& options,
                                   const HttpRequest& request, Statement statement,
                                   std::optional<Statement> identity = {});
-RowAnswer<WriteReceipt> write_rows(const Services& services, const RowOptions& options,
+RowAnswer<WriteReceipt> write_rows(const DatabaseAccess& access, const RowOptions& options,
                                    const HttpRequest& request, std::vector<Statement> statements);
 
 }  // namespace quorate

@@ -6,19 +6,19 @@
 namespace quorate {
 
 // handle_tables.cpp
-HandlerResult get_tables(const Services& services, const HttpRequest& request);
-HandlerResult get_table(const Services& services, const HttpRequest& request);
+HandlerResult get_tables(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_table(const ServedDatabase& served, const HttpRequest& request);
 
 // handle_rows.cpp
-HandlerResult get_rows(const Services& services, const HttpRequest& request);
-HandlerResult get_row(const Services& services, const HttpRequest& request);
-HandlerResult post_row(const Services& services, const HttpRequest& request);
-HandlerResult post_row_batch(const Services& services, const HttpRequest& request);
+HandlerResult get_rows(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_row(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult post_row(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult post_row_batch(const ServedDatabase& served, const HttpRequest& request);
 
 // handle_row_changes.cpp
-HandlerResult get_row_versions(const Services& services, const HttpRequest& request);
-HandlerResult put_row(const Services& services, const HttpRequest& request);
-HandlerResult patch_row(const Services& services, const HttpRequest& request);
-HandlerResult delete_row(const Services& services, const HttpRequest& request);
+HandlerResult get_row_versions(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult put_row(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult patch_row(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult delete_row(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

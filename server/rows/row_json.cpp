@@ -127,10 +127,11 @@ HttpResponse row_response(unsigned status, const RowLayout& layout, const Row& r
   return response;
 }
 
-HttpResponse created_response(const RowLayout& layout, const Row& row, IntegerStyle integers) {
+HttpResponse created_response(const std::string& path_prefix, const RowLayout& layout,
+                              const Row& row, IntegerStyle integers) {
   HttpResponse response = row_response(201, layout, row, integers);
   if (const std::optional<std::string> id = format_row_id(pick(row, layout.key))) {
-    std::string path = "/v1/tables/";
+    std::string path = path_prefix + "/v1/tables/";
     append_percent_encoded(path, layout.table);
     response.headers.emplace_back("Location", path + "/rows/" + *id);
   }

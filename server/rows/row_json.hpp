@@ -26,7 +26,8 @@ HttpResponse row_response(unsigned status, const RowLayout& layout, const Row& r
 
 // Like row_response() with status 201, plus a Location header if the row's key can be written in a
 // path.
-HttpResponse created_response(const RowLayout& layout, const Row& row, IntegerStyle integers);
+HttpResponse created_response(const std::string& path_prefix, const RowLayout& layout,
+                              const Row& row, IntegerStyle integers);
 
 // Returns {"rows":[...],"next_cursor":...,"index":...}, with "total" if the page counts.
 // Error: limit_exceeded, if the cursor would be too long for a URL.

@@ -7,7 +7,7 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/query/query_json.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/scripts/dump_survey.hpp"
@@ -46,36 +46,37 @@ Result<ScriptOptions> decode_options(const HttpRequest& request, const CoreLimit
 
 }  // namespace
 
-HandlerResult post_script(const Services& services, const HttpRequest& request) {
+HandlerResult post_script(const ServedDatabase& served, const HttpRequest& request) {
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) co_return fail(integers);
-  const Result<ScriptOptions> options = decode_options(request, services.limits);
+  const Result<ScriptOptions> options = decode_options(request, served.limits.core);
   if (!options) co_return fail(options);
-  if (auto mode = check_mode(services, {.mode = options->mode}); !mode) co_return fail(mode);
+  if (auto mode = check_mode(served.access.cluster, {.mode = options->mode}); !mode)
+    co_return fail(mode);
   Result<ScriptText> text = ScriptText::open(request);
   if (!text) co_return fail(text);
   std::string start;
   // Its start is held in memory, too.
   SharedSlots::Slot slot;
   if (request.upload != nullptr) {
-    slot = services.ingests.take(client_name(request), services.http_limits.ingests);
+    slot = served.process.ingests.take(client_name(request), served.limits.http.ingests);
     if (!slot) co_return fail(too_many_scripts());
   }
-  while (!text->is_over() && start.size() <= services.http_limits.body_bytes) {
+  while (!text->is_over() && start.size() <= served.limits.http.body_bytes) {
     const Result<void> more = co_await text->read(start);
     if (!more) co_return fail(more);
   }
   if (start.empty())
     co_return fail(ErrorCode::malformed_request, "The script has no statement to run.");
   const bool may_fit = text->is_over() && !options->reports_progress;
-  const DumpPlan plan = may_fit ? DumpSurvey(services.dialect).finish(start) : DumpPlan{};
-  ScriptReader reader(services.dialect, ScriptReader::Results::wanted, plan);
+  const DumpPlan plan = may_fit ? DumpSurvey(served.access.dialect).finish(start) : DumpPlan{};
+  ScriptReader reader(served.access.dialect, ScriptReader::Results::wanted, plan);
   if (auto whole = may_fit ? reader.finish(start) : Result<void>(); !whole) co_return fail(whole);
   ScriptPart script = reader.take();
   if (!may_fit || script.statements.size() > kMaxStatements) {
     script = {};
     slot = {};
-    co_return co_await load_script(services, request, *options, std::move(start), *text);
+    co_return co_await load_script(served, request, *options, std::move(start), *text);
   }
 
   Transaction transaction{.statements = std::move(script.statements),
@@ -85,12 +86,12 @@ HandlerResult post_script(const Services& services, const HttpRequest& request) 
   if (options->is_dry_run) {
     transaction.statements.back().repetition =
         Repetition{.clock_ms = unix_ms(), .seed = random_number()};
-  } else if (auto key = take_idempotency_key(request, services.limits, transaction); !key) {
+  } else if (auto key = take_idempotency_key(request, served.limits.core, transaction); !key) {
     co_return fail(key);
   }
 
   Result<WriteReceipt> receipt = co_await write_transaction(
-      services, std::move(transaction),
+      served.access.database, std::move(transaction),
       {.deadline = deadline_after(options->timeout), .context = request.context});
   if (!receipt) {
     script.name_line(receipt.error());

@@ -55,15 +55,14 @@ class LoadProgress final : public BodyStream {
 };
 
 // A database that replicates itself has no log to put it beside.
-std::filesystem::path script_directory(const Services& services) {
-  const std::string& log = services.cluster.config().nodes.front().log;
-  return log.empty() ? std::filesystem::temp_directory_path() : directory_of(log);
+std::filesystem::path script_directory(const UploadPlace& uploads) {
+  return uploads.log.empty() ? std::filesystem::temp_directory_path() : directory_of(uploads.log);
 }
 
-boost::asio::awaitable<Result<ScriptFile>> receive_script(const Services& services,
+boost::asio::awaitable<Result<ScriptFile>> receive_script(const UploadPlace& uploads,
                                                           std::string piece, ScriptText& text,
                                                           DumpSurvey& survey) {
-  Result<ScriptFile> file = ScriptFile::create(script_directory(services));
+  Result<ScriptFile> file = ScriptFile::create(script_directory(uploads));
   while (file) {
     if (auto written = file->append(piece); !written) co_return fail(written);
     survey.add(piece);
@@ -81,7 +80,7 @@ Error too_many_scripts() {
   return {.code = ErrorCode::overloaded, .message = "Too many uploads are running. Retry shortly."};
 }
 
-HandlerResult load_script(const Services& services, const HttpRequest& request,
+HandlerResult load_script(const ServedDatabase& served, const HttpRequest& request,
                           ScriptOptions options, std::string start, ScriptText& text) {
   Result<std::optional<std::string>> key = idempotency_key_of(request);
   if (!key) co_return fail(key);
@@ -90,12 +89,13 @@ HandlerResult load_script(const Services& services, const HttpRequest& request,
   if (options.reports_progress && !request.http_1_1)
     co_return needs_http_1_1(request, "The progress of a script is a stream.");
   SharedSlots::Slot slot =
-      services.ingests.take(client_name(request), services.http_limits.ingests);
+      served.process.ingests.take(client_name(request), served.limits.http.ingests);
   if (!slot) co_return fail(too_many_scripts());
-  DumpSurvey survey(services.dialect);
-  Result<ScriptFile> file = co_await receive_script(services, std::move(start), text, survey);
+  DumpSurvey survey(served.access.dialect);
+  Result<ScriptFile> file =
+      co_await receive_script(served.process.uploads, std::move(start), text, survey);
   if (!file) co_return fail(file);
-  auto load = std::make_unique<ScriptLoad>(services, request.context, std::move(*file),
+  auto load = std::make_unique<ScriptLoad>(served.access, request.context, std::move(*file),
                                            survey.finish(), options, std::move(*key));
   // A failure of the first part still has its own status.
   Result<std::optional<WriteReceipt>> done = co_await load->advance();

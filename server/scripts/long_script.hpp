@@ -5,6 +5,7 @@
 #include <string>
 
 #include "server/api/router.hpp"
+#include "server/api/served_database.hpp"
 #include "server/scripts/script_load.hpp"
 #include "server/scripts/script_text.hpp"
 
@@ -13,7 +14,7 @@ namespace quorate {
 Error too_many_scripts();
 
 // `start` is what has been read of `text` so far.
-HandlerResult load_script(const Services& services, const HttpRequest& request,
+HandlerResult load_script(const ServedDatabase& served, const HttpRequest& request,
                           ScriptOptions options, std::string start, ScriptText& text);
 
 }  // namespace quorate

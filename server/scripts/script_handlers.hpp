@@ -5,6 +5,6 @@
 
 namespace quorate {
 
-HandlerResult post_script(const Services& services, const HttpRequest& request);
+HandlerResult post_script(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

@@ -25,9 +25,9 @@ bool is_commit_receipt(const WriteReceipt& receipt) {
 
 }  // namespace
 
-ScriptLoad::ScriptLoad(const Services& services, RequestContext context, ScriptFile file,
+ScriptLoad::ScriptLoad(const DatabaseAccess& access, RequestContext context, ScriptFile file,
                        DumpPlan plan, ScriptOptions options, std::optional<std::string> key)
-    : services_(services),
+    : access_(access),
       context_(std::move(context)),
       file_(std::move(file)),
       plan_(std::move(plan)),
@@ -36,8 +36,8 @@ ScriptLoad::ScriptLoad(const Services& services, RequestContext context, ScriptF
           .key = key ? std::move(*key)
                      : "load-" + to_string(Digest{.high = random_number(), .low = random_number()}),
           .request = file_.digest(),
-          .keep_us = std::chrono::microseconds(services.limits.key_retention).count()},
-      lock_(services.database, services.limits, context_) {
+          .keep_us = std::chrono::microseconds(access.limits.key_retention).count()},
+      lock_(access.database, access.limits, context_) {
   begin_again();
 }
 
@@ -46,7 +46,7 @@ ScriptLoad::~ScriptLoad() {
 }
 
 void ScriptLoad::begin_again() {
-  reader_.emplace(services_.dialect, ScriptReader::Results::unwanted, plan_);
+  reader_.emplace(access_.dialect, ScriptReader::Results::unwanted, plan_);
   offset_ = 0;
   is_read_ = false;
 }

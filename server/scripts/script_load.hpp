@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "server/api/services.hpp"
+#include "server/api/database_access.hpp"
 #include "server/api/write_lock_client.hpp"
 #include "server/scripts/script_file.hpp"
 #include "server/scripts/script_reader.hpp"
@@ -28,8 +28,8 @@ struct ScriptOptions {
 
 class ScriptLoad {
  public:
-  // `services` must outlive it. Without a key, it makes one up.
-  ScriptLoad(const Services& services, RequestContext context, ScriptFile file, DumpPlan plan,
+  // `access` must outlive it. Without a key, it makes one up.
+  ScriptLoad(const DatabaseAccess& access, RequestContext context, ScriptFile file, DumpPlan plan,
              ScriptOptions options, std::optional<std::string> key);
   // Releases the write lock, if it has requested it.
   ~ScriptLoad();
@@ -49,7 +49,7 @@ class ScriptLoad {
   boost::asio::awaitable<Result<std::optional<WriteReceipt>>> run_next();
   Transaction new_step(std::vector<Statement> statements) const;
 
-  const Services& services_;
+  const DatabaseAccess& access_;
   const RequestContext context_;
   const ScriptFile file_;
   const DumpPlan plan_;

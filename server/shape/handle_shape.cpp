@@ -3,8 +3,9 @@
 
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/changes/current_rows.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/history/history_access.hpp"
 #include "server/shape/shape_follower.hpp"
 #include "server/shape/shape_handlers.hpp"
@@ -18,7 +19,7 @@ using FollowerStep = ShapeFollower::Step;
 class InitialRowsBody final : public CountedBody {
  public:
   InitialRowsBody(const ShapeCall& call, Shape shape, std::unique_ptr<CurrentRows> rows)
-      : CountedBody(call.services, call.http, nullptr),
+      : CountedBody(call.feeds, call.http, nullptr),
         shape_(std::move(shape)),
         rows_(std::move(rows)) {
     messages_.open(text().own);
@@ -52,7 +53,7 @@ class InitialRowsBody final : public CountedBody {
 
 // 409, which tells the client to drop its rows and begin again.
 HttpResponse must_refetch(const ShapeCall& call, std::string_view digest) {
-  const std::uint64_t index = call.services.database.applied_index();
+  const std::uint64_t index = call.feeds.access.database.applied_index();
   return {.status = 409,
           .headers = {{"Cache-Control", "no-store"},
                       {"electric-handle", make_handle(digest, index, call.request.handle)}},
@@ -92,7 +93,7 @@ HttpResponse first_response(const ShapeRequest& request, const Shape& shape, std
 HandlerResult initial_rows(ShapeCall call, Shape shape) {
   std::vector<HistoryTable> tables{shape.table};
   Result<std::unique_ptr<CurrentRows>> rows = co_await CurrentRows::open(
-      call.services, call.http, call.options, std::move(tables), shape_query(shape));
+      call.feeds, call.http, call.options, std::move(tables), shape_query(shape));
   if (!rows) co_return fail(rows);
   HttpResponse response = first_response(call.request, shape, (*rows)->index());
   auto body = std::make_unique<InitialRowsBody>(call, std::move(shape), std::move(*rows));
@@ -138,7 +139,7 @@ HandlerResult begin_shape(ShapeCall call, Shape shape) {
                             .min_index = call.options.min_index,
                             .deadline = call.options.deadline,
                             .context = call.options.context};
-  const Result<HistoryPage> head = co_await read_history(call.services, {}, options);
+  const Result<HistoryPage> head = co_await read_history(call.feeds.access, {}, options);
   if (!head) co_return fail(head);
   // Not history_off, because the client takes every 409 for must-refetch, and would never stop.
   if (const auto gap = find_gap(*head, shape.table.name, head->through))
@@ -158,7 +159,7 @@ HandlerResult continue_shape(ShapeCall call, Shape shape) {
   if (!call.request.is_live) co_return co_await changes_response(call, std::move(shape), nullptr);
   Interest interest{.tables = {shape.table.name}, .matcher = RowMatcher(shape.where.equalities())};
   Result<std::unique_ptr<Subscription>> subscription = co_await Subscription::open(
-      call.services, call.http, std::move(interest), call.request.offset->index - 1);
+      call.feeds.hub, call.http, std::move(interest), call.request.offset->index - 1);
   if (!subscription) co_return fail(subscription);
   if (call.request.wants_events)
     co_return co_await events_response(call, std::move(shape), std::move(*subscription));
@@ -167,11 +168,11 @@ HandlerResult continue_shape(ShapeCall call, Shape shape) {
 
 // A live request asks the leader only if its offset is beyond this node. That tells a node that
 // lags from an offset that the cluster has never had.
-RowOptions shape_read_options(const Services& services, const HttpRequest& http,
+RowOptions shape_read_options(const DatabaseAccess& access, const HttpRequest& http,
                               const ShapeRequest& request) {
-  RowOptions options{.deadline = deadline_after(services.limits.default_timeout),
+  RowOptions options{.deadline = deadline_after(access.limits.default_timeout),
                      .context = http.context};
-  if (request.is_live && seen_index(*request.offset) <= services.database.applied_index()) {
+  if (request.is_live && seen_index(*request.offset) <= access.database.applied_index()) {
     options.consistency = ReadConsistency::local;
     options.min_index = seen_index(*request.offset);
   }
@@ -180,12 +181,12 @@ RowOptions shape_read_options(const Services& services, const HttpRequest& http,
 
 RowAnswer<Shape> find_shape(ShapeCall& call) {
   const Result<RowTable> table =
-      co_await find_row_table(call.services, call.options, call.request.table);
+      co_await find_row_table(call.feeds.access, call.options, call.request.table);
   if (!table) co_return fail(table);
   Result<HistoryTable> stored =
-      co_await stored_columns(call.services, call.options, table->description);
+      co_await stored_columns(call.feeds.access, call.options, table->description);
   if (!stored) co_return fail(stored);
-  const std::string cluster_id = call.services.database.known_cluster_id();
+  const std::string cluster_id = call.feeds.access.cluster.known_cluster_id();
   if (cluster_id.empty())
     co_return fail(ErrorCode::node_unavailable, "The node is not running. Retry shortly.");
   co_return define_shape(call.request, table->description, std::move(*stored), cluster_id);
@@ -193,14 +194,15 @@ RowAnswer<Shape> find_shape(ShapeCall& call) {
 
 }  // namespace
 
-HandlerResult get_shape(const Services& services, const HttpRequest& request) {
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+HandlerResult get_shape(const ServedDatabase& served, const HttpRequest& request) {
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
   const Result<ShapeRequest> asked = decode_shape_request(request);
   if (!asked) co_return fail(asked);
-  ShapeCall call{.services = services,
+  ShapeCall call{.feeds = *served.feeds,
                  .http = request,
                  .request = *asked,
-                 .options = shape_read_options(services, request, *asked)};
+                 .options = shape_read_options(served.access, request, *asked)};
   Result<Shape> shape = co_await find_shape(call);
   if (!shape) {
     // The client drops its rows first, and then learns why.

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
 
 namespace quorate {
@@ -16,20 +15,20 @@ using ShapeStep = boost::asio::awaitable<OrProblem<ShapeFollower::Step>>;
 constexpr std::size_t kShapeResponseBytes = 4UL * 1024 * 1024;
 
 // How long a live request stays silent at most. Electric's client gives up after 45 s.
-std::chrono::milliseconds shape_silence(const Services& services) {
+std::chrono::milliseconds shape_silence(const HistoryOptions& options) {
   constexpr std::chrono::milliseconds kLongest{20'000};
-  return std::min(services.history.progress_every, kLongest);
+  return std::min(options.progress_every, kLongest);
 }
 
 }  // namespace
 
 ShapeFollower::ShapeFollower(const ShapeCall& call, Shape shape,
                              std::unique_ptr<Subscription> given)
-    : CountedBody(call.services, call.http, std::move(given)),
+    : CountedBody(call.feeds, call.http, std::move(given)),
       shape_(std::move(shape)),
       interest_{.tables = {shape_.table.name}, .cost_per_byte = 1 + shape_.where.cost_per_byte()},
       messages_(shape_, call.request.wants_events),
-      cursor_({.services = call.services,
+      cursor_({.feeds = call.feeds,
                .interest = interest_,
                .sink = *this,
                .request = &call.http,
@@ -54,8 +53,9 @@ ShapeStep ShapeFollower::look_ahead(Deadline deadline) {
 }
 
 ShapeStep ShapeFollower::poll() {
-  const Deadline deadline = deadline_after(
-      subscription() == nullptr ? services().limits.default_timeout : shape_silence(services()));
+  const Deadline deadline =
+      deadline_after(subscription() == nullptr ? feeds().access.limits.default_timeout
+                                               : shape_silence(feeds().options));
   messages_.open(text().own);
   OrProblem<Step> step;
   for (bool is_complete = false; !is_complete;) {
@@ -94,7 +94,7 @@ boost::asio::awaitable<BodyStream::Progress> ShapeFollower::produce() {
   if (cursor_.is_between_entries() && (messages_.count() != confirmed_ || is_due)) {
     messages_.up_to_date(text().own, offset().index - 1);
     confirmed_ = messages_.count();
-    confirm_at_ = deadline_after(shape_silence(services()));
+    confirm_at_ = deadline_after(shape_silence(feeds().options));
   }
   co_return Progress::more;
 }

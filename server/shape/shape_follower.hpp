@@ -3,6 +3,7 @@
 #pragma once
 
 #include "server/changes/event_stream.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/changes/history_cursor.hpp"
 #include "server/rows/row_options.hpp"
 #include "server/shape/shape_messages.hpp"
@@ -10,7 +11,7 @@
 namespace quorate {
 
 struct ShapeCall {
-  const Services& services;
+  const FeedServices& feeds;
   const HttpRequest& http;
   const ShapeRequest& request;
   // Its min_index is that at which the shape was defined.

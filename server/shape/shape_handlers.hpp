@@ -5,6 +5,6 @@
 
 namespace quorate {
 
-HandlerResult get_shape(const Services& services, const HttpRequest& request);
+HandlerResult get_shape(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

@@ -6,7 +6,7 @@
 #include "engines/sqlite/undo/undo_id.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/history/history_access.hpp"
 #include "server/http/problem.hpp"
 #include "server/json/request_fields.hpp"
@@ -27,9 +27,9 @@ struct UndoBody {
   std::optional<std::chrono::milliseconds> timeout;
 };
 
-Result<UndoBody> decode_undo(const Services& services, const HttpRequest& request) {
+Result<UndoBody> decode_undo(const ApiLimits& limits, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {"integers"}); !known) return fail(known);
-  Result<JsonValue> json = read_json(request.body, services.json_limits);
+  Result<JsonValue> json = read_json(request.body, limits.json);
   if (!json) return fail(json);
   const JsonPointer root;
   const Result<JsonValue::Object*> object = expect_object(root, *json);
@@ -51,7 +51,7 @@ Result<UndoBody> decode_undo(const Services& services, const HttpRequest& reques
     } else if (name == "trust_keys") {
       store(expect_boolean(place, value), body.undo.options.trusts_keys, error);
     } else if (name == "timeout_ms") {
-      store(expect_timeout(place, value, services.limits), body.timeout, error);
+      store(expect_timeout(place, value, limits.core), body.timeout, error);
     } else {
       return unknown_field(
           root, name, "transaction_id, index, dry_run, skip_conflicts, trust_keys, timeout_ms");
@@ -65,13 +65,13 @@ Result<UndoBody> decode_undo(const Services& services, const HttpRequest& reques
 }
 
 // The key stands for what the client has sent, and not for what the search has found this time.
-Result<std::optional<IdempotencyKey>> key_of_undo(const Services& services,
+Result<std::optional<IdempotencyKey>> key_of_undo(const CoreLimits& limits,
                                                   const HttpRequest& request,
                                                   const UndoRequest& undo) {
   Transaction sent;
   sent.statements.push_back(undo_statement(
       {.options = undo.options, .target = UndoTarget{.transaction_id = undo.transaction_id}}));
-  if (auto taken = take_idempotency_key(request, services.limits, sent); !taken) return fail(taken);
+  if (auto taken = take_idempotency_key(request, limits, sent); !taken) return fail(taken);
   return std::move(sent.key);
 }
 
@@ -90,14 +90,16 @@ Result<HttpResponse> missing_transaction(const UndoBody& body, const HistoryPage
 
 }  // namespace
 
-HandlerResult post_undo(const Services& services, const HttpRequest& request) {
-  const Result<UndoBody> body = decode_undo(services, request);
+HandlerResult post_undo(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<UndoBody> body = decode_undo(served.limits, request);
   if (!body) co_return fail(body);
-  const Result<std::optional<IdempotencyKey>> key = key_of_undo(services, request, body->undo);
+  const Result<std::optional<IdempotencyKey>> key =
+      key_of_undo(served.limits.core, request, body->undo);
   if (!key) co_return fail(key);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
   Result<SearchOutcome> found =
-      co_await search_transaction(services, body->undo.transaction_id, request.context);
+      co_await search_transaction(served.access, body->undo.transaction_id, request.context);
   if (!found && *key) doubt_if_retryable(found.error());
   if (!found) co_return fail(found);
   // A retry gets its original response even if the transaction has expired since.
@@ -109,9 +111,9 @@ HandlerResult post_undo(const Services& services, const HttpRequest& request) {
     command.statements.push_back(undo_statement({.options = options, .target = found->target}));
     if (options.is_dry_run) only_try(command);
     if (!options.is_dry_run) command.key = *key;
-    const auto time = body->timeout.value_or(services.limits.max_timeout +
+    const auto time = body->timeout.value_or(served.limits.core.max_timeout +
                                              kTimePerBlock * static_cast<int>(found->blocks));
-    return write_transaction(services, std::move(command),
+    return write_transaction(served.access.database, std::move(command),
                              {.deadline = deadline_after(time), .context = request.context});
   };
   Result<HttpResponse> response = co_await answer_undo(body->undo, attempt, request.context.id);

@@ -4,7 +4,7 @@
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/history/history_access.hpp"
 #include "server/scripts/long_script.hpp"
 #include "server/undo/staged_undo.hpp"
@@ -34,10 +34,9 @@ Result<UndoRequest> decode_undo_parameters(const HttpRequest& request) {
 }
 
 // Nothing runs until all of it is here, so that a slow client keeps nobody from writing.
-boost::asio::awaitable<Result<ScriptFile>> receive_blocks(const Services& services,
+boost::asio::awaitable<Result<ScriptFile>> receive_blocks(const UploadPlace& uploads,
                                                           const HttpRequest& request) {
-  Result<ScriptFile> file =
-      ScriptFile::create(directory_of(services.cluster.config().nodes.front().log));
+  Result<ScriptFile> file = ScriptFile::create(directory_of(uploads.log));
   while (file) {
     const Result<std::string> chunk = co_await request.upload->next();
     if (!chunk) co_return fail(chunk);
@@ -52,32 +51,35 @@ boost::asio::awaitable<Result<ScriptFile>> receive_blocks(const Services& servic
 }
 
 // Even without the client's key, the commit must be safe to send again to a new leader.
-IdempotencyKey key_of_upload(const Services& services, std::optional<std::string> key,
+IdempotencyKey key_of_upload(const CoreLimits& limits, std::optional<std::string> key,
                              const ScriptFile& file, const UndoOptions& options) {
   return {.key = key ? std::move(*key)
                      : "undo-" + to_string(Digest{.high = random_number(), .low = random_number()}),
           .request = chain(file.digest(), Digest{.high = options.trusts_keys ? 1U : 0U,
                                                  .low = options.skips_conflicts ? 2U : 1U}),
-          .keep_us = std::chrono::microseconds(services.limits.key_retention).count()};
+          .keep_us = std::chrono::microseconds(limits.key_retention).count()};
 }
 
 }  // namespace
 
-HandlerResult post_undo_rows(const Services& services, const HttpRequest& request) {
+HandlerResult post_undo_rows(const ServedDatabase& served, const HttpRequest& request) {
   const Result<UndoRequest> undo = decode_undo_parameters(request);
   if (!undo) co_return fail(undo);
   Result<std::optional<std::string>> key = idempotency_key_of(request);
   if (!key) co_return fail(key);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
   const SharedSlots::Slot slot =
-      services.ingests.take(client_name(request), services.http_limits.ingests);
+      served.process.ingests.take(client_name(request), served.limits.http.ingests);
   if (!slot) co_return fail(too_many_scripts());
-  Result<ScriptFile> file = co_await receive_blocks(services, request);
+  Result<ScriptFile> file = co_await receive_blocks(served.process.uploads, request);
   if (!file) co_return fail(file);
-  const Result<void> permitted = co_await check_still_permitted(services, request);
+  const Result<void> permitted =
+      co_await check_still_permitted(served.process.authenticator, request);
   if (!permitted) co_return fail(permitted);
-  IdempotencyKey full_key = key_of_upload(services, std::move(*key), *file, undo->options);
-  StagedUndo staged(services, request.context, std::move(*file), std::move(full_key));
+  IdempotencyKey full_key =
+      key_of_upload(served.limits.core, std::move(*key), *file, undo->options);
+  StagedUndo staged(served.access, request.context, std::move(*file), std::move(full_key));
   const UndoAttempt attempt = [&staged](UndoOptions options) { return staged.run(options); };
   co_return co_await answer_undo(*undo, attempt, request.context.id);
 }

@@ -5,7 +5,6 @@
 #include "core/util/random_number.hpp"
 #include "engines/sqlite/undo/undo_id.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/undo/block_frames.hpp"
 
 namespace quorate {
@@ -26,13 +25,13 @@ Transaction undo_step(std::vector<Statement> statements) {
 
 }  // namespace
 
-StagedUndo::StagedUndo(const Services& services, RequestContext context, ScriptFile file,
+StagedUndo::StagedUndo(const DatabaseAccess& access, RequestContext context, ScriptFile file,
                        IdempotencyKey key)
-    : services_(services),
+    : access_(access),
       context_(std::move(context)),
       file_(std::move(file)),
       key_(std::move(key)),
-      lock_(services.database, services.limits, context_) {}
+      lock_(access.database, access.limits, context_) {}
 
 awaitable<Result<WriteReceipt>> StagedUndo::run(UndoOptions options) {
   // Each run has its own attempts.
@@ -45,7 +44,7 @@ awaitable<Result<WriteReceipt>> StagedUndo::run(UndoOptions options) {
 }
 
 awaitable<Result<WriteReceipt>> StagedUndo::run_steps(UndoOptions options) {
-  const std::chrono::milliseconds step_time = services_.limits.max_timeout;
+  const std::chrono::milliseconds step_time = access_.limits.max_timeout;
   Transaction opening = undo_step({stage_undo_statement({})});
   if (!options.is_dry_run) opening.key = key_;
   Result<WriteReceipt> receipt =

@@ -11,17 +11,17 @@
 
 #include "core/coordinator/database.hpp"
 #include "core/history/undo_commands.hpp"
+#include "server/api/database_access.hpp"
 #include "server/api/write_lock_client.hpp"
 #include "server/scripts/script_file.hpp"
 
 namespace quorate {
 
-struct Services;
-
 class StagedUndo {
  public:
-  // The file has the blocks as in block_frames.hpp. `services` must outlive the undo.
-  StagedUndo(const Services& services, RequestContext context, ScriptFile file, IdempotencyKey key);
+  // The file has the blocks as in block_frames.hpp. `access` must outlive the undo.
+  StagedUndo(const DatabaseAccess& access, RequestContext context, ScriptFile file,
+             IdempotencyKey key);
   ~StagedUndo() { lock_.release(); }
   StagedUndo(const StagedUndo&) = delete;
   StagedUndo& operator=(const StagedUndo&) = delete;
@@ -33,7 +33,7 @@ class StagedUndo {
   boost::asio::awaitable<Result<WriteReceipt>> run_steps(UndoOptions options);
   Result<std::vector<Statement>> read_step(std::uint64_t& offset) const;
 
-  const Services& services_;
+  const DatabaseAccess& access_;
   const RequestContext context_;
   const ScriptFile file_;
   const IdempotencyKey key_;

@@ -5,7 +5,6 @@
 
 #include "core/history/history_block.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/history/history_access.hpp"
 
 namespace quorate {
@@ -38,7 +37,7 @@ void search_block(const HistoryBlock& block, SearchOutcome& outcome, LaterDefini
 
 }  // namespace
 
-boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const Services& services,
+boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const DatabaseAccess& access,
                                                                  std::string id,
                                                                  RequestContext context) {
   SearchOutcome outcome{.target = {.transaction_id = std::move(id)}};
@@ -48,8 +47,8 @@ boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const Services&
   ReadOptions options{.deadline = {}, .context = std::move(context)};
   LaterDefinitions of_entry;
   for (bool is_first = true;; is_first = false) {
-    options.deadline = deadline_after(services.limits.default_timeout);
-    Result<HistoryPage> page = co_await read_history(services, query, options);
+    options.deadline = deadline_after(access.limits.default_timeout);
+    Result<HistoryPage> page = co_await read_history(access, query, options);
     if (!page) co_return fail(page);
     if (is_first) outcome.target.searched_through = options.min_index = page->through;
     options.consistency = ReadConsistency::local;

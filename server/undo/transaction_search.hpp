@@ -7,10 +7,9 @@
 
 #include "core/coordinator/database.hpp"
 #include "core/history/undo_commands.hpp"
+#include "server/api/database_access.hpp"
 
 namespace quorate {
-
-struct Services;
 
 struct SearchOutcome {
   UndoTarget target;
@@ -22,9 +21,9 @@ struct SearchOutcome {
   bool is_found() const { return target.place.index != 0; }
 };
 
-// Reads small pages, so that other connections run in between. It checks no rights. The services
+// Reads small pages, so that other connections run in between. It checks no rights. `access`
 // must outlive the coroutine. Errors: those of read_history().
-boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const Services& services,
+boost::asio::awaitable<Result<SearchOutcome>> search_transaction(const DatabaseAccess& access,
                                                                  std::string id,
                                                                  RequestContext context);
 

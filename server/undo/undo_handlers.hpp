@@ -5,7 +5,7 @@
 
 namespace quorate {
 
-HandlerResult post_undo(const Services& services, const HttpRequest& request);
-HandlerResult post_undo_rows(const Services& services, const HttpRequest& request);
+HandlerResult post_undo(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult post_undo_rows(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

@@ -5,7 +5,7 @@
 #include "core/history/history_commands.hpp"
 #include "server/access/secrets.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/history/change_json.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_tree.hpp"
@@ -20,25 +20,26 @@ namespace {
 // Below what common proxies and frameworks accept by default.
 constexpr std::size_t kUsualPartBytes = 64UL * 1024;
 
-boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const Services& services,
+boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const DatabaseAccess& access,
                                                                const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  if (auto supported = check_history_engine(services); !supported) co_return fail(supported);
-  const ReadOptions options{.deadline = deadline_after(services.limits.default_timeout),
+  if (auto supported = check_history_engine(access.dialect); !supported) co_return fail(supported);
+  const ReadOptions options{.deadline = deadline_after(access.limits.default_timeout),
                             .context = request.context};
   const HistoryQuery query{.wants_notes = true};
-  co_return co_await read_history(services, query, options);
+  co_return co_await read_history(access, query, options);
 }
 
-boost::asio::awaitable<Result<WriteReceipt>> write_definition(const Services& services,
+boost::asio::awaitable<Result<WriteReceipt>> write_definition(const DatabaseAccess& access,
+                                                              WebhookSender& webhooks,
                                                               const HttpRequest& request,
                                                               std::string name,
                                                               std::optional<std::string> note) {
-  const WriteOptions options{.deadline = deadline_after(services.limits.default_timeout),
+  const WriteOptions options{.deadline = deadline_after(access.limits.default_timeout),
                              .context = request.context};
   Result<WriteReceipt> receipt = co_await write_transaction(
-      services, note_command(definition_key(name), std::move(note)), options);
-  services.webhooks->wake();
+      access.database, note_command(definition_key(name), std::move(note)), options);
+  webhooks.wake();
   co_return receipt;
 }
 
@@ -52,9 +53,9 @@ std::unexpected<Error> no_such_webhook(const std::string& name) {
 }
 
 // The process that sends knows more than it has saved.
-DeliveryState known_state(const Services& services, const HistoryPage& page,
+DeliveryState known_state(const WebhookSender& webhooks, const HistoryPage& page,
                           const Webhook& webhook) {
-  return services.webhooks->state_of(webhook).value_or(
+  return webhooks.state_of(webhook).value_or(
       DeliveryState{.progress = progress_in(page.notes, webhook)});
 }
 
@@ -113,34 +114,35 @@ std::optional<HistoryGap> find_gap_after_change(const HistoryPage& page, Webhook
 
 }  // namespace
 
-HandlerResult get_webhooks(const Services& services, const HttpRequest& request) {
-  const Result<HistoryPage> page = co_await read_webhook_notes(services, request);
+HandlerResult get_webhooks(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
   if (!page) co_return fail(page);
   JsonTree list = JsonTree::array();
   for (const Webhook& webhook : webhooks_in(page->notes))
-    list.push_back(webhook_json(webhook, known_state(services, *page, webhook), page->through));
+    list.push_back(
+        webhook_json(webhook, known_state(*served.webhooks, *page, webhook), page->through));
   const JsonTree body{{"webhooks", std::move(list)}, {"index", page->through}};
   co_return HttpResponse{.index = page->through, .body = to_text(body)};
 }
 
-HandlerResult get_webhook(const Services& services, const HttpRequest& request) {
-  const Result<HistoryPage> page = co_await read_webhook_notes(services, request);
+HandlerResult get_webhook(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
   if (!page) co_return fail(page);
   const std::optional<Webhook> webhook = find_webhook(page->notes, webhook_name(request));
   if (!webhook) co_return no_such_webhook(webhook_name(request));
   const JsonTree body =
-      webhook_json(*webhook, known_state(services, *page, *webhook), page->through);
+      webhook_json(*webhook, known_state(*served.webhooks, *page, *webhook), page->through);
   co_return HttpResponse{.index = page->through, .body = to_text(body)};
 }
 
-HandlerResult put_webhook(const Services& services, const HttpRequest& request) {
-  const Result<HistoryPage> page = co_await read_webhook_notes(services, request);
+HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
   if (!page) co_return fail(page);
   const std::string name = webhook_name(request);
   if (auto valid = check_webhook_name(name); !valid) co_return fail(valid);
-  const Result<WebhookRequest> wanted = decode_webhook_request(request.body, services.json_limits);
+  const Result<WebhookRequest> wanted = decode_webhook_request(request.body, served.limits.json);
   if (!wanted) co_return fail(wanted);
-  if (auto target = allowed_target(wanted->url, services.history.webhook_hosts); !target)
+  if (auto target = allowed_target(wanted->url, served.limits.history.webhook_hosts); !target)
     co_return fail(target);
   if (wanted->after && wanted->after->index() > page->through) {
     co_return fail(ErrorCode::malformed_request,
@@ -154,12 +156,12 @@ HandlerResult put_webhook(const Services& services, const HttpRequest& request) 
   }
   const Webhook webhook = changed_webhook(before, *wanted, page->through);
   const FeedPosition position = webhook.run == before.run
-                                    ? known_state(services, *page, before).progress.position
+                                    ? known_state(*served.webhooks, *page, before).progress.position
                                     : webhook.start;
   if (const auto gap = find_gap_after_change(*page, before, webhook, position))
     co_return gap_response(*gap, request.context.id);
   const Result<WriteReceipt> receipt =
-      co_await write_definition(services, request, name, to_note(webhook));
+      co_await write_definition(served.access, *served.webhooks, request, name, to_note(webhook));
   if (!receipt) co_return fail(receipt);
   JsonTree body = webhook_json(webhook, {.progress = {.position = position}}, receipt->index);
   if (is_new || wanted->secret) body["secret"] = webhook.secret;
@@ -167,13 +169,13 @@ HandlerResult put_webhook(const Services& services, const HttpRequest& request) 
       .headers = {{"Cache-Control", "no-store"}}, .index = receipt->index, .body = to_text(body)};
 }
 
-HandlerResult delete_webhook(const Services& services, const HttpRequest& request) {
-  const Result<HistoryPage> page = co_await read_webhook_notes(services, request);
+HandlerResult delete_webhook(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
   if (!page) co_return fail(page);
   const std::string name = webhook_name(request);
   if (!page->notes.contains(definition_key(name))) co_return no_such_webhook(name);
   const Result<WriteReceipt> receipt =
-      co_await write_definition(services, request, name, std::nullopt);
+      co_await write_definition(served.access, *served.webhooks, request, name, std::nullopt);
   if (!receipt) co_return fail(receipt);
   co_return HttpResponse{.status = 204, .index = receipt->index};
 }

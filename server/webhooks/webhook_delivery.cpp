@@ -10,7 +10,6 @@
 #include "core/util/unix_time.hpp"
 #include "core/util/version.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/changes/change_hub.hpp"
 #include "server/webhooks/webhook_signature.hpp"
 
@@ -61,7 +60,7 @@ bool is_leading(const ClusterStatus& status) {
 WebhookDelivery::WebhookDelivery(DeliveryContext& context, Webhook webhook,
                                  WebhookProgress progress)
     : WebhookMessages(std::move(webhook),
-                      mark_of_cluster(context.services.database.known_cluster_id())),
+                      mark_of_cluster(context.feeds.access.cluster.known_cluster_id())),
       context_(context),
       is_stopped_(progress.is_stopped),
       signal_(std::make_shared<WakeSignal>(context.executor)),
@@ -91,7 +90,7 @@ awaitable<void> WebhookDelivery::run(std::shared_ptr<WebhookDelivery> self,
 // A message that has failed is dropped and made again, so that it takes no memory in between.
 awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
   using Step = HistoryCursor::Step;
-  ChangeHub& hub = *context_.services.changes;
+  ChangeHub& hub = context_.feeds.hub;
   // It watches all tables: see pass().
   Subscription subscription(
       hub, nullptr, {.interest = {.has_all_tables = true}, .signal = signal_, .is_client = false},
@@ -99,7 +98,7 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
   const Interest interest{.has_all_tables = webhook_.tables.empty(), .tables = webhook_.tables};
   const FeedPosition start = state().progress.position;
   HistoryCursor::Spot message_start{.next = {.index = start.entry}, .position = start};
-  HistoryCursor cursor({.services = context_.services,
+  HistoryCursor cursor({.feeds = context_.feeds,
                         .interest = interest,
                         .sink = *this,
                         .accepts = [this](const HistoryPage& head) { return accepts(head); },
@@ -162,7 +161,7 @@ void WebhookDelivery::pass(const HistoryCursor::Spot& spot) {
 
 // Makes one attempt. Returns true if the receiver has accepted the message.
 awaitable<bool> WebhookDelivery::deliver() {
-  if (!is_leading(context_.services.database.known_status())) {
+  if (!is_leading(context_.feeds.access.cluster.known_status())) {
     paused_until_ = deadline_after(kUnavailablePause);
     co_return false;
   }
@@ -191,8 +190,8 @@ awaitable<bool> WebhookDelivery::deliver() {
 }
 
 awaitable<Result<ReceiverResponse>> WebhookDelivery::attempt() {
-  const Services& services = context_.services;
-  const Result<WebhookTarget> target = allowed_target(webhook_.url, services.history.webhook_hosts);
+  const FeedServices& feeds = context_.feeds;
+  const Result<WebhookTarget> target = allowed_target(webhook_.url, feeds.options.webhook_hosts);
   if (!target) co_return fail(target);
   const std::optional<std::string> key = webhook_key(webhook_.secret);
   if (!key) co_return fail(ErrorCode::corrupt, "The stored secret is malformed. Set a new one.");
@@ -204,7 +203,7 @@ awaitable<Result<ReceiverResponse>> WebhookDelivery::attempt() {
   const auto sign = [&] {
     headers.back() += webhook_signature(*key, message_.id, now_s, message_.body);
   };
-  co_await services.changes->lanes().run(message_.body.size(), sign);
+  co_await feeds.hub.lanes().run(message_.body.size(), sign);
   if (is_stopped_) co_return fail(server_is_stopping());
   co_return co_await context_.poster.post(*target, headers, message_.body, is_stopped_);
 }
@@ -225,7 +224,7 @@ void WebhookDelivery::note_failure(const std::string& why, std::chrono::seconds 
     state_.progress.failing_since_us = unix_ms() * 1'000;
   }
   if (attempts == 1) spdlog::warn("webhook {} has failed and is retried: {}", webhook_.name, why);
-  const std::chrono::milliseconds longest = context_.services.history.webhook_longest_pause;
+  const std::chrono::milliseconds longest = context_.feeds.options.webhook_longest_pause;
   paused_until_ = deadline_after(retry_pause(attempts, retry_after, longest));
 }
 

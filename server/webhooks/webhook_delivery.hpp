@@ -5,6 +5,7 @@
 #include <atomic>
 #include <mutex>
 
+#include "server/changes/feed_services.hpp"
 #include "server/webhooks/webhook_messages.hpp"
 #include "server/webhooks/webhook_poster.hpp"
 
@@ -21,7 +22,7 @@ struct DeliveryState {
 
 // What the deliveries of a process share.
 struct DeliveryContext {
-  const Services& services;
+  const FeedServices& feeds;
   boost::asio::any_io_executor executor;
   WebhookPoster poster;
   // Has the progress saved soon.

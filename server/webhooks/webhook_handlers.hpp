@@ -5,9 +5,9 @@
 
 namespace quorate {
 
-HandlerResult get_webhooks(const Services& services, const HttpRequest& request);
-HandlerResult get_webhook(const Services& services, const HttpRequest& request);
-HandlerResult put_webhook(const Services& services, const HttpRequest& request);
-HandlerResult delete_webhook(const Services& services, const HttpRequest& request);
+HandlerResult get_webhooks(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_webhook(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult delete_webhook(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

@@ -13,7 +13,6 @@
 #include "core/history/history_commands.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 
 namespace quorate {
 namespace {
@@ -42,10 +41,10 @@ boost::asio::awaitable<Result<T>> await_until_stop(const std::atomic<bool>& is_s
 
 }  // namespace
 
-WebhookSender::WebhookSender(const Services& services)
-    : context_{.services = services,
+WebhookSender::WebhookSender(const FeedServices& feeds)
+    : context_{.feeds = feeds,
                .executor = io_.get_executor(),
-               .poster = WebhookPoster(services.history),
+               .poster = WebhookPoster(feeds.options),
                .ask_to_save = [this] { wake(); }} {
   boost::asio::co_spawn(context_.executor, run(), boost::asio::detached);
   thread_ = std::jthread([this] { io_.run(); });
@@ -100,7 +99,7 @@ boost::asio::awaitable<void> WebhookSender::run() {
 
 boost::asio::awaitable<void> WebhookSender::look() {
   const bool is_woken = is_woken_.exchange(false);
-  const ClusterStatus status = context_.services.database.known_status();
+  const ClusterStatus status = context_.feeds.access.cluster.known_status();
   // In between two terms of this process, another leader may have come further.
   if (!is_leading(status) || status.term != notes_term_) {
     follow_notes({});
@@ -116,7 +115,7 @@ boost::asio::awaitable<void> WebhookSender::look() {
 
 boost::asio::awaitable<bool> WebhookSender::read_notes(std::uint64_t term) {
   const bool is_new_term = term != notes_term_;
-  const std::uint64_t applied = context_.services.database.applied_index();
+  const std::uint64_t applied = context_.feeds.access.database.applied_index();
   if (!is_new_term && applied == notes_index_) co_return true;
   const HistoryQuery query{.wants_notes = true};
   const ReadOptions options{
@@ -124,7 +123,7 @@ boost::asio::awaitable<bool> WebhookSender::read_notes(std::uint64_t term) {
       .min_index = applied,
       .deadline = deadline_after(kNotesTime)};
   const auto start = [&](Database::Callback<QueryResponse> done) {
-    context_.services.database.query(to_query(query), options, std::move(done));
+    context_.feeds.access.database.query(to_query(query), options, std::move(done));
   };
   auto read = co_await await_until_stop<QueryResponse>(is_stopping_, options.deadline, start);
   Result<HistoryPage> page = read ? history_page_in(std::move(read->result)) : fail(read);
@@ -182,7 +181,7 @@ boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time)
   if (!changes) co_return;
   const WriteOptions options{.deadline = deadline_after(time)};
   const auto start = [&](Database::Callback<WriteReceipt> done) {
-    context_.services.database.write(std::move(*changes), options, std::move(done));
+    context_.feeds.access.database.write(std::move(*changes), options, std::move(done));
   };
   const auto saved = co_await await_until_stop<WriteReceipt>(is_stopping_, options.deadline, start);
   if (!saved) spdlog::debug("webhooks: cannot save their positions: {}", saved.error().message);

@@ -7,6 +7,7 @@
 #include <boost/asio/io_context.hpp>
 #include <thread>
 
+#include "server/changes/feed_services.hpp"
 #include "server/webhooks/webhook_delivery.hpp"
 
 namespace quorate {
@@ -25,8 +26,8 @@ struct WebhookCounts {
 
 class WebhookSender {
  public:
-  // The services must outlive it.
-  explicit WebhookSender(const Services& services);
+  // `feeds` must outlive it.
+  explicit WebhookSender(const FeedServices& feeds);
   ~WebhookSender() { stop(); }
 
   // Has it read the notes and save all progress now. Does not block.

@@ -4,7 +4,6 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/http/await_result.hpp"
 
 namespace quorate {
@@ -33,55 +32,58 @@ boost::asio::awaitable<void> wait_until(Condition is_met, Deadline deadline) {
 
 }  // namespace
 
-boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Services& services) {
+boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Cluster& cluster,
+                                                              const CoreLimits& limits) {
   SharedAccounts known;
-  const auto look = [&] { return (known = services.database.known_accounts()) != nullptr; };
-  co_await wait_until(look, deadline_after(services.limits.default_timeout));
+  const auto look = [&] { return (known = cluster.known_accounts()) != nullptr; };
+  co_await wait_until(look, deadline_after(limits.default_timeout));
   if (known) co_return known;
   co_return fail(ErrorCode::node_unavailable,
                  "This process has not heard from a leader yet, so it does not know the users.");
 }
 
-boost::asio::awaitable<Result<SharedAccounts>> current_accounts(const Services& services) {
-  const auto ask = [&services](auto done) { services.database.latest_accounts(std::move(done)); };
+boost::asio::awaitable<Result<SharedAccounts>> current_accounts(Cluster& cluster,
+                                                                const CoreLimits& limits) {
+  const auto ask = [&cluster](auto done) { cluster.latest_accounts(std::move(done)); };
   // Without a leader, the change that follows fails with the reason.
   [[maybe_unused]] const Result<SharedAccounts> latest =
-      co_await await_result<SharedAccounts>(deadline_after(services.limits.default_timeout), ask);
-  co_return co_await known_accounts(services);
+      co_await await_result<SharedAccounts>(deadline_after(limits.default_timeout), ask);
+  co_return co_await known_accounts(cluster, limits);
 }
 
-boost::asio::awaitable<Result<std::uint64_t>> change_accounts(const Services& services,
+boost::asio::awaitable<Result<std::uint64_t>> change_accounts(ServerProcess& process,
+                                                              const CoreLimits& limits,
                                                               const HttpRequest& request,
                                                               AccountsEdit change,
                                                               ChangePermission permission) {
-  const Deadline deadline = deadline_after(services.limits.default_timeout);
+  const Deadline deadline = deadline_after(limits.default_timeout);
   RequestContext context = request.context;
   if (permission == ChangePermission::checked_by_change) context.login = {};
   while (true) {
-    const Result<SharedAccounts> known = co_await known_accounts(services);
+    const Result<SharedAccounts> known = co_await known_accounts(process.cluster, limits);
     if (!known) co_return fail(known);
     // After the accounts were read, so that a change that ends the client's rights is not missed.
-    if (auto permitted = co_await check_still_permitted(services, request); !permitted)
+    if (auto permitted = co_await check_still_permitted(process.authenticator, request); !permitted)
       co_return fail(permitted);
     Accounts next = **known;
     Result<AccountsChange> changed = change(next);
     if (!changed) co_return fail(changed);
     changed->version = next.version() + 1;
     next.apply(*changed);
-    const Result<void> remains = services.authenticator.has_admin_token()
+    const Result<void> remains = process.authenticator.has_admin_token()
                                      ? Result<void>{}
                                      : check_admin_remains(**known, next);
     if (!remains) co_return fail(remains);
-    auto start = [&](Database::Callback<std::uint64_t> done) {
-      services.database.set_accounts(next, {.deadline = deadline, .context = context},
-                                     std::move(done));
+    auto start = [&](Cluster::Callback<std::uint64_t> done) {
+      process.cluster.set_accounts(next, {.deadline = deadline, .context = context},
+                                   std::move(done));
     };
     const Result<std::uint64_t> index =
         co_await await_result<std::uint64_t>(deadline, std::move(start));
     const bool is_outdated = !index && index.error().code == ErrorCode::precondition_failed;
     if (!index && !is_outdated) co_return index;
     const auto has_followed = [&] {
-      const SharedAccounts now = services.database.known_accounts();
+      const SharedAccounts now = process.cluster.known_accounts();
       return now && now->version() > (*known)->version();
     };
     co_await wait_until(has_followed, deadline);

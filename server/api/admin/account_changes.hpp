@@ -8,18 +8,20 @@
 #include <memory>
 
 #include "core/cluster/accounts.hpp"
+#include "core/cluster/cluster_config.hpp"
+#include "server/api/server_process.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
 
-struct Services;
-
 using SharedAccounts = std::shared_ptr<const Accounts>;
 
 // Waits for a leader, because this process may just have been started. Error: node_unavailable.
-boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Services& services);
+boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Cluster& cluster,
+                                                              const CoreLimits& limits);
 // Also asks the leader for changes that this process has not seen yet.
-boost::asio::awaitable<Result<SharedAccounts>> current_accounts(const Services& services);
+boost::asio::awaitable<Result<SharedAccounts>> current_accounts(Cluster& cluster,
+                                                                const CoreLimits& limits);
 
 enum class ChangePermission : std::uint8_t {
   // The leader checks that the client is still an admin.
@@ -33,7 +35,7 @@ using AccountsEdit = std::function<Result<AccountsChange>(const Accounts&)>;
 // Applies the change to the latest accounts, and again if somebody else changes them meanwhile.
 // Returns its index once this process knows the result.
 boost::asio::awaitable<Result<std::uint64_t>> change_accounts(
-    const Services& services, const HttpRequest& request, AccountsEdit change,
-    ChangePermission permission = ChangePermission::admin);
+    ServerProcess& process, const CoreLimits& limits, const HttpRequest& request,
+    AccountsEdit change, ChangePermission permission = ChangePermission::admin);
 
 }  // namespace quorate

@@ -5,8 +5,8 @@
 #include "server/access/secrets.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
+#include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
@@ -180,10 +180,10 @@ Result<TokenRequest> decode_token(JsonValue& body) {
   return request;
 }
 
-Result<JsonValue> read_request(const Services& services, const HttpRequest& request) {
+Result<JsonValue> read_request(const JsonLimits& json_limits, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) return fail(parameters);
-  return read_json(request.body, services.json_limits);
+  return read_json(request.body, json_limits);
 }
 
 std::unexpected<Error> no_user(const std::string& name) {
@@ -215,27 +215,29 @@ HttpResponse answer_with(const JsonTree& json, std::optional<std::uint64_t> inde
 
 }  // namespace
 
-HandlerResult get_users(const Services& services, const HttpRequest& request) {
+HandlerResult get_users(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const Result<SharedAccounts> accounts = co_await known_accounts(services);
+  const Result<SharedAccounts> accounts =
+      co_await known_accounts(services.process.cluster, services.limits.core);
   if (!accounts) co_return fail(accounts);
   co_return answer_with({{"users", to_json((*accounts)->users())}});
 }
 
-HandlerResult get_user(const Services& services, const HttpRequest& request) {
+HandlerResult get_user(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string name = percent_decoded(request.path_arguments.front());
-  const Result<SharedAccounts> accounts = co_await known_accounts(services);
+  const Result<SharedAccounts> accounts =
+      co_await known_accounts(services.process.cluster, services.limits.core);
   if (!accounts) co_return fail(accounts);
   const User* user = (*accounts)->users().find(name);
   if (user == nullptr) co_return no_user(name);
   co_return answer_with(to_json(*user));
 }
 
-HandlerResult put_user(const Services& services, const HttpRequest& request) {
-  Result<JsonValue> body = read_request(services, request);
+HandlerResult put_user(const ClusterServices& services, const HttpRequest& request) {
+  Result<JsonValue> body = read_request(services.limits.json, request);
   if (!body) co_return fail(body);
   Result<UserRequest> decoded = decode_user(*body);
   if (!decoded) co_return fail(decoded);
@@ -246,10 +248,11 @@ HandlerResult put_user(const Services& services, const HttpRequest& request) {
                    "A user's name has 1 to 64 letters, digits, '-', '_', '.' and '@'.");
   }
   if (decoded->password) {
-    const Result<SharedAccounts> known = co_await known_accounts(services);
+    const Result<SharedAccounts> known =
+        co_await known_accounts(services.process.cluster, services.limits.core);
     if (!known) co_return fail(known);
     const User* former = (*known)->users().find(user.name);
-    auto hash = co_await services.authenticator.hash(
+    auto hash = co_await services.process.authenticator.hash(
         *decoded->password, former == nullptr ? "" : former->password_hash);
     if (!hash) co_return fail(hash);
     user.password_hash = std::move(*hash);
@@ -261,22 +264,24 @@ HandlerResult put_user(const Services& services, const HttpRequest& request) {
     if (!is_new && !decoded->password) user.password_hash = former->password_hash;
     return AccountsChange{.users = {{user.name, user}}};
   };
-  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  const Result<std::uint64_t> index =
+      co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
   co_return answer_with(to_json(user), *index, is_new ? 201 : 200);
 }
 
-HandlerResult put_password(const Services& services, const HttpRequest& request) {
-  Result<JsonValue> body = read_request(services, request);
+HandlerResult put_password(const ClusterServices& services, const HttpRequest& request) {
+  Result<JsonValue> body = read_request(services.limits.json, request);
   if (!body) co_return fail(body);
   const Result<std::string> password = decode_new_password(*body);
   if (!password) co_return fail(password);
   const std::string name = percent_decoded(request.path_arguments.front());
-  const Result<SharedAccounts> known = co_await current_accounts(services);
+  const Result<SharedAccounts> known =
+      co_await current_accounts(services.process.cluster, services.limits.core);
   if (!known) co_return fail(known);
   Result<User> user = find_for_new_password(**known, request.context.login, name);
   if (!user) co_return fail(user);
-  const auto hash = co_await services.authenticator.hash(*password, user->password_hash);
+  const auto hash = co_await services.process.authenticator.hash(*password, user->password_hash);
   if (!hash) co_return fail(hash);
   const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
     user = find_for_new_password(accounts, request.context.login, name);
@@ -284,13 +289,13 @@ HandlerResult put_password(const Services& services, const HttpRequest& request)
     user->password_hash = *hash;
     return AccountsChange{.users = {{name, *user}}};
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services, request, change, ChangePermission::checked_by_change);
+  const Result<std::uint64_t> index = co_await change_accounts(
+      services.process, services.limits.core, request, change, ChangePermission::checked_by_change);
   if (!index) co_return fail(index);
   co_return answer_with(to_json(*user), *index);
 }
 
-HandlerResult delete_user(const Services& services, const HttpRequest& request) {
+HandlerResult delete_user(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string name = percent_decoded(request.path_arguments.front());
@@ -303,21 +308,23 @@ HandlerResult delete_user(const Services& services, const HttpRequest& request) 
     });
     return removal;
   };
-  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  const Result<std::uint64_t> index =
+      co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
   co_return answer_with({{"removed", name}, {"index", *index}}, *index);
 }
 
-HandlerResult get_tokens(const Services& services, const HttpRequest& request) {
+HandlerResult get_tokens(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const Result<SharedAccounts> accounts = co_await known_accounts(services);
+  const Result<SharedAccounts> accounts =
+      co_await known_accounts(services.process.cluster, services.limits.core);
   if (!accounts) co_return fail(accounts);
   co_return answer_with({{"tokens", to_json((*accounts)->tokens())}});
 }
 
-HandlerResult post_token(const Services& services, const HttpRequest& request) {
-  Result<JsonValue> body = read_request(services, request);
+HandlerResult post_token(const ClusterServices& services, const HttpRequest& request) {
+  Result<JsonValue> body = read_request(services.limits.json, request);
   if (!body) co_return fail(body);
   const Result<TokenRequest> decoded = decode_token(*body);
   if (!decoded) co_return fail(decoded);
@@ -334,14 +341,15 @@ HandlerResult post_token(const Services& services, const HttpRequest& request) {
     if (accounts.users().find(token.user) == nullptr) return no_user(token.user);
     return AccountsChange{.tokens = {{token.id, token}}};
   };
-  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  const Result<std::uint64_t> index =
+      co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
   JsonTree json = to_json(token);
   json["token"] = make_token(token.id, secret);
   co_return answer_with(json, *index, 201);
 }
 
-HandlerResult delete_token(const Services& services, const HttpRequest& request) {
+HandlerResult delete_token(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string id = percent_decoded(request.path_arguments.front());
@@ -350,7 +358,8 @@ HandlerResult delete_token(const Services& services, const HttpRequest& request)
       return fail(ErrorCode::not_found, "There is no token " + id + ".");
     return AccountsChange{.tokens = {{id, std::nullopt}}};
   };
-  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
+  const Result<std::uint64_t> index =
+      co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
   co_return answer_with({{"removed", id}, {"index", *index}}, *index);
 }

@@ -13,7 +13,7 @@
 #include "core/util/running_digest.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/backup/restore_upload.hpp"
 #include "server/http/await_result.hpp"
 #include "server/json/json_tree.hpp"
@@ -63,24 +63,20 @@ Result<ReadConsistency> backup_consistency(const HttpRequest& request) {
               "consistency must be \"linearizable\" or \"local\" for a backup.");
 }
 
-fs::path backup_path(const Services& services) {
-  return with_suffix(services.cluster.config().nodes.front().database, ".backup");
-}
-
-boost::asio::awaitable<Result<std::uint64_t>> send_record(const Services& services,
+boost::asio::awaitable<Result<std::uint64_t>> send_record(Database& database,
                                                           const HttpRequest& request,
                                                           RestoreRecord record, Deadline deadline) {
   auto start = [&](Database::Callback<std::uint64_t> done) {
-    services.database.restore(std::move(record), {.deadline = deadline, .context = request.context},
-                              std::move(done));
+    database.restore(std::move(record), {.deadline = deadline, .context = request.context},
+                     std::move(done));
   };
   co_return co_await await_result<std::uint64_t>(deadline, std::move(start));
 }
 
 // Receives the request's body, and turns it into a base.
 boost::asio::awaitable<Result<std::shared_ptr<RestoreUpload>>> receive_base(
-    const Services& services, const HttpRequest& request) {
-  Result<std::shared_ptr<RestoreUpload>> upload = RestoreUpload::begin(services.cluster.config());
+    ServerProcess& process, const HttpRequest& request) {
+  Result<std::shared_ptr<RestoreUpload>> upload = RestoreUpload::begin(process.uploads);
   if (!upload) co_return upload;
   while (true) {
     const Result<std::string> bytes = co_await request.upload->next();
@@ -91,7 +87,7 @@ boost::asio::awaitable<Result<std::shared_ptr<RestoreUpload>>> receive_base(
   if ((*upload)->received() == 0)
     co_return fail(ErrorCode::malformed_request, "The body must be a database file; it is empty.");
   auto start = [&](Database::Callback<void> done) {
-    services.restore_check = std::jthread([file = *upload, done = std::move(done)]() mutable {
+    process.restore_check = std::jthread([file = *upload, done = std::move(done)]() mutable {
       // The request alone decides when the file is removed.
       Result<void> made = std::exchange(file, nullptr)->make_base();
       done(std::move(made));
@@ -103,7 +99,7 @@ boost::asio::awaitable<Result<std::shared_ptr<RestoreUpload>>> receive_base(
 }
 
 // Sends the base to all nodes, and returns the record that completes the restore.
-boost::asio::awaitable<Result<RestoreEnd>> send_chunks(const Services& services,
+boost::asio::awaitable<Result<RestoreEnd>> send_chunks(const DatabaseAccess& access,
                                                        const HttpRequest& request,
                                                        const RestoreUpload& base) {
   RunningDigest digest;
@@ -113,9 +109,9 @@ boost::asio::awaitable<Result<RestoreEnd>> send_chunks(const Services& services,
     if (bytes->empty()) break;
     RestoreRecord chunk{.offset = digest.size(), .bytes = std::move(*bytes)};
     digest.add(chunk.bytes.data(), chunk.bytes.size());
-    const Deadline deadline = deadline_after(services.limits.default_timeout);
+    const Deadline deadline = deadline_after(access.limits.default_timeout);
     Result<std::uint64_t> sent =
-        co_await send_record(services, request, std::move(chunk), deadline);
+        co_await send_record(access.database, request, std::move(chunk), deadline);
     if (sent) continue;
     // Whatever happened to the chunk, the database is unchanged.
     sent.error().outcome = Outcome::not_applied;
@@ -128,37 +124,37 @@ boost::asio::awaitable<Result<RestoreEnd>> send_chunks(const Services& services,
 }
 
 // Replaces the content of the database with the base. Returns the log index at which that happened.
-boost::asio::awaitable<Result<std::uint64_t>> send_base(const Services& services,
+boost::asio::awaitable<Result<std::uint64_t>> send_base(const DatabaseAccess& access,
+                                                        Authenticator& authenticator,
                                                         const HttpRequest& request,
                                                         std::shared_ptr<RestoreUpload> base) {
-  const Result<RestoreEnd> end = co_await send_chunks(services, request, *base);
+  const Result<RestoreEnd> end = co_await send_chunks(access, request, *base);
   // The nodes may need its space next.
   base.reset();
   if (!end) co_return fail(end);
-  if (auto permitted = co_await check_still_permitted(services, request); !permitted)
+  if (auto permitted = co_await check_still_permitted(authenticator, request); !permitted)
     co_return fail(permitted);
-  const Deadline deadline = deadline_after(services.limits.max_timeout);
-  co_return co_await send_record(services, request, {.end = *end}, deadline);
+  const Deadline deadline = deadline_after(access.limits.max_timeout);
+  co_return co_await send_record(access.database, request, {.end = *end}, deadline);
 }
 
 // Tells the nodes to delete the chunks they have received. If this fails, the leader does so later.
-boost::asio::awaitable<Result<std::uint64_t>> drop_chunks(const Services& services,
+boost::asio::awaitable<Result<std::uint64_t>> drop_chunks(const DatabaseAccess& access,
                                                           const HttpRequest& request) {
-  const Deadline deadline = deadline_after(services.limits.default_timeout);
-  co_return co_await send_record(services, request, RestoreRecord{}, deadline);
+  const Deadline deadline = deadline_after(access.limits.default_timeout);
+  co_return co_await send_record(access.database, request, RestoreRecord{}, deadline);
 }
 
 // Returns the index that a read with these options sees.
-boost::asio::awaitable<Result<std::uint64_t>> read_index(const Services& services,
+boost::asio::awaitable<Result<std::uint64_t>> read_index(Database& database,
                                                          ReadConsistency consistency,
                                                          std::uint64_t min_index,
                                                          Deadline deadline) {
   auto start = [&](Database::Callback<QueryResponse> done) {
     // Describing all tables can take long, so this names one that is never described.
-    services.database.query(
-        {.kind = QueryKind::schema, .sql = "_cluster_meta"},
-        {.consistency = consistency, .min_index = min_index, .deadline = deadline},
-        std::move(done));
+    database.query({.kind = QueryKind::schema, .sql = "_cluster_meta"},
+                   {.consistency = consistency, .min_index = min_index, .deadline = deadline},
+                   std::move(done));
   };
   const Result<QueryResponse> answer =
       co_await await_result<QueryResponse>(deadline, std::move(start));
@@ -167,27 +163,26 @@ boost::asio::awaitable<Result<std::uint64_t>> read_index(const Services& service
 }
 
 // Waits until the restored content is being served, or kInstallTime has passed.
-boost::asio::awaitable<void> wait_for_content(const Services& services, std::uint64_t index) {
+boost::asio::awaitable<void> wait_for_content(const DatabaseAccess& access, std::uint64_t index) {
   const Deadline deadline = deadline_after(kInstallTime);
   boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   bool is_there = false;
   while (!is_there && std::chrono::steady_clock::now() < deadline) {
     pause.expires_after(kInstallPause);
     co_await pause.async_wait(boost::asio::use_awaitable);
-    const Deadline soon = std::min(deadline, deadline_after(services.limits.default_timeout));
+    const Deadline soon = std::min(deadline, deadline_after(access.limits.default_timeout));
     const Result<std::uint64_t> seen =
-        co_await read_index(services, ReadConsistency::linearizable, index, soon);
+        co_await read_index(access.database, ReadConsistency::linearizable, index, soon);
     is_there = seen.has_value();
   }
 }
 
 // Returns the data nodes that run and have applied `index`, as the leader sees them. One that has
 // not reported yet, as just after an election, counts as being at 0.
-boost::asio::awaitable<std::set<std::string>> nodes_at(const Services& services,
-                                                       std::uint64_t index) {
+boost::asio::awaitable<std::set<std::string>> nodes_at(Cluster& cluster, std::uint64_t index) {
   const Deadline deadline = deadline_after(kFollowTime);
-  auto start = [&](Database::Callback<ClusterStatus> done) {
-    services.database.status({.deadline = deadline}, std::move(done));
+  auto start = [&](Cluster::Callback<ClusterStatus> done) {
+    cluster.status({.deadline = deadline}, std::move(done));
   };
   const Result<ClusterStatus> status =
       co_await await_result<ClusterStatus>(deadline, std::move(start));
@@ -201,12 +196,12 @@ boost::asio::awaitable<std::set<std::string>> nodes_at(const Services& services,
 }
 
 // Each node restarts to put the content in place. The client's next request may need all of them.
-boost::asio::awaitable<void> wait_for_nodes(const Services& services,
-                                            const std::set<std::string>& ids, std::uint64_t index) {
+boost::asio::awaitable<void> wait_for_nodes(Cluster& cluster, const std::set<std::string>& ids,
+                                            std::uint64_t index) {
   const Deadline deadline = deadline_after(kFollowTime);
   boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   while (std::chrono::steady_clock::now() < deadline) {
-    const std::set<std::string> ready = co_await nodes_at(services, index);
+    const std::set<std::string> ready = co_await nodes_at(cluster, index);
     if (std::ranges::includes(ready, ids)) break;
     pause.expires_after(kInstallPause);
     co_await pause.async_wait(boost::asio::use_awaitable);
@@ -215,26 +210,27 @@ boost::asio::awaitable<void> wait_for_nodes(const Services& services,
 
 }  // namespace
 
-HandlerResult get_backup(const Services& services, const HttpRequest& request) {
+HandlerResult get_backup(const ServedDatabase& served, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {"consistency"});
   if (!parameters) co_return fail(parameters);
   const Result<ReadConsistency> consistency = backup_consistency(request);
   if (!consistency) co_return fail(consistency);
   if (!request.http_1_1)
     co_return needs_http_1_1(request, "A backup is streamed, which needs HTTP/1.1.");
-  RequestSlot turn(services.backups, 1);
+  RequestSlot turn(served.backups, 1);
   if (!turn.is_acquired()) co_return busy("A backup");
   if (*consistency == ReadConsistency::linearizable) {
-    const Deadline deadline = deadline_after(services.limits.default_timeout);
-    const Result<std::uint64_t> index = co_await read_index(services, *consistency, 0, deadline);
+    const Deadline deadline = deadline_after(served.limits.core.default_timeout);
+    const Result<std::uint64_t> index =
+        co_await read_index(served.access.database, *consistency, 0, deadline);
     if (!index) co_return fail(index);
     const Result<std::uint64_t> reached =
-        co_await read_index(services, ReadConsistency::local, *index, deadline);
+        co_await read_index(served.access.database, ReadConsistency::local, *index, deadline);
     if (!reached) co_return fail(reached);
   }
-  const fs::path path = backup_path(services);
+  const fs::path path = with_suffix(served.file, ".backup");
   auto start = [&](Database::Callback<Position> done) {
-    services.database.backup(path, CopyKind::plain, std::move(done));
+    served.access.database.backup(path, CopyKind::plain, std::move(done));
   };
   const Result<Position> position =
       co_await await_result<Position>(Deadline::max(), std::move(start));
@@ -244,7 +240,8 @@ HandlerResult get_backup(const Services& services, const HttpRequest& request) {
   fs::remove(path, ignored);
   // Waiting for a leader may have taken a while. By now, this process knows of every removal that
   // the backup contains.
-  if (auto permitted = co_await check_still_permitted(services, request); !permitted)
+  if (auto permitted = co_await check_still_permitted(served.process.authenticator, request);
+      !permitted)
     co_return fail(permitted);
   if (!file.is_open())
     co_return fail(ErrorCode::io_error, "The backup that was made cannot be opened.");
@@ -256,30 +253,31 @@ HandlerResult get_backup(const Services& services, const HttpRequest& request) {
   co_return response;
 }
 
-HandlerResult post_restore(const Services& services, const HttpRequest& request) {
+HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const RequestSlot turn(services.restores, 1);
+  const RequestSlot turn(served.process.restores, 1);
   if (!turn.is_acquired()) co_return busy("A restore");
   // A database that replicates itself has no log, and refuses every record.
-  if (services.cluster.config().nodes.front().log.empty()) {
-    const Result<std::uint64_t> taken = co_await drop_chunks(services, request);
+  if (served.process.uploads.log.empty()) {
+    const Result<std::uint64_t> taken = co_await drop_chunks(served.access, request);
     if (!taken) co_return fail(taken);
   }
-  Result<std::shared_ptr<RestoreUpload>> base = co_await receive_base(services, request);
+  Result<std::shared_ptr<RestoreUpload>> base = co_await receive_base(served.process, request);
   if (!base) co_return fail(base);
   const std::uint64_t bytes = (*base)->received();
-  const std::set<std::string> running = co_await nodes_at(services, 0);
-  const Result<std::uint64_t> index = co_await send_base(services, request, std::move(*base));
+  const std::set<std::string> running = co_await nodes_at(served.process.cluster, 0);
+  const Result<std::uint64_t> index =
+      co_await send_base(served.access, served.process.authenticator, request, std::move(*base));
   if (!index) {
     if (index.error().outcome == Outcome::not_applied) {
       [[maybe_unused]] const Result<std::uint64_t> dropped =
-          co_await drop_chunks(services, request);
+          co_await drop_chunks(served.access, request);
     }
     co_return fail(index);
   }
-  co_await wait_for_content(services, *index);
-  co_await wait_for_nodes(services, running, *index);
+  co_await wait_for_content(served.access, *index);
+  co_await wait_for_nodes(served.process.cluster, running, *index);
   co_return HttpResponse{.index = *index,
                          .body = to_text(JsonTree{{"index", *index}, {"bytes", bytes}})};
 }

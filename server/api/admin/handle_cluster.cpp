@@ -7,8 +7,8 @@
 #include "config/setting_values.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_json.hpp"
+#include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_reader.hpp"
@@ -72,14 +72,14 @@ Result<ClusterRequest> decode_cluster_request(JsonValue& body, const CoreLimits&
   return request;
 }
 
-Result<ClusterRequest> read_cluster_request(const Services& services, const HttpRequest& request,
+Result<ClusterRequest> read_cluster_request(const ApiLimits& limits, const HttpRequest& request,
                                             Needs needs) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) return fail(parameters);
   const std::string_view text = request.body.empty() ? std::string_view("{}") : request.body;
-  Result<JsonValue> body = read_json(text, services.json_limits);
+  Result<JsonValue> body = read_json(text, limits.json);
   if (!body) return fail(body);
-  return decode_cluster_request(*body, services.limits, needs);
+  return decode_cluster_request(*body, limits.core, needs);
 }
 
 HttpResponse changed(std::uint64_t index, const JsonTree& body) {
@@ -88,21 +88,21 @@ HttpResponse changed(std::uint64_t index, const JsonTree& body) {
 
 }  // namespace
 
-HandlerResult get_cluster(const Services& services, const HttpRequest& request) {
+HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const Health health = co_await judge_health(services, request.context);
   co_return HttpResponse{.body = to_text(to_json(health, services.legacy_roles))};
 }
 
-HandlerResult put_cluster_mode(const Services& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services, request, kNeedsMode);
+HandlerResult put_cluster_mode(const ClusterServices& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, kNeedsMode);
   if (!decoded) co_return fail(decoded);
   const ConsistencyMode mode = *decoded->mode;
   const Deadline deadline = deadline_after(decoded->timeout);
-  auto start = [&services, &request, mode, deadline](Database::Callback<std::uint64_t> done) {
-    services.database.set_mode(mode, {.deadline = deadline, .context = request.context},
-                               std::move(done));
+  auto start = [&services, &request, mode, deadline](Cluster::Callback<std::uint64_t> done) {
+    services.process.cluster.set_mode(mode, {.deadline = deadline, .context = request.context},
+                                      std::move(done));
   };
   const Result<std::uint64_t> index =
       co_await await_result<std::uint64_t>(deadline, std::move(start));
@@ -110,12 +110,13 @@ HandlerResult put_cluster_mode(const Services& services, const HttpRequest& requ
   co_return changed(*index, {{"mode", to_string(mode)}, {"index", *index}});
 }
 
-HandlerResult post_cluster_verify(const Services& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services, request, {});
+HandlerResult post_cluster_verify(const ClusterServices& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, {});
   if (!decoded) co_return fail(decoded);
   const Deadline deadline = deadline_after(decoded->timeout);
-  auto start = [&services, &request, deadline](Database::Callback<VerifyReport> done) {
-    services.database.verify({.deadline = deadline, .context = request.context}, std::move(done));
+  auto start = [&services, &request, deadline](Cluster::Callback<VerifyReport> done) {
+    services.process.cluster.verify({.deadline = deadline, .context = request.context},
+                                    std::move(done));
   };
   const Result<VerifyReport> report =
       co_await await_result<VerifyReport>(deadline, std::move(start));
@@ -123,14 +124,14 @@ HandlerResult post_cluster_verify(const Services& services, const HttpRequest& r
   co_return changed(report->index, to_json(*report));
 }
 
-HandlerResult post_cluster_leader(const Services& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services, request, kNeedsNode);
+HandlerResult post_cluster_leader(const ClusterServices& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, kNeedsNode);
   if (!decoded) co_return fail(decoded);
   const std::string node = *decoded->node;
   const Deadline deadline = deadline_after(decoded->timeout);
-  auto start = [&services, &request, &node, deadline](Database::Callback<std::uint64_t> done) {
-    services.database.transfer_leadership(node, {.deadline = deadline, .context = request.context},
-                                          std::move(done));
+  auto start = [&services, &request, &node, deadline](Cluster::Callback<std::uint64_t> done) {
+    services.process.cluster.transfer_leadership(
+        node, {.deadline = deadline, .context = request.context}, std::move(done));
   };
   const Result<std::uint64_t> index =
       co_await await_result<std::uint64_t>(deadline, std::move(start));
@@ -138,8 +139,9 @@ HandlerResult post_cluster_leader(const Services& services, const HttpRequest& r
   co_return HttpResponse{.body = to_text(JsonTree{{"leader", node}})};
 }
 
-HandlerResult post_cluster_nodes(const Services& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services, request, kNeedsNodeAndPeer);
+HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded =
+      read_cluster_request(services.limits, request, kNeedsNodeAndPeer);
   if (!decoded) co_return fail(decoded);
   const std::string& node = *decoded->node;
   const std::string& peer = *decoded->peer;
@@ -148,8 +150,8 @@ HandlerResult post_cluster_nodes(const Services& services, const HttpRequest& re
     co_return malformed(root.at(kNode), "must be 1 to 64 letters, digits, '-', '_' and '.'.");
   if (!parse_listen_address(peer)) co_return malformed(root.at(kPeer), "must be HOST:PORT.");
   const Deadline deadline = deadline_after(decoded->timeout);
-  auto start = [&](Database::Callback<std::uint64_t> done) {
-    services.cluster.add_node(node, peer, deadline, std::move(done));
+  auto start = [&](Cluster::Callback<std::uint64_t> done) {
+    services.running.add_node(node, peer, deadline, std::move(done));
   };
   const Result<std::uint64_t> index =
       co_await await_result<std::uint64_t>(deadline, std::move(start));
@@ -159,15 +161,15 @@ HandlerResult post_cluster_nodes(const Services& services, const HttpRequest& re
   co_return response;
 }
 
-HandlerResult delete_cluster_node(const Services& services, const HttpRequest& request) {
+HandlerResult delete_cluster_node(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string node = percent_decoded(request.path_arguments.front());
-  const Deadline deadline = deadline_after(services.limits.default_timeout);
-  auto start = [&services, &request, &node, deadline](Database::Callback<std::uint64_t> done) {
-    services.database.change_member({.member = {.id = node}, .remove = true},
-                                    {.deadline = deadline, .context = request.context},
-                                    std::move(done));
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&services, &request, &node, deadline](Cluster::Callback<std::uint64_t> done) {
+    services.process.cluster.change_member({.member = {.id = node}, .remove = true},
+                                           {.deadline = deadline, .context = request.context},
+                                           std::move(done));
   };
   const Result<std::uint64_t> index =
       co_await await_result<std::uint64_t>(deadline, std::move(start));

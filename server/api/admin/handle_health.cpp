@@ -1,16 +1,16 @@
 // GET /healthz and GET /readyz
 #include "server/api/admin/admin_handlers.hpp"
-#include "server/api/services.hpp"
+#include "server/api/cluster_services.hpp"
 #include "server/health/health.hpp"
 
 namespace quorate {
 
-HandlerResult get_healthz(const Services&, const HttpRequest&) {
+HandlerResult get_healthz(const HttpRequest&) {
   co_return HttpResponse{.body = R"({"status":"ok"})"};
 }
 
-HandlerResult get_readyz(const Services& services, const HttpRequest&) {
-  const Verdict verdict = co_await judge_reads(services);
+HandlerResult get_readyz(const ClusterServices& services, const HttpRequest&) {
+  const Verdict verdict = co_await judge_reads(services.process, services.main.access.database);
   if (!verdict.is_ok()) {
     const ErrorCode code = verdict.reason == HealthReason::stopping ? ErrorCode::shutting_down
                            : verdict.reason == HealthReason::no_leader

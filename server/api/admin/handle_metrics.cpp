@@ -16,8 +16,8 @@
 #include "core/telemetry/statement_times.hpp"
 #include "core/util/version.hpp"
 #include "server/api/admin/admin_handlers.hpp"
-#include "server/api/services.hpp"
-#include "server/changes/change_hub.hpp"
+#include "server/api/cluster_services.hpp"
+#include "server/changes/feed_services.hpp"
 #include "server/health/health.hpp"
 #include "server/tls/tls_context.hpp"
 #include "server/webhooks/webhook_sender.hpp"
@@ -280,21 +280,22 @@ void append_statements(std::string& out, const SharedValue<Rights>& rights) {
 
 }  // namespace
 
-HandlerResult get_metrics(const Services& services, const HttpRequest& request) {
+HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& request) {
   const Health health = co_await judge_health(services, request.context);
   HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
   std::string& out = response.body;
   append_process(out, std::chrono::steady_clock::now() - services.began);
   services.metrics.append(out);
-  const CoreCounts counts = services.database.counts();
+  const CoreCounts counts = services.process.cluster.counts();
   append_transactions(out, counts);
   append_nodes(out, counts.nodes);
-  append_disks(out, services.cluster.config().nodes);
+  append_disks(out, services.running.config().nodes);
   append_cluster(out, health.cluster, counts.nodes);
   append_health(out, health);
   append_writes(out);
-  append_subscribers(out, services.changes.get());
-  append_webhooks(out, services.webhooks ? services.webhooks->counts() : WebhookCounts());
+  const ServedDatabase& main = services.main;
+  append_subscribers(out, main.feeds ? &main.feeds->hub : nullptr);
+  append_webhooks(out, main.webhooks ? main.webhooks->counts() : WebhookCounts());
   append_statements(out, request.context.rights);
   append_certificates(out, services.certificates);
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);

@@ -4,7 +4,7 @@
 #include "core/data/maintenance.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 
@@ -13,9 +13,9 @@ namespace {
 
 constexpr std::chrono::hours kVacuumTime{6};
 
-Result<Transaction> decode_vacuum(const Services& services, const HttpRequest& request) {
+Result<Transaction> decode_vacuum(const JsonLimits& json_limits, const HttpRequest& request) {
   Result<JsonValue> body =
-      read_json(request.body.empty() ? "{}" : std::string_view(request.body), services.json_limits);
+      read_json(request.body.empty() ? "{}" : std::string_view(request.body), json_limits);
   if (!body) return fail(body);
   const JsonPointer root;
   const Result<JsonValue::Object*> object = expect_object(root, *body);
@@ -33,35 +33,35 @@ Result<Transaction> decode_vacuum(const Services& services, const HttpRequest& r
   return transaction;
 }
 
-Result<void> check_engine(const Services& services) {
-  if (services.dialect == SqlDialect::sqlite) return {};
+Result<void> check_engine(SqlDialect dialect) {
+  if (dialect == SqlDialect::sqlite) return {};
   return fail(ErrorCode::not_supported, "PostgreSQL vacuums its tables by itself.");
 }
 
 }  // namespace
 
-HandlerResult post_vacuum(const Services& services, const HttpRequest& request) {
+HandlerResult post_vacuum(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  Result<Transaction> transaction = decode_vacuum(services, request);
+  Result<Transaction> transaction = decode_vacuum(served.limits.json, request);
   if (!transaction) co_return fail(transaction);
-  if (auto supported = check_engine(services); !supported) co_return fail(supported);
-  const RequestSlot turn(services.vacuums, 1);
+  if (auto supported = check_engine(served.access.dialect); !supported) co_return fail(supported);
+  const RequestSlot turn(served.vacuums, 1);
   if (!turn.is_acquired()) co_return fail(ErrorCode::overloaded, "VACUUM is already in progress.");
   vacuum_progress.all_steps = 0;
   const Result<WriteReceipt> receipt = co_await write_transaction(
-      services, std::move(*transaction),
+      served.access.database, std::move(*transaction),
       {.deadline = deadline_after(kVacuumTime), .context = request.context});
   if (!receipt) co_return fail(receipt);
   co_return HttpResponse{.index = receipt->index,
                          .body = to_text(JsonTree{{"index", receipt->index}})};
 }
 
-HandlerResult get_vacuum(const Services& services, const HttpRequest& request) {
+HandlerResult get_vacuum(const ServedDatabase& served, const HttpRequest& request) {
   constexpr std::uint64_t kAll = 100;
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  if (auto supported = check_engine(services); !supported) co_return fail(supported);
-  JsonTree answer{{"running", services.vacuums != 0}};
-  if (const std::uint64_t all = vacuum_progress.all_steps; services.vacuums != 0 && all != 0)
+  if (auto supported = check_engine(served.access.dialect); !supported) co_return fail(supported);
+  JsonTree answer{{"running", served.vacuums != 0}};
+  if (const std::uint64_t all = vacuum_progress.all_steps; served.vacuums != 0 && all != 0)
     answer["percent"] = std::min(kAll - 1, kAll * vacuum_progress.steps / all);
   co_return HttpResponse{.body = to_text(answer)};
 }

@@ -6,7 +6,7 @@
 #include "server/api/ingest/ingest_handlers.hpp"
 #include "server/api/ingest/ingest_target.hpp"
 #include "server/api/ingest/ndjson_chunks.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/http/problem.hpp"
 
@@ -74,12 +74,13 @@ BatchLimits chunk_limits(const IngestOptions& options) {
   return {.rows = *options.rows_per_transaction, .bytes = kIngestChunkBytes};
 }
 
-Result<std::unique_ptr<UploadText>> open_text(const Services& services, const HttpRequest& request,
+Result<std::unique_ptr<UploadText>> open_text(const HttpLimits& http_limits,
+                                              const HttpRequest& request,
                                               const IngestOptions& options) {
   Result<TextDecoder> decoder = decoder_for(request);
   if (!decoder) return fail(decoder);
   UploadText::Options text{.joins_line_ends = !options.is_csv, .boundary = kCsvSampleBytes};
-  if (!options.rows_per_transaction) text.max_bytes = services.http_limits.body_bytes;
+  if (!options.rows_per_transaction) text.max_bytes = http_limits.body_bytes;
   return std::make_unique<UploadText>(*request.upload, std::move(*decoder), text);
 }
 
@@ -118,12 +119,12 @@ HandlerResult run_ingest(const HttpRequest& request, std::unique_ptr<Ingest> ing
   co_return response;
 }
 
-HandlerResult ingest_csv(const Services& services, const HttpRequest& request,
+HandlerResult ingest_csv(const ServedDatabase& served, const HttpRequest& request,
                          IngestOptions options, std::string key, std::unique_ptr<UploadText> text,
                          SharedSlots::Slot turn) {
   const Result<CsvStart> start = co_await read_csv_start(*text);
   if (!start) co_return fail(start);
-  Result<CsvTarget> target = co_await find_csv_target(services, request, options);
+  Result<CsvTarget> target = co_await find_csv_target(served.access, request, options);
   if (!target) co_return fail(target);
   Result<CsvPlan> plan = plan_csv_upload(*start, options.csv, std::move(*target));
   if (!plan) co_return fail(plan);
@@ -139,55 +140,57 @@ HandlerResult ingest_csv(const Services& services, const HttpRequest& request,
     if (may_header_be_row(*plan)) plan->notes.push_back(describe_new_columns(*plan));
   }
   const CsvLoader::Options loading{.limits = chunk_limits(options),
-                                   .most_rows = services.limits.parameter_rows,
+                                   .most_rows = served.limits.core.parameter_rows,
                                    .skip_rows = options.csv.skip_rows.value_or(0)};
   auto reader = std::make_unique<CsvChunks>(
       std::move(text), *start, CsvLoader(*plan, loading),
       options.table.empty() ? options.statement.sql : insert_sql(*plan, options.table));
   const bool reports_progress = options.reports_progress;
-  auto ingest = std::make_unique<Ingest>(services, request, std::move(options), std::move(key),
-                                         std::move(reader), std::move(created));
+  auto ingest = std::make_unique<Ingest>(served.access, served.process.authenticator, request,
+                                         std::move(options), std::move(key), std::move(reader),
+                                         std::move(created));
   co_return co_await run_ingest(request, std::move(ingest), std::move(turn), true, reports_progress,
                                 std::nullopt);
 }
 
 }  // namespace
 
-HandlerResult post_ingest(const Services& services, const HttpRequest& request) {
-  Result<IngestOptions> options = decode_ingest(request, services.json_limits, services.limits);
+HandlerResult post_ingest(const ServedDatabase& served, const HttpRequest& request) {
+  Result<IngestOptions> options = decode_ingest(request, served.limits.json, served.limits.core);
   if (!options) co_return fail(options);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) co_return fail(integers);
   Result<std::string> key = upload_key_of(request);
   if (!key) co_return fail(key);
-  const Result<void> mode = check_mode(services, Transaction{.mode = options->mode});
+  const Result<void> mode = check_mode(served.access.cluster, Transaction{.mode = options->mode});
   if (!mode) co_return fail(mode);
-  Result<std::unique_ptr<UploadText>> text = open_text(services, request, *options);
+  Result<std::unique_ptr<UploadText>> text = open_text(served.limits.http, request, *options);
   if (!text) co_return fail(text);
   SharedSlots::Slot turn =
-      services.ingests.take(client_name(request), services.http_limits.ingests);
+      served.process.ingests.take(client_name(request), served.limits.http.ingests);
   if (!turn)
     co_return fail(ErrorCode::overloaded, "Too many uploads are being ingested. Retry shortly.");
 
   if (options->is_csv) {
-    co_return co_await ingest_csv(services, request, std::move(*options), std::move(*key),
+    co_return co_await ingest_csv(served, request, std::move(*options), std::move(*key),
                                   std::move(*text), std::move(turn));
   }
-  Result<RecordTarget> target = co_await find_record_target(services, request, *options);
+  Result<RecordTarget> target = co_await find_record_target(served.access, request, *options);
   if (!target) co_return fail(target);
   const NdjsonChunks::Limits limits{
       .chunk = chunk_limits(*options),
-      .json = services.json_limits,
-      .rows = {.rows = services.limits.parameter_rows,
-               .values_per_row = services.limits.parameters_per_statement},
-      .statements = services.limits.statements_per_transaction};
+      .json = served.limits.json,
+      .rows = {.rows = served.limits.core.parameter_rows,
+               .values_per_row = served.limits.core.parameters_per_statement},
+      .statements = served.limits.core.statements_per_transaction};
   auto reader = std::make_unique<NdjsonChunks>(std::move(*text), std::move(*target), limits);
   const bool has_table = !options->table.empty();
   std::optional<IntegerStyle> receipt_style;
   if (!options->rows_per_transaction && !has_table) receipt_style = *integers;
   const bool reports_progress = options->reports_progress;
-  auto ingest = std::make_unique<Ingest>(services, request, std::move(*options), std::move(*key),
-                                         std::move(reader), NewTable());
+  auto ingest =
+      std::make_unique<Ingest>(served.access, served.process.authenticator, request,
+                               std::move(*options), std::move(*key), std::move(reader), NewTable());
   co_return co_await run_ingest(request, std::move(ingest), std::move(turn), has_table,
                                 reports_progress, receipt_style);
 }

@@ -11,9 +11,11 @@
 
 namespace quorate {
 
-Ingest::Ingest(const Services& services, const HttpRequest& request, IngestOptions options,
-               std::string key, std::unique_ptr<IngestReader> reader, NewTable created)
-    : services_(services),
+Ingest::Ingest(const DatabaseAccess& access, Authenticator& authenticator,
+               const HttpRequest& request, IngestOptions options, std::string key,
+               std::unique_ptr<IngestReader> reader, NewTable created)
+    : access_(access),
+      authenticator_(authenticator),
       request_(request),
       options_(std::move(options)),
       key_(std::move(key)),
@@ -26,7 +28,7 @@ Ingest::~Ingest() {
   if (!must_undo_) return;
   WriteOptions options{.deadline = deadline_after(options_.timeout), .context = request_.context};
   options.context.is_abandoned = nullptr;
-  services_.database.write(take_undoing(), std::move(options), [](const Result<WriteReceipt>&) {});
+  access_.database.write(take_undoing(), std::move(options), [](const Result<WriteReceipt>&) {});
 }
 
 Transaction Ingest::take_undoing() {
@@ -44,7 +46,7 @@ boost::asio::awaitable<Result<std::optional<WriteReceipt>>> Ingest::step() {
     WriteOptions options{.deadline = deadline_after(options_.timeout), .context = request_.context};
     options.context.is_abandoned = nullptr;
     const Result<WriteReceipt> dropped =
-        co_await write_transaction(services_, take_undoing(), std::move(options));
+        co_await write_transaction(access_.database, take_undoing(), std::move(options));
     if (dropped) {
       rows_ = 0;
       error.outcome = Outcome::not_applied;
@@ -97,15 +99,15 @@ boost::asio::awaitable<void> Ingest::read() {
 }
 
 boost::asio::awaitable<Result<WriteReceipt>> Ingest::decide(IngestChunk chunk) {
-  if (auto permitted = co_await check_still_permitted(services_, request_); !permitted) {
+  if (auto permitted = co_await check_still_permitted(authenticator_, request_); !permitted) {
     permitted.error().outcome = outcome_unseen(request_);
     co_return fail(permitted);
   }
   Transaction transaction = transaction_of(chunk);
   const Deadline deadline = deadline_after(options_.timeout);
   auto start = [this, &transaction, deadline](Database::Callback<WriteReceipt> done) {
-    services_.database.write(std::move(transaction),
-                             {.deadline = deadline, .context = request_.context}, std::move(done));
+    access_.database.write(std::move(transaction),
+                           {.deadline = deadline, .context = request_.context}, std::move(done));
   };
   PendingResult<WriteReceipt> write(co_await boost::asio::this_coro::executor, deadline,
                                     std::move(start));
@@ -151,7 +153,7 @@ Transaction Ingest::transaction_of(const IngestChunk& chunk) const {
                                       .allow_no_rows = options_.statement.allow_no_rows});
   }
   if (key_.empty()) return transaction;
-  give_key(transaction, key_ + "#" + std::to_string(transactions_ + 1), services_.limits);
+  give_key(transaction, key_ + "#" + std::to_string(transactions_ + 1), access_.limits);
   return transaction;
 }
 

@@ -11,9 +11,10 @@
 #include <vector>
 
 #include "core/data/answers.hpp"
+#include "server/access/authenticator.hpp"
+#include "server/api/database_access.hpp"
 #include "server/api/ingest/ingest_options.hpp"
 #include "server/api/ingest/ingest_reader.hpp"
-#include "server/api/services.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
@@ -24,13 +25,14 @@ struct NewTable {
   std::vector<std::string> columns;
 };
 
-// Runs on the connection's strand. The services and the request must outlive it.
+// Runs on the connection's strand. All reference arguments must outlive it.
 class Ingest {
  public:
   // An empty key means that there is none. The first transaction creates the new table, if any.
   // Without a key, that table is dropped if the upload does not reach its end.
-  Ingest(const Services& services, const HttpRequest& request, IngestOptions options,
-         std::string key, std::unique_ptr<IngestReader> reader, NewTable created);
+  Ingest(const DatabaseAccess& access, Authenticator& authenticator, const HttpRequest& request,
+         IngestOptions options, std::string key, std::unique_ptr<IngestReader> reader,
+         NewTable created);
   ~Ingest();
   Ingest(const Ingest&) = delete;
   Ingest& operator=(const Ingest&) = delete;
@@ -57,7 +59,8 @@ class Ingest {
   void name_failed_line(const IngestChunk& chunk, Error& error) const;
   void count_committed(const IngestChunk& chunk, const TransactionResult& result);
 
-  const Services& services_;
+  const DatabaseAccess& access_;
+  Authenticator& authenticator_;
   const HttpRequest& request_;
   const IngestOptions options_;
   const std::string key_;

@@ -5,6 +5,6 @@
 
 namespace quorate {
 
-HandlerResult post_ingest(const Services& services, const HttpRequest& request);
+HandlerResult post_ingest(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

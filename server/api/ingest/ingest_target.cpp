@@ -6,15 +6,15 @@
 namespace quorate {
 namespace {
 
-boost::asio::awaitable<Result<CsvTarget>> describe_target(const Services& services,
+boost::asio::awaitable<Result<CsvTarget>> describe_target(const DatabaseAccess& access,
                                                           const HttpRequest& request,
                                                           const IngestOptions& options,
                                                           std::string table) {
   Query query{.kind = QueryKind::schema, .sql = table};
-  query.max_bytes = services.limits.result_bytes;
+  query.max_bytes = access.limits.result_bytes;
   ReadOptions read{.deadline = deadline_after(options.timeout), .context = request.context};
   const Result<QueryResponse> answer =
-      co_await query_database(services, std::move(query), std::move(read));
+      co_await query_database(access, std::move(query), std::move(read));
   if (!answer) co_return fail(answer);
   const Result<SchemaDescription> schema = from_rows(answer->result);
   if (!schema) co_return fail(schema);
@@ -22,7 +22,7 @@ boost::asio::awaitable<Result<CsvTarget>> describe_target(const Services& servic
     const char* const advice = options.is_csv ? " With create=true, it is created." : "";
     co_return fail(ErrorCode::not_found, "There is no table \"" + table + "\"." + advice);
   }
-  CsvTarget target{.dialect = services.dialect};
+  CsvTarget target{.dialect = access.dialect};
   for (const ColumnDescription& column : schema->tables.front().columns)
     target.add_column(column.name, column.type, column.generated);
   co_return target;
@@ -30,24 +30,24 @@ boost::asio::awaitable<Result<CsvTarget>> describe_target(const Services& servic
 
 }  // namespace
 
-boost::asio::awaitable<Result<CsvTarget>> find_csv_target(const Services& services,
+boost::asio::awaitable<Result<CsvTarget>> find_csv_target(const DatabaseAccess& access,
                                                           const HttpRequest& request,
                                                           const IngestOptions& options) {
-  CsvTarget none{.dialect = services.dialect};
+  CsvTarget none{.dialect = access.dialect};
   if (options.table.empty() || options.creates_table) co_return none;
-  co_return co_await describe_target(services, request, options, options.table);
+  co_return co_await describe_target(access, request, options, options.table);
 }
 
-boost::asio::awaitable<Result<RecordTarget>> find_record_target(const Services& services,
+boost::asio::awaitable<Result<RecordTarget>> find_record_target(const DatabaseAccess& access,
                                                                 const HttpRequest& request,
                                                                 const IngestOptions& options) {
   RecordTarget target{.table = options.table,
                       .accepts_conversions = options.csv.accepts_conversions,
                       .sql = options.statement.sql};
-  target.pattern = InsertPattern::parse(target.sql, services.dialect);
+  target.pattern = InsertPattern::parse(target.sql, access.dialect);
   const std::string table(target.pattern ? target.pattern->unlisted_table() : target.table);
   if (table.empty()) co_return target;
-  Result<CsvTarget> columns = co_await describe_target(services, request, options, table);
+  Result<CsvTarget> columns = co_await describe_target(access, request, options, table);
   if (target.pattern) {
     // The statement runs as it is, and reports what is wrong with it.
     if (!columns || !target.pattern->name_columns(columns->names)) target.pattern.reset();

@@ -43,11 +43,11 @@ Result<HttpResponse> answer_file(const HttpRequest& request, std::string_view na
 
 }  // namespace
 
-HandlerResult get_console(const Services&, const HttpRequest& request) {
+HandlerResult get_console(const HttpRequest& request) {
   co_return answer_file(request, "index.html");
 }
 
-HandlerResult get_console_file(const Services&, const HttpRequest& request) {
+HandlerResult get_console_file(const HttpRequest& request) {
   co_return answer_file(request, request.path_arguments.front());
 }
 

@@ -2,19 +2,18 @@
 #include "server/api/pages/docs_script.hpp"
 #include "server/api/pages/openapi_text.hpp"
 #include "server/api/pages/page_handlers.hpp"
-#include "server/api/services.hpp"
 #include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"
 
 namespace quorate {
 
-HandlerResult get_openapi(const Services&, const HttpRequest&) {
+HandlerResult get_openapi(const HttpRequest&) {
   HttpResponse response{.content_type = "application/yaml"};
   response.body = kOpenApiText;
   co_return response;
 }
 
-HandlerResult get_docs(const Services&, const HttpRequest&) {
+HandlerResult get_docs(const HttpRequest&) {
   HttpResponse response{.content_type = "text/html; charset=utf-8"};
   // The page may load nothing from elsewhere.
   response.headers.emplace_back(
@@ -29,7 +28,7 @@ HandlerResult get_docs(const Services&, const HttpRequest&) {
   co_return response;
 }
 
-HandlerResult get_docs_script(const Services&, const HttpRequest&) {
+HandlerResult get_docs_script(const HttpRequest&) {
   HttpResponse response{.content_type = "text/javascript"};
   response.headers.emplace_back("Content-Encoding", "gzip");
   response.headers.emplace_back("Cache-Control", "max-age=86400");
@@ -37,7 +36,7 @@ HandlerResult get_docs_script(const Services&, const HttpRequest&) {
   co_return response;
 }
 
-HandlerResult get_problem(const Services&, const HttpRequest& request) {
+HandlerResult get_problem(const HttpRequest& request) {
   const std::string code = percent_decoded(request.path_arguments.front());
   const ProblemKind* kind = find_problem_kind(code);
   if (kind == nullptr) {

@@ -6,13 +6,13 @@
 namespace quorate {
 
 // handle_docs.cpp
-HandlerResult get_openapi(const Services& services, const HttpRequest& request);
-HandlerResult get_docs(const Services& services, const HttpRequest& request);
-HandlerResult get_docs_script(const Services& services, const HttpRequest& request);
-HandlerResult get_problem(const Services& services, const HttpRequest& request);
+HandlerResult get_openapi(const HttpRequest& request);
+HandlerResult get_docs(const HttpRequest& request);
+HandlerResult get_docs_script(const HttpRequest& request);
+HandlerResult get_problem(const HttpRequest& request);
 
 // handle_console.cpp
-HandlerResult get_console(const Services& services, const HttpRequest& request);
-HandlerResult get_console_file(const Services& services, const HttpRequest& request);
+HandlerResult get_console(const HttpRequest& request);
+HandlerResult get_console_file(const HttpRequest& request);
 
 }  // namespace quorate

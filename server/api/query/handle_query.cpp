@@ -10,7 +10,7 @@
 #include "server/api/query/query_handlers.hpp"
 #include "server/api/query/query_json.hpp"
 #include "server/api/query/result_body.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"
@@ -34,15 +34,14 @@ std::size_t rows_per_turn(const QueryResult& result) {
 }
 
 // Reserves memory for the column names, which are repeated in each row if rows are objects.
-Result<void> make_room_for_names(const Services& services, QueryResult& result) {
+Result<void> make_room_for_names(const CoreLimits& limits, QueryResult& result) {
   std::size_t bytes = 0;
   for (const std::string& column : result.columns) bytes += column.size() + 3;
   bytes *= result.rows.size();
-  if (bytes > services.limits.result_bytes) {
+  if (bytes > limits.result_bytes) {
     return fail(ErrorCode::result_too_large,
                 "The names of the columns, repeated in each row, have more than " +
-                    std::to_string(services.limits.result_bytes) +
-                    " bytes. Ask for \"shape\": \"arrays\".");
+                    std::to_string(limits.result_bytes) + " bytes. Ask for \"shape\": \"arrays\".");
   }
   result.written_bytes += bytes;
   if (result.memory.grow_by(bytes)) return {};
@@ -94,9 +93,9 @@ class ResultWriter {
   std::size_t written_ = 0;
 };
 
-Result<void> check_node(const Services& services, const std::string& node) {
+Result<void> check_node(const Cluster& cluster, const std::string& node) {
   if (node.empty()) return {};
-  const std::vector<NodeStatus> nodes = services.database.known_status().nodes;
+  const std::vector<NodeStatus> nodes = cluster.known_status().nodes;
   if (std::ranges::find(nodes, node, &NodeStatus::id) != nodes.end()) return {};
   return fail(ErrorCode::not_found,
               "This cluster has no node \"" + node + "\". GET /v1/cluster lists its nodes.");
@@ -122,19 +121,20 @@ ReadOptions read_options(QueryRequest& request, Deadline deadline, const Request
           .context = context};
 }
 
-HandlerResult run_query(const Services& services, QueryRequest& request, IntegerStyle integers,
+HandlerResult run_query(const DatabaseAccess& access, QueryRequest& request, IntegerStyle integers,
                         const RequestContext& context) {
   const Deadline deadline = deadline_after(request.timeout);
   ReadOptions options = read_options(request, deadline, context);
   Result<QueryResponse> answer =
-      co_await query_database(services, std::move(request.query), std::move(options));
+      co_await query_database(access, std::move(request.query), std::move(options));
   if (!answer) co_return fail(answer);
   std::vector<QueryResult*> results{&answer->result};
   for (QueryResult& other : answer->result.others) results.push_back(&other);
   std::size_t bytes = 0;
   for (QueryResult* result : results) {
     Result<void> shape = check_shape(request, result->columns);
-    if (shape && request.shape == RowShape::objects) shape = make_room_for_names(services, *result);
+    if (shape && request.shape == RowShape::objects)
+      shape = make_room_for_names(access.limits, *result);
     if (!shape) co_return fail(shape);
     bytes += result->written_bytes + kHeadBytes;
   }
@@ -156,19 +156,20 @@ HandlerResult run_query(const Services& services, QueryRequest& request, Integer
 
 // Responds once the first chunk is available, so that errors before that point still get their own
 // status.
-HandlerResult stream_query(const Services& services, QueryRequest& request, IntegerStyle integers,
-                           Media media, const HttpRequest& http) {
+HandlerResult stream_query(const DatabaseAccess& access, ServerProcess& process,
+                           QueryRequest& request, IntegerStyle integers, Media media,
+                           const HttpRequest& http) {
   const RequestContext& context = http.context;
-  SharedSlots::Slot turn = services.streams.take(client_name(http), services.limits.streams);
+  SharedSlots::Slot turn = process.streams.take(client_name(http), access.limits.streams);
   if (!turn)
     co_return fail(ErrorCode::overloaded, "Too many results are being streamed. Retry shortly.");
   const Deadline deadline = deadline_after(request.timeout);
-  const QueryTimeout timeout(services, deadline);
+  const QueryTimeout timeout(access.limits, deadline);
   request.query.is_abandoned = context.is_abandoned;
   ReadOptions options = read_options(request, deadline, context);
-  auto start = [&services, &request,
+  auto start = [&access, &request,
                 &options](Database::Callback<std::unique_ptr<QueryStream>> done) {
-    services.database.open_stream(std::move(request.query), std::move(options), std::move(done));
+    access.database.open_stream(std::move(request.query), std::move(options), std::move(done));
   };
   Result<std::unique_ptr<QueryStream>> stream =
       co_await await_result<std::unique_ptr<QueryStream>>(deadline, std::move(start));
@@ -191,7 +192,7 @@ HandlerResult stream_query(const Services& services, QueryRequest& request, Inte
 
 }  // namespace
 
-HandlerResult answer_query(const Services& services, const HttpRequest& request) {
+HandlerResult answer_query(const ServedDatabase& served, const HttpRequest& request) {
   const bool has_body = request.method == HttpMethod::post;
   const Result<void> parameters =
       has_body ? check_query_parameters(request, {"integers", "formulas"})
@@ -199,8 +200,8 @@ HandlerResult answer_query(const Services& services, const HttpRequest& request)
                                         {"sql", "params", "consistency", "min_index", "max_rows",
                                          "timeout_ms", "shape", "node", "integers", "formulas"});
   if (!parameters) co_return fail(parameters);
-  Result<JsonValue> body = has_body ? co_await read_body(request.body, services.json_limits)
-                                    : query_parameters_as_json(request.query, services.json_limits);
+  Result<JsonValue> body = has_body ? co_await read_body(request.body, served.limits.json)
+                                    : query_parameters_as_json(request.query, served.limits.json);
   if (!body) co_return fail(body);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) co_return fail(integers);
@@ -214,7 +215,7 @@ HandlerResult answer_query(const Services& services, const HttpRequest& request)
   // NDJSON says in its last line that it is complete.
   if (media == Media::csv && !request.http_1_1)
     co_return needs_http_1_1(request, "Streamed CSV needs HTTP/1.1.");
-  CoreLimits limits = services.limits;
+  CoreLimits limits = served.limits.core;
   if (media != Media::json) limits.result_rows = std::numeric_limits<std::int64_t>::max();
   Result<QueryRequest> query = decode_query(*body, limits);
   if (!query) co_return fail(query);
@@ -222,11 +223,12 @@ HandlerResult answer_query(const Services& services, const HttpRequest& request)
     co_return fail(ErrorCode::malformed_request, "The body needs the field \"queries\".");
   if (query->is_list && media != Media::json)
     co_return fail(ErrorCode::malformed_request, "Only the result of a single query is streamed.");
-  const Result<void> node = check_node(services, query->node);
+  const Result<void> node = check_node(served.access.cluster, query->node);
   if (!node) co_return fail(node);
   Result<HttpResponse> answer =
-      media == Media::json ? co_await run_query(services, *query, *integers, request.context)
-                           : co_await stream_query(services, *query, *integers, media, request);
+      media == Media::json
+          ? co_await run_query(served.access, *query, *integers, request.context)
+          : co_await stream_query(served.access, served.process, *query, *integers, media, request);
   if (answer) answer->headers.emplace_back("Vary", "Accept");
   co_return answer;
 }

@@ -6,6 +6,6 @@
 namespace quorate {
 
 // For POST and GET.
-HandlerResult answer_query(const Services& services, const HttpRequest& request);
+HandlerResult answer_query(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

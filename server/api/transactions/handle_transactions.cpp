@@ -1,7 +1,7 @@
 // POST /v1/transactions, GET /v1/transactions/{key}, GET /v1/stream
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/api/transactions/transaction_stream.hpp"
@@ -17,54 +17,55 @@ namespace {
 constexpr std::size_t kReceiptBytes = 512;
 constexpr const char* kSubprotocol = "quorate";
 
-Result<TransactionRequest> take_transaction(const Services& services, const HttpRequest& request,
-                                            JsonValue body) {
-  Result<TransactionRequest> decoded = decode_transaction(body, services.limits);
+Result<TransactionRequest> take_transaction(const DatabaseAccess& access,
+                                            const HttpRequest& request, JsonValue body) {
+  Result<TransactionRequest> decoded = decode_transaction(body, access.limits);
   if (!decoded) return decoded;
-  const Result<void> mode = check_mode(services, decoded->transaction);
+  const Result<void> mode = check_mode(access.cluster, decoded->transaction);
   if (!mode) return fail(mode);
-  const Result<void> key = take_idempotency_key(request, services.limits, decoded->transaction);
+  const Result<void> key = take_idempotency_key(request, access.limits, decoded->transaction);
   if (!key) return fail(key);
   return decoded;
 }
 
-Result<SharedSlots::Slot> take_turn(const Services& services, const HttpRequest& request) {
+Result<SharedSlots::Slot> take_turn(ServerProcess& process, const HttpLimits& http_limits,
+                                    const HttpRequest& request) {
   const std::string& client = client_name(request);
-  SharedSlots::Slot place = services.transaction_streams.take(client, services.http_limits.ingests);
-  if (place && services.ingests.take(client, services.http_limits.ingests)) return place;
+  SharedSlots::Slot place = process.transaction_streams.take(client, http_limits.ingests);
+  if (place && process.ingests.take(client, http_limits.ingests)) return place;
   return fail(ErrorCode::overloaded, "Too many uploads are in progress. Retry shortly.");
 }
 
 // Runs a transaction for each line of the body.
-HandlerResult post_stream(const Services& services, const HttpRequest& request,
+HandlerResult post_stream(const ServedDatabase& served, const HttpRequest& request,
                           IntegerStyle integers) {
   Result<std::string> key = upload_key_of(request);
   if (!key) co_return fail(key);
-  Result<SharedSlots::Slot> turn = take_turn(services, request);
+  Result<SharedSlots::Slot> turn = take_turn(served.process, served.limits.http, request);
   if (!turn) co_return fail(turn);
   HttpResponse response{.content_type = "application/x-ndjson"};
   response.stream = std::make_unique<TransactionStream>(
-      services, request, *request.upload, std::move(*turn),
-      co_await boost::asio::this_coro::executor, integers, std::move(*key));
+      served, request, *request.upload, std::move(*turn), co_await boost::asio::this_coro::executor,
+      integers, std::move(*key));
   co_return response;
 }
 
 }  // namespace
 
-HandlerResult post_transaction(const Services& services, const HttpRequest& request) {
+HandlerResult post_transaction(const ServedDatabase& served, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {"integers"});
   if (!parameters) co_return fail(parameters);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) co_return fail(integers);
-  if (request.upload != nullptr) co_return co_await post_stream(services, request, *integers);
+  if (request.upload != nullptr) co_return co_await post_stream(served, request, *integers);
   Result<JsonValue> body =
-      co_await read_body(request.body, services.json_limits, transaction_rows(services.limits));
+      co_await read_body(request.body, served.limits.json, transaction_rows(served.limits.core));
   if (!body) co_return fail(body);
-  Result<TransactionRequest> decoded = take_transaction(services, request, std::move(*body));
+  Result<TransactionRequest> decoded = take_transaction(served.access, request, std::move(*body));
   if (!decoded) co_return fail(decoded);
 
   Result<WriteReceipt> receipt = co_await write_transaction(
-      services, std::move(decoded->transaction),
+      served.access.database, std::move(decoded->transaction),
       {.deadline = deadline_after(decoded->timeout), .context = request.context});
   if (!receipt) co_return fail(receipt);
 
@@ -75,7 +76,7 @@ HandlerResult post_transaction(const Services& services, const HttpRequest& requ
   co_return response;
 }
 
-HandlerResult get_stream(const Services& services, const HttpRequest& request) {
+HandlerResult get_stream(const ServedDatabase& served, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {"integers"});
   if (!parameters) co_return fail(parameters);
   const Result<IntegerStyle> integers = integer_style(request);
@@ -83,10 +84,9 @@ HandlerResult get_stream(const Services& services, const HttpRequest& request) {
   if (!asks_for_web_socket(request))
     co_return fail(ErrorCode::malformed_request, "Connect to this path with a WebSocket.");
   HttpResponse response{.status = 101};
-  response.web_socket = [&services, &request, style = *integers,
+  response.web_socket = [&served, &request, style = *integers,
                          strand = co_await boost::asio::this_coro::executor](BodySource& source) {
-    return std::make_unique<TransactionStream>(services, request, source, nullptr, strand, style,
-                                               "");
+    return std::make_unique<TransactionStream>(served, request, source, nullptr, strand, style, "");
   };
   // A browser takes no answer that does not choose one of the protocols that it has offered.
   if (request.headers.joined("Sec-WebSocket-Protocol").contains(kSubprotocol))
@@ -94,7 +94,7 @@ HandlerResult get_stream(const Services& services, const HttpRequest& request) {
   co_return response;
 }
 
-HandlerResult get_transaction(const Services& services, const HttpRequest& request) {
+HandlerResult get_transaction(const ServedDatabase& served, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {"integers"});
   if (!parameters) co_return fail(parameters);
   const Result<IntegerStyle> integers = integer_style(request);
@@ -103,10 +103,10 @@ HandlerResult get_transaction(const Services& services, const HttpRequest& reque
   const Result<void> valid = check_idempotency_key(key);
   if (!valid) co_return fail(valid);
 
-  const Deadline deadline = deadline_after(services.limits.default_timeout);
-  auto start = [&services, &request, &key, deadline](Database::Callback<KeyState> done) {
-    services.database.find_key(key, {.deadline = deadline, .context = request.context},
-                               std::move(done));
+  const Deadline deadline = deadline_after(served.limits.core.default_timeout);
+  auto start = [&served, &request, &key, deadline](Database::Callback<KeyState> done) {
+    served.access.database.find_key(key, {.deadline = deadline, .context = request.context},
+                                    std::move(done));
   };
   Result<KeyState> state = co_await await_result<KeyState>(deadline, std::move(start));
   if (!state) {

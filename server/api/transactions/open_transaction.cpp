@@ -97,14 +97,14 @@ awaitable<Result<WriteReceipt>> OpenTransaction::preview(Statement statement) {
 
 awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> more,
                                                        Purpose purpose) {
-  const std::size_t limit = services_.limits.statements_per_transaction;
+  const std::size_t limit = access_.limits.statements_per_transaction;
   if (size() + more.size() > limit) {
     co_return fail(ErrorCode::limit_exceeded,
                    "A transaction has at most " + std::to_string(limit) + " statements.");
   }
   const bool commits = purpose == Purpose::commit;
   if (began_ms_ == 0) began_ms_ = unix_ms();
-  services_.active_transactions.note(turn());
+  transactions_.active.note(turn());
   for (std::size_t i = 0; !commits && i < more.size(); ++i) more[i].repetition = new_repetition();
   const bool reads = !commits && is_reading() && more.size() == 1 &&
                      (kind_ == TransactionKind::read_only || may_be_read(more.front()));
@@ -120,8 +120,8 @@ awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> mo
     if (sent) receipt = co_await step(more, commits);
   }
   keep(std::move(more), receipt, purpose);
-  services_.active_transactions.note(turn());
-  if (commits && receipt) services_.active_transactions.end(turn());
+  transactions_.active.note(turn());
+  if (commits && receipt) transactions_.active.end(turn());
   if (receipt) co_return receipt;
   if (!commits) receipt.error().outcome = Outcome::not_applied;
   co_return fail(co_await explain(std::move(receipt.error())));
@@ -129,7 +129,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> mo
 
 awaitable<Result<void>> OpenTransaction::send_savepoints() {
   const std::size_t place = size();
-  if (savepoints_.count() > services_.limits.statements_per_transaction)
+  if (savepoints_.count() > access_.limits.statements_per_transaction)
     co_return fail(ErrorCode::limit_exceeded, "The transaction has too many savepoints.");
   std::vector<Statement> unsent = savepoints_.unsent();
   if (savepoints_.are_real && !unsent.empty()) {
@@ -176,14 +176,14 @@ awaitable<Result<void>> OpenTransaction::roll_back_to(std::size_t depth) {
 awaitable<Result<WriteReceipt>> OpenTransaction::read(Statement statement) {
   has_read_ = true;
   Result<WriteReceipt> receipt =
-      co_await read_together(services_, request_, {statement}, deadline_, turn());
+      co_await read_together(access_, request_, {statement}, deadline_, turn());
   if (receipt && size() != 0 && receipt->index != read_index_) {
     Result<std::vector<Statement>> all = earlier_statements();
     if (!all) co_return fail(all);
     std::erase_if(*all, [](const Statement& each) { return each.repetition->has_failed; });
     const std::size_t earlier = all->size();
     all->push_back(std::move(statement));
-    receipt = co_await read_together(services_, request_, *all, deadline_, turn());
+    receipt = co_await read_together(access_, request_, *all, deadline_, turn());
     bool has_changed = !receipt && is_answer(receipt.error().code) &&
                        receipt.error().statement.value_or(earlier) < earlier;
     for (std::size_t i = 0; receipt && i < earlier; ++i)
@@ -205,7 +205,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::step(const std::vector<Statemen
   if (commits) {
     // The key is for the same request, whether the earlier statements are sent or not.
     next.lock = LockStep::continuation(lock_.state().id, log_.progress());
-    give_key(next, key(), services_.limits);
+    give_key(next, key(), access_.limits);
   }
   if (lock_.is_open()) {
     Result<WriteReceipt> receipt = co_await lock_.send(next, deadline_);
@@ -229,7 +229,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::step(const std::vector<Statemen
 }
 
 void OpenTransaction::end_moment() {
-  if (std::exchange(has_read_, false)) services_.database.end_moment(turn());
+  if (std::exchange(has_read_, false)) access_.database.end_moment(turn());
 }
 
 // A failure that the client sees must happen again, if the transaction is run again.
@@ -239,7 +239,7 @@ void OpenTransaction::keep(std::vector<Statement> more, const Result<WriteReceip
   if (commits) lock_.reopen();
   if (commits && receipt) {
     lock_.forget();
-    return services_.kept_statements.forget(log_.id());
+    return transactions_.statements.forget(log_.id());
   }
   // Another connection may answer a PRAGMA differently.
   if (is_reading() && !std::ranges::all_of(more, is_selection)) return;
@@ -298,7 +298,7 @@ awaitable<Error> OpenTransaction::explain(Error error) {
   const bool is_conflict = error.code == ErrorCode::version_conflict && !error.statement;
   if (!may_be_committed_ || (!is_conflict && error.code != ErrorCode::idempotency_key_reused))
     co_return error;
-  Result<TransactionFate> fate = co_await look_up_fate(services_, key(), options());
+  Result<TransactionFate> fate = co_await look_up_fate(access_.database, key(), options());
   if (!fate) {
     fate.error().outcome = Outcome::unknown;
     co_return fate.error();
@@ -321,27 +321,27 @@ awaitable<Result<void>> OpenTransaction::roll_back() {
   }
   // One that has only read must not wait for a writer.
   if (is_reading()) {
-    const Result<TransactionFate> fate = co_await look_up_fate(services_, key(), options());
+    const Result<TransactionFate> fate = co_await look_up_fate(access_.database, key(), options());
     if (!fate) co_return fail(fate);
     if (*fate == TransactionFate::committed) co_return fail(already_committed());
     if (*fate != TransactionFate::in_doubt) co_return Result<void>();
   }
-  Transaction nothing = rollback_under(key(), services_.limits);
+  Transaction nothing = rollback_under(key(), access_.limits);
   if (lock_.is_requested() || kind_ != TransactionKind::concurrent)
     nothing.lock = LockStep::opening(turn());
   const Result<WriteReceipt> taken =
-      co_await write_transaction(services_, std::move(nothing), options());
+      co_await write_transaction(access_.database, std::move(nothing), options());
   if (!taken && taken.error().code == ErrorCode::idempotency_key_reused)
     co_return fail(already_committed());
   if (!taken) co_return fail(taken);
   lock_.forget();
-  services_.active_transactions.end(turn());
-  services_.kept_statements.forget(log_.id());
+  transactions_.active.end(turn());
+  transactions_.statements.forget(log_.id());
   co_return Result<void>();
 }
 
 void OpenTransaction::give_up_turn() {
-  if (began_ms_ != 0) services_.active_transactions.end(turn());
+  if (began_ms_ != 0) transactions_.active.end(turn());
   end_moment();
   lock_.release();
 }

@@ -12,7 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "server/api/services.hpp"
+#include "server/api/database_access.hpp"
+#include "server/api/interactive_transactions.hpp"
 #include "server/api/transactions/savepoints.hpp"
 #include "server/api/transactions/statement_log.hpp"
 #include "server/api/write_lock_client.hpp"
@@ -34,12 +35,14 @@ enum class TransactionKind : std::uint8_t {
 class OpenTransaction {
  public:
   // All must outlive it.
-  OpenTransaction(const Services& services, const HttpRequest& request, Deadline deadline)
-      : services_(services),
+  OpenTransaction(const DatabaseAccess& access, InteractiveTransactions& transactions,
+                  const HttpRequest& request, Deadline deadline)
+      : access_(access),
+        transactions_(transactions),
         request_(request),
         deadline_(deadline),
-        log_(services.kept_statements),
-        lock_(services.database, services.limits, request.context) {}
+        log_(transactions.statements),
+        lock_(access.database, access.limits, request.context) {}
 
   // Gives up its turn, forgets all statements, and becomes another transaction.
   // `id` is from KeyedRequest::transaction_id(): an earlier attempt may have had it too.
@@ -103,12 +106,13 @@ class OpenTransaction {
   Result<void> shorten(std::size_t size);
   void end_moment();
   // PostgreSQL has real transactions of all kinds instead.
-  bool can_run_again() const { return services_.dialect == SqlDialect::sqlite; }
+  bool can_run_again() const { return access_.dialect == SqlDialect::sqlite; }
   WriteOptions options() const { return {.deadline = deadline_, .context = request_.context}; }
   std::string key() const;
   std::uint64_t turn() const;
 
-  const Services& services_;
+  const DatabaseAccess& access_;
+  InteractiveTransactions& transactions_;
   const HttpRequest& request_;
   const Deadline deadline_;
   // Its commit may have been sent.

@@ -17,14 +17,14 @@ std::string seal_of(std::string_view text) {
 }
 
 // A process that has just started does not know its cluster yet.
-bool may_be_own(const Services& services, std::string_view cluster_seal) {
-  const std::string own = services.database.known_cluster_id();
+bool may_be_own(const DatabaseAccess& access, std::string_view cluster_seal) {
+  const std::string own = access.cluster.known_cluster_id();
   return own.empty() || cluster_seal == seal_of(own) || cluster_seal == seal_of("");
 }
 
 }  // namespace
 
-Result<std::string> to_token(const Services& services, const HttpRequest& request,
+Result<std::string> to_token(const DatabaseAccess& access, const HttpRequest& request,
                              const std::string& state) {
   if (state.size() > kMaxStateBytes) {
     return fail(ErrorCode::limit_exceeded,
@@ -32,19 +32,19 @@ Result<std::string> to_token(const Services& services, const HttpRequest& reques
   }
   const std::optional<std::string> smaller =
       state.size() < kCompressedStateBytes ? std::nullopt : compress_chunk(state);
-  const std::string sealed = seal_of(services.database.known_cluster_id()) + (smaller ? 'z' : 'p') +
-                             smaller.value_or(state);
+  const std::string sealed =
+      seal_of(access.cluster.known_cluster_id()) + (smaller ? 'z' : 'p') + smaller.value_or(state);
   std::string text;
   append_base64(text, seal_of(request.context.user + '\n' + sealed) + sealed);
   return text;
 }
 
-Result<std::string> from_token(const Services& services, const HttpRequest& request,
+Result<std::string> from_token(const DatabaseAccess& access, const HttpRequest& request,
                                std::string_view token) {
   const std::string bytes = decode_base64(token).value_or("");
   const std::string sealed = bytes.size() > 2 * kSealBytes ? bytes.substr(kSealBytes) : "";
   if (!sealed.empty() && bytes.starts_with(seal_of(request.context.user + '\n' + sealed)) &&
-      may_be_own(services, std::string_view(sealed).substr(0, kSealBytes))) {
+      may_be_own(access, std::string_view(sealed).substr(0, kSealBytes))) {
     const std::string body = sealed.substr(kSealBytes);
     if (body.starts_with('p')) return body.substr(1);
     if (body.starts_with('z')) {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "server/api/services.hpp"
+#include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
@@ -17,10 +17,10 @@ namespace quorate {
 inline constexpr std::size_t kMaxStateBytes = 32UL * 1024 * 1024;
 
 // Error: limit_exceeded.
-Result<std::string> to_token(const Services& services, const HttpRequest& request,
+Result<std::string> to_token(const DatabaseAccess& access, const HttpRequest& request,
                              const std::string& state);
 // Error: malformed_request, if the text is none of those.
-Result<std::string> from_token(const Services& services, const HttpRequest& request,
+Result<std::string> from_token(const DatabaseAccess& access, const HttpRequest& request,
                                std::string_view token);
 
 }  // namespace quorate

@@ -21,11 +21,10 @@ Transaction rollback_under(std::string key, const CoreLimits& limits) {
   return nothing;
 }
 
-boost::asio::awaitable<Result<TransactionFate>> look_up_fate(const Services& services,
-                                                             std::string key,
+boost::asio::awaitable<Result<TransactionFate>> look_up_fate(Database& database, std::string key,
                                                              WriteOptions options) {
   auto start = [&](Database::Callback<KeyState> done) {
-    services.database.find_key(std::move(key), options, std::move(done));
+    database.find_key(std::move(key), options, std::move(done));
   };
   const Result<KeyState> state =
       co_await await_result<KeyState>(options.deadline, std::move(start));

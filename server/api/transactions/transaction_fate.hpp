@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "server/api/services.hpp"
+#include "core/coordinator/database.hpp"
 
 namespace quorate {
 
@@ -15,8 +15,8 @@ enum class TransactionFate : std::uint8_t { open, in_doubt, committed, rolled_ba
 // Returns a transaction that changes nothing, and takes the key from the commit.
 Transaction rollback_under(std::string key, const CoreLimits& limits);
 
-boost::asio::awaitable<Result<TransactionFate>> look_up_fate(const Services& services,
-                                                             std::string key, WriteOptions options);
+boost::asio::awaitable<Result<TransactionFate>> look_up_fate(Database& database, std::string key,
+                                                             WriteOptions options);
 
 // The error for a transaction that is sent again after its commit.
 Error already_committed();

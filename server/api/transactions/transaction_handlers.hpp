@@ -5,9 +5,9 @@
 
 namespace quorate {
 
-HandlerResult post_transaction(const Services& services, const HttpRequest& request);
-HandlerResult post_interactive(const Services& services, const HttpRequest& request);
-HandlerResult get_transaction(const Services& services, const HttpRequest& request);
-HandlerResult get_stream(const Services& services, const HttpRequest& request);
+HandlerResult post_transaction(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult post_interactive(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_transaction(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_stream(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

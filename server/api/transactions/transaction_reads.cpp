@@ -31,26 +31,26 @@ Result<void> add_read(TransactionResult& all, QueryResult& read, const CoreLimit
 
 }  // namespace
 
-boost::asio::awaitable<Result<WriteReceipt>> read_together(const Services& services,
+boost::asio::awaitable<Result<WriteReceipt>> read_together(const DatabaseAccess& access,
                                                            const HttpRequest& request,
                                                            std::vector<Statement> statements,
                                                            Deadline deadline,
                                                            std::uint64_t moment) {
-  Query query = to_read(std::move(statements.front()), services.limits);
+  Query query = to_read(std::move(statements.front()), access.limits);
   query.moment = moment;
   for (std::size_t i = 1; i < statements.size(); ++i)
-    query.others.push_back(to_read(std::move(statements[i]), services.limits));
+    query.others.push_back(to_read(std::move(statements[i]), access.limits));
   Result<QueryResponse> response = co_await query_database(
-      services, std::move(query), {.deadline = deadline, .context = request.context});
+      access, std::move(query), {.deadline = deadline, .context = request.context});
   if (!response) {
     if (statements.size() == 1) response.error().statement = 0;
     co_return fail(response);
   }
   QueryResult& first = response->result;
   WriteReceipt receipt{.index = first.index};
-  Result<void> added = add_read(receipt.result, first, services.limits);
+  Result<void> added = add_read(receipt.result, first, access.limits);
   for (std::size_t i = 0; added && i < first.others.size(); ++i)
-    added = add_read(receipt.result, first.others[i], services.limits);
+    added = add_read(receipt.result, first.others[i], access.limits);
   if (!added) co_return fail(added);
   receipt.result.memory = std::move(first.memory);
   co_return receipt;

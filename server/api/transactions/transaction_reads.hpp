@@ -5,7 +5,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <vector>
 
-#include "server/api/services.hpp"
+#include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
@@ -13,7 +13,7 @@ namespace quorate {
 // All statements see the same moment, whose index the receipt has. There must be at least one.
 // Errors: those of a query, with the place of the statement; forbidden_sql, if one writes.
 // For `moment`, see Query::moment.
-boost::asio::awaitable<Result<WriteReceipt>> read_together(const Services& services,
+boost::asio::awaitable<Result<WriteReceipt>> read_together(const DatabaseAccess& access,
                                                            const HttpRequest& request,
                                                            std::vector<Statement> statements,
                                                            Deadline deadline,

@@ -30,9 +30,9 @@ constexpr std::size_t kQuickGrowth = 7;
 // The core usually keeps the deadline itself.
 constexpr std::chrono::seconds kGrace{1};
 
-Result<TransactionRequest> decode_line(const Services& services, std::string_view line,
-                                       std::string key) {
-  Result<JsonValue> json = read_json(line, services.json_limits, transaction_rows(services.limits));
+Result<TransactionRequest> decode_line(const DatabaseAccess& access, const JsonLimits& json_limits,
+                                       std::string_view line, std::string key) {
+  Result<JsonValue> json = read_json(line, json_limits, transaction_rows(access.limits));
   if (!json) return fail(json);
   if (auto* const object = json->as<JsonValue::Object>()) {
     const auto given = std::ranges::find(*object, "idempotency_key", &JsonMember::name);
@@ -45,11 +45,10 @@ Result<TransactionRequest> decode_line(const Services& services, std::string_vie
       object->erase(given);
     }
   }
-  Result<TransactionRequest> request =
-      decode_transaction(*json, services.limits, "idempotency_key");
+  Result<TransactionRequest> request = decode_transaction(*json, access.limits, "idempotency_key");
   if (!request) return request;
-  if (auto valid = check_mode(services, request->transaction); !valid) return fail(valid);
-  if (!key.empty()) give_key(request->transaction, std::move(key), services.limits);
+  if (auto valid = check_mode(access.cluster, request->transaction); !valid) return fail(valid);
+  if (!key.empty()) give_key(request->transaction, std::move(key), access.limits);
   return request;
 }
 
@@ -71,11 +70,11 @@ struct TransactionStream::Arrivals {
   bool is_awaited = false;
 };
 
-TransactionStream::TransactionStream(const Services& services, const HttpRequest& request,
+TransactionStream::TransactionStream(const ServedDatabase& served, const HttpRequest& request,
                                      BodySource& source, SharedSlots::Slot place,
                                      const boost::asio::any_io_executor& strand,
                                      IntegerStyle integers, std::string key)
-    : services_(services),
+    : served_(served),
       request_(request),
       place_(std::move(place)),
       integers_(integers),
@@ -95,7 +94,7 @@ boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string
     collect();
     append_outcomes(out);
     if (out.size() >= kChunkBytes) co_return Progress::more;
-    if (services_.stopping && !lines_.is_over()) failure_ = stopping();
+    if (served_.process.stopping && !lines_.is_over()) failure_ = stopping();
     const bool may_read = has_room() && !lines_.is_over() && failure_.message.empty();
     if (may_read && begin_lines()) continue;
     const bool is_idle = pending_.empty() && out.empty();
@@ -114,9 +113,10 @@ boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string
 
 bool TransactionStream::has_room() {
   if (pending_.empty()) return true;
-  if (!turn_) turn_ = services_.ingests.take(client_name(request_), services_.http_limits.ingests);
-  const std::size_t share = services_.limits.queue_transactions / services_.http_limits.ingests;
-  return turn_ && services_.database.keeps_sequences() &&
+  if (!turn_)
+    turn_ = served_.process.ingests.take(client_name(request_), served_.limits.http.ingests);
+  const std::size_t share = served_.limits.core.queue_transactions / served_.limits.http.ingests;
+  return turn_ && served_.access.database.keeps_sequences() &&
          pending_.size() < std::min(window_, share) &&
          pending_bytes_ + pending_.size() * outcome_bytes_ < kMostPendingBytes;
 }
@@ -130,7 +130,8 @@ void TransactionStream::adjust_window(const Pending& done, Deadline now,
   const bool is_late =
       took > (done.deadline - *done.begun_at) / 4 || (took - kMostQueueTime) / 4 > fastest_;
   const std::size_t growth = *done.outcome && took < kQuickTime ? kQuickGrowth : 1;
-  window_ = is_late ? window_ / 2 : std::min(window_ + growth, services_.limits.queue_transactions);
+  window_ =
+      is_late ? window_ / 2 : std::min(window_ + growth, served_.limits.core.queue_transactions);
   outcome_bytes_ = std::max(outcome_bytes, outcome_bytes_ - outcome_bytes_ / 16);
 }
 
@@ -153,7 +154,8 @@ void TransactionStream::begin(std::string_view line) {
   Pending& pending = pending_.emplace_back(Pending{.line = lines_.number(), .bytes = line.size()});
   pending_bytes_ += line.size();
   std::string key = key_.empty() ? "" : key_ + "#" + std::to_string(number);
-  Result<TransactionRequest> request = decode_line(services_, line, std::move(key));
+  Result<TransactionRequest> request =
+      decode_line(served_.access, served_.limits.json, line, std::move(key));
   if (!request) {
     pending.outcome = fail(request);
     return;
@@ -161,7 +163,7 @@ void TransactionStream::begin(std::string_view line) {
   pending.has_key = request->transaction.key.has_value();
   pending.deadline = deadline_after(request->timeout);
   pending.begun_at = pending.deadline - request->timeout;
-  services_.database.write(
+  served_.access.database.write(
       std::move(request->transaction),
       {.deadline = pending.deadline, .context = request_.context, .sequence = sequence_},
       [arrivals = arrivals_, number](Result<WriteReceipt> outcome) {
@@ -216,12 +218,13 @@ void TransactionStream::append_outcomes(std::string& out) {
 boost::asio::awaitable<void> TransactionStream::read() {
   const Result<std::size_t> bytes = co_await lines_.read();
   if (!bytes) {
-    failure_ = services_.stopping ? stopping() : bytes.error();
+    failure_ = served_.process.stopping ? stopping() : bytes.error();
     co_return;
   }
   // Tokens, users and rights may have changed meanwhile.
   if (*bytes == 0) co_return;
-  const Result<void> permitted = co_await check_still_permitted(services_, request_);
+  const Result<void> permitted =
+      co_await check_still_permitted(served_.process.authenticator, request_);
   if (!permitted) failure_ = permitted.error();
 }
 

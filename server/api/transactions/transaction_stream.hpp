@@ -10,7 +10,7 @@
 
 #include "server/access/shared_slots.hpp"
 #include "server/api/line_reader.hpp"
-#include "server/api/services.hpp"
+#include "server/api/served_database.hpp"
 #include "server/http/body_stream.hpp"
 #include "server/json/json_writer.hpp"
 
@@ -21,7 +21,7 @@ class TransactionStream final : public BodyStream {
  public:
   // The request and the source of the lines must outlive this object. A `key` that is not empty
   // gives each transaction one of its own, unless its line has one. `place` is held until the end.
-  TransactionStream(const Services& services, const HttpRequest& request, BodySource& source,
+  TransactionStream(const ServedDatabase& served, const HttpRequest& request, BodySource& source,
                     SharedSlots::Slot place, const boost::asio::any_io_executor& strand,
                     IntegerStyle integers, std::string key);
   ~TransactionStream() override;
@@ -52,11 +52,11 @@ class TransactionStream final : public BodyStream {
   boost::asio::awaitable<void> wait();
   Progress end(std::string& out) const;
 
-  const Services& services_;
+  const ServedDatabase& served_;
   const HttpRequest& request_;
   const SharedSlots::Slot place_;
-  // One of Services::ingests, held only while transactions are pending. If none is free, they run
-  // one at a time.
+  // One of ServerProcess::ingests, held only while transactions are pending. If none is free, they
+  // run one at a time.
   SharedSlots::Slot turn_;
   const IntegerStyle integers_;
   const std::string key_;

@@ -36,11 +36,10 @@ TEST_CASE("a path without the method tells which it has") {
 TEST_CASE("an argument is one segment, anywhere in the path, and keeps its escapes") {
   using Arguments = std::vector<std::string>;
   static constexpr auto kRoutes = std::to_array<Route>({
-      {HttpMethod::get, "/t/{table}", nullptr, RouteBody::none, Permission::user},
-      {HttpMethod::get, "/t/{table}/rows", nullptr, RouteBody::none, Permission::user},
-      {HttpMethod::patch, "/t/{table}/rows/{id}", nullptr, RouteBody::merge_patch,
-       Permission::user},
-      {HttpMethod::del, "/t/{table}/rows/{id}", nullptr, RouteBody::none, Permission::user},
+      {HttpMethod::get, "/t/{table}", {}, RouteBody::none, Permission::user},
+      {HttpMethod::get, "/t/{table}/rows", {}, RouteBody::none, Permission::user},
+      {HttpMethod::patch, "/t/{table}/rows/{id}", {}, RouteBody::merge_patch, Permission::user},
+      {HttpMethod::del, "/t/{table}/rows/{id}", {}, RouteBody::none, Permission::user},
   });
   CHECK(find_route(kRoutes, HttpMethod::get, "/t/a%2Fb").path_arguments == Arguments{"a%2Fb"});
   const RouteMatch rows = find_route(kRoutes, HttpMethod::get, "/t/a/rows");

@@ -1,0 +1,33 @@
+// Holds what the handlers of accounts, members, health and metrics work with. No handler of data
+// gets it. Thread-safe; outlives every connection.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "server/api/http_metrics.hpp"
+#include "server/api/served_database.hpp"
+#include "server/backup/backup_keeper.hpp"
+#include "server/cluster/running_cluster.hpp"
+
+namespace quorate {
+
+struct ClusterServices {
+  RunningCluster& running;
+  ServerProcess& process;
+  const ApiLimits& limits;
+  HttpMetrics& metrics;
+  // Health is judged by a read of it, and the metrics count its subscribers and webhooks.
+  const ServedDatabase& main;
+  // See ServeConfig.
+  bool legacy_roles = false;
+  // The files of this process's own certificates.
+  std::set<std::string> certificates = {};
+  // Null if no backups are kept.
+  std::unique_ptr<BackupKeeper> backup_keeper = {};
+  std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
+};
+
+}  // namespace quorate
