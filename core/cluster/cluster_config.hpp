@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,8 @@
 #include "core/runtime/usable_cores.hpp"
 
 namespace quorate {
+
+struct DatabaseActivity;
 
 // Id of the witness that runs in the process holding the lock in MemberConfig::witness_lock.
 inline constexpr std::string_view kSharedWitnessId = "witness";
@@ -30,6 +33,8 @@ struct NodeConfig {
   std::string log;
   // Votes and keeps the log, but has no database.
   bool witness = false;
+  // See EngineOptions::activity. Set by the composition root.
+  std::shared_ptr<DatabaseActivity> activity = {};
 };
 
 // Limits on what a client may request, and on what it can make the server hold. Exceeding one fails

@@ -113,9 +113,13 @@ struct DatabaseServer {
   std::uint64_t applied_index = 0;
 };
 
+struct DatabaseActivity;
+
 struct EngineOptions {
   // From --db; for SQLite, the path of the database file.
   std::string uri;
+  // Where the engine may report its work. Null if nobody looks at it.
+  std::shared_ptr<DatabaseActivity> activity = {};
 };
 
 class StorageEngine {

@@ -84,9 +84,4 @@ std::vector<const StatementTimes::Entry*> StatementTimes::longest(std::size_t mo
   return all;
 }
 
-StatementTimes& statement_times() {
-  static StatementTimes times;
-  return times;
-}
-
 }  // namespace quorate

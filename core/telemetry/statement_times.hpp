@@ -50,7 +50,4 @@ class StatementTimes {
   OnSlow on_slow_;
 };
 
-// Those of this process.
-StatementTimes& statement_times();
-
 }  // namespace quorate

@@ -21,8 +21,10 @@
 
 namespace quorate {
 
-SqliteEngine::SqliteEngine(const std::filesystem::path& path)
+SqliteEngine::SqliteEngine(const std::filesystem::path& path,
+                           std::shared_ptr<DatabaseActivity> activity)
     : file_(std::make_shared<DatabaseFile>()) {
+  file_->activity = activity ? std::move(activity) : std::make_shared<DatabaseActivity>();
   file_->path = std::filesystem::absolute(path);
   file_->vfs = CheckedVfs::of(file_->path, CheckedVfs::Check::ledger);
   if (!std::filesystem::exists(file_->path)) create_database(file_->path);
@@ -57,7 +59,7 @@ Writer& SqliteEngine::writer() {
   if (&replica() != copy_)
     throw ThrownError({.code = ErrorCode::internal, .message = "The format `rows` has no draft."});
   throw_if_failed(copy_->check_level());
-  if (!writer_) writer_ = std::make_unique<Writer>(*copy_);
+  if (!writer_) writer_ = std::make_unique<Writer>(*copy_, *file_->activity);
   return *writer_;
 }
 
@@ -389,7 +391,7 @@ Result<std::unique_ptr<ReplicatedEngine>> open_sqlite_engine(const EngineOptions
          {link_target(options.uri), state_file_of(options.uri)}) {
       if (auto written = WriteAheadLog::rewrite_and_sync(file); !written) return fail(written);
     }
-    return std::make_unique<SqliteEngine>(options.uri);
+    return std::make_unique<SqliteEngine>(options.uri, options.activity);
   });
 }
 

@@ -18,7 +18,7 @@ class Writer;
 class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
  public:
   // Opens the database, creating it if it does not exist. Throws SQLite::Exception and ThrownError.
-  explicit SqliteEngine(const std::filesystem::path& path);
+  SqliteEngine(const std::filesystem::path& path, std::shared_ptr<DatabaseActivity> activity);
   ~SqliteEngine() override;
 
   std::string version() const override;

@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 
+#include "core/telemetry/database_activity.hpp"
 #include "server/api/api_limits.hpp"
 #include "server/api/database_access.hpp"
 #include "server/api/interactive_transactions.hpp"
@@ -27,6 +28,7 @@ struct ServedDatabase {
   ServerProcess& process;
   // The database's file on the first node of this process. A backup is made beside it.
   const std::string file;
+  DatabaseActivity& activity;
   // These two are null if the engine keeps no history.
   std::shared_ptr<FeedServices> feeds = {};
   std::shared_ptr<WebhookSender> webhooks = {};

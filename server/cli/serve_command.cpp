@@ -18,7 +18,7 @@
 #include <thread>
 
 #include "core/node/kept_moments.hpp"
-#include "core/telemetry/statement_times.hpp"
+#include "core/telemetry/database_activity.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/access/first_admin.hpp"
 #include "server/app/access_options.hpp"
@@ -205,8 +205,17 @@ ApiLimits api_limits(const ServeConfig& config) {
           .history = config.history};
 }
 
-ServedDatabase serve_main(RunningCluster& running, const ApiLimits& limits,
-                          ServerProcess& process) {
+std::shared_ptr<DatabaseActivity> watch_activity(std::chrono::milliseconds log_slow) {
+  auto activity = std::make_shared<DatabaseActivity>();
+  activity->statements.set_slow(log_slow);
+  activity->statements.report_slow([](const auto& statement, std::chrono::microseconds took) {
+    spdlog::warn("slow statement: {} ms: {}", took.count() / 1'000, statement.form);
+  });
+  return activity;
+}
+
+ServedDatabase serve_main(RunningCluster& running, DatabaseActivity& activity,
+                          const ApiLimits& limits, ServerProcess& process) {
   const ClusterConfig& config = running.config();
   const SqlDialect dialect =
       config.engine == "postgres" ? SqlDialect::postgres : SqlDialect::sqlite;
@@ -216,7 +225,8 @@ ServedDatabase serve_main(RunningCluster& running, const ApiLimits& limits,
                      .cluster = running.cluster()},
           .limits = limits,
           .process = process,
-          .file = config.nodes.front().database};
+          .file = config.nodes.front().database,
+          .activity = activity};
 }
 
 // Does nothing if the engine keeps no history.
@@ -227,7 +237,8 @@ void start_feeds(ServedDatabase& served) {
 }
 
 // Takes over what may change while the server runs, and names the rest.
-void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& settings) {
+void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& settings,
+            StatementTimes& times) {
   auto loaded = read_config();
   if (!loaded) {
     for (const std::string& error : loaded.error()) spdlog::error("SIGHUP: {}", error);
@@ -246,7 +257,7 @@ void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& s
   }
   settings.replace(live_settings(loaded->config));
   set_log_level(loaded->config.log_level);
-  statement_times().set_slow(loaded->config.log_slow);
+  times.set_slow(loaded->config.log_slow);
 }
 
 }  // namespace
@@ -262,10 +273,8 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   config.http.limits.connections = fit_to_file_limit(config.http.limits.connections);
   result_memory().set_limit(config.cluster.limits.result_memory_bytes);
   const SpareMemory spare_memory;
-  statement_times().set_slow(config.log_slow);
-  statement_times().report_slow([](const auto& statement, std::chrono::microseconds took) {
-    spdlog::warn("slow statement: {} ms: {}", took.count() / 1'000, statement.form);
-  });
+  const std::shared_ptr<DatabaseActivity> activity = watch_activity(config.log_slow);
+  for (NodeConfig& node : config.cluster.nodes) node.activity = activity;
   std::optional<TraceExporter> traces;
   if (!config.trace.to.empty()) {
     const NodeId& node = config.cluster.member.id;
@@ -306,7 +315,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   ServerProcess process{.cluster = (*cluster)->cluster(),
                         .authenticator = authenticator,
                         .uploads = UploadPlace::of((*cluster)->config())};
-  ServedDatabase main = serve_main(**cluster, limits, process);
+  ServedDatabase main = serve_main(**cluster, *activity, limits, process);
   ClusterServices services{.running = **cluster,
                            .process = process,
                            .limits = limits,
@@ -333,7 +342,8 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
       create_first_admin(process.cluster, stop, announce_admin);
     });
   }
-  wait_for_ending_signal([&] { reload(read_config, loaded.given, settings); });
+  wait_for_ending_signal(
+      [&] { reload(read_config, loaded.given, settings, activity->statements); });
   first_admin = {};
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =

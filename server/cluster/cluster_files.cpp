@@ -134,7 +134,7 @@ Result<void> set_log_aside(const NodeConfig& node, NodeFiles& files) {
 
 Result<void> read_database(const std::string& engine_name, const NodeConfig& node,
                            NodeFiles& files) {
-  auto engine = open_engine(engine_name, {.uri = node.database});
+  auto engine = open_engine(engine_name, {.uri = node.database, .activity = node.activity});
   if (!engine) return fail(engine);
   auto meta = (*engine)->read_meta();
   if (!meta) return fail(meta);

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "core/data/rights.hpp"
+#include "core/telemetry/database_activity.hpp"
 #include "core/util/shared_value.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
@@ -51,6 +52,10 @@ class Connection {
   RequestGuard& guard() { return guard_; }
   // Those of the client whose statement runs next, for functions that read tables by themselves.
   void use_rights(const SharedValue<Rights>& rights) { rights_ = rights; }
+  // Has clients' statements report there. It must outlive the connection.
+  void report_to(DatabaseActivity& activity) { activity_ = &activity; }
+  // Null before report_to().
+  DatabaseActivity* activity() const { return activity_; }
 
  private:
   void configure_writer(Access access);
@@ -61,6 +66,7 @@ class Connection {
   SharedValue<Rights> rights_;
   SQLite::Database database_;
   Authorizer authorizer_;
+  DatabaseActivity* activity_ = nullptr;
 };
 
 // Creates an empty database if the file does not exist. Does not report failures, because opening

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/data/maintenance.hpp"
-
 namespace quorate {
 namespace {
 
@@ -12,8 +10,9 @@ constexpr std::size_t kMemoryBytes = 32UL * 1024 * 1024;
 
 }  // namespace
 
-Draft::Draft(PageCopy& copy)
+Draft::Draft(PageCopy& copy, VacuumProgress& vacuum)
     : copy_(copy),
+      vacuum_(vacuum),
       store_(copy.committed()->file, kMemoryBytes),
       layout_(copy.layout()),
       digest_(copy.row().pages_digest),
@@ -115,7 +114,7 @@ void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, Bat
 }
 
 void Draft::seal_next_page() {
-  vacuum_progress.step();
+  count_step();
   const auto [page, open] = *open_.begin();
   open_.erase(open_.begin());
   load(page, open.slot, open.checksum, after_);

@@ -13,6 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "core/telemetry/database_activity.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
 #include "engines/sqlite/pages/spill_file.hpp"
 
@@ -20,8 +21,11 @@ namespace quorate {
 
 class Draft {
  public:
-  // The copy must outlive the draft.
-  explicit Draft(PageCopy& copy);
+  // Both must outlive the draft.
+  Draft(PageCopy& copy, VacuumProgress& vacuum);
+
+  // Counts the handling of one page, in case a VACUUM is running.
+  void count_step() { vacuum_.step(); }
 
   // As of the last sealed batch.
   const PageLayout& layout() const { return layout_; }
@@ -86,6 +90,7 @@ class Draft {
   void free(Slot slot);
 
   PageCopy& copy_;
+  VacuumProgress& vacuum_;
   SpillFile store_;
   Slot slots_ = 0;
   std::vector<Slot> free_slots_;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstring>
 
-#include "core/data/maintenance.hpp"
 #include "engines/sqlite/base/paced_file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
@@ -71,7 +70,7 @@ int DraftVfs::attempt(sqlite3_file* file, Work work) {
   const RequestGuard::Scope uncounted;
   // SQLite does not look at the guard while it copies pages, and the node would seem to hang.
   if (self.guard_ != nullptr && self.guard_->has_request()) self.guard_->is_over_throttled();
-  vacuum_progress.step();
+  self.draft_.count_step();
   const Result<int> code = guarded([&]() -> Result<int> { return work(self, opened.is_journal); });
   if (code) return *code;
   if (!self.failure_) self.failure_ = code.error();

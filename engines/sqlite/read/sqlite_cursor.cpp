@@ -19,6 +19,7 @@ SqliteCursor::SqliteCursor(std::shared_ptr<const DatabaseFile> file, Query query
     : file_(std::move(file)),
       query_(std::move(query)),
       connection_(file_->path, Connection::Access::read, file_->vfs->name()) {
+  connection_.report_to(*file_->activity);
   file_->check_inode();
   connection_.database().exec(kSmallCache);
   connection_.guard().begin(file_->limits_of(query_));

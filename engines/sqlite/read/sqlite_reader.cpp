@@ -82,6 +82,7 @@ struct SqliteReader::Session {
       : connection(file.path, access, file.vfs->name()),
         version(connection.handle(), "PRAGMA schema_version") {
     file.check_inode();
+    connection.report_to(*file.activity);
     install_repeatable_functions(connection.handle());
   }
 

@@ -24,6 +24,8 @@ struct DatabaseFile {
   std::filesystem::path path;
   // Readers open the file through this.
   std::shared_ptr<CheckedVfs> vfs;
+  // Never null.
+  std::shared_ptr<DatabaseActivity> activity;
   // Counts restores. After each one, `path` refers to another file.
   std::atomic<std::uint64_t> generation{0};
   // Identifies the file that the writer has open.

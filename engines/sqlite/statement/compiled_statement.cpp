@@ -159,7 +159,10 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
   }
   CompiledStatement statement;
   statement.guard_ = &connection.guard();
-  statement.times_ = &statement_times().entry_of(sql, SqlDialect::sqlite);
+  if (DatabaseActivity* const activity = connection.activity()) {
+    statement.times_ = &activity->statements;
+    statement.times_entry_ = &activity->statements.entry_of(sql, SqlDialect::sqlite);
+  }
   const Result<std::optional<std::string>> translated = statement.translate(connection, sql);
   if (!translated) return fail(translated);
   sqlite3_stmt* handle = nullptr;
@@ -362,8 +365,9 @@ void CompiledStatement::finish() {
   sqlite3_reset(handle_.get());
   sqlite3_clear_bindings(handle_.get());
   sqlite3_limit(sqlite3_db_handle(handle_.get()), SQLITE_LIMIT_LENGTH, former_limit_);
-  statement_times().record(*times_, std::chrono::duration_cast<std::chrono::microseconds>(
-                                        std::chrono::steady_clock::now() - began_));
+  if (times_ == nullptr) return;
+  times_->record(*times_entry_, std::chrono::duration_cast<std::chrono::microseconds>(
+                                    std::chrono::steady_clock::now() - began_));
 }
 
 }  // namespace quorate

@@ -113,7 +113,9 @@ class CompiledStatement {
   // The connection's own limit on the length of values, which finish() restores.
   int former_limit_ = 0;
   std::optional<bool> is_point_read_;
-  StatementTimes::Entry* times_ = nullptr;
+  // Both are null if the connection reports no activity.
+  StatementTimes* times_ = nullptr;
+  StatementTimes::Entry* times_entry_ = nullptr;
   std::chrono::steady_clock::time_point began_;
   std::optional<ResultNames> names_;
   // How often SQLite had compiled the statement anew when names_ was filled. It does so after the

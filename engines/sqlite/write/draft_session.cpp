@@ -24,13 +24,15 @@ std::uint64_t status_of(sqlite3* database, int counter, bool resets = false) {
 
 }  // namespace
 
-DraftSession::DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history)
+DraftSession::DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history,
+                           DatabaseActivity& activity)
     : draft_(draft),
       history_(history),
       vfs_(draft, copy.committed()->file),
       most_pages_(kMostPages) {
   try {
     connection_.emplace(copy.committed()->file, Connection::Access::draft, vfs_.name());
+    connection_->report_to(activity);
     vfs_.report_to(connection_->guard());
     runner_.emplace(*connection_, copy, history);
     begin_.emplace(connection_->handle(), "BEGIN IMMEDIATE");

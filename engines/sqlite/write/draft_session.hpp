@@ -17,8 +17,8 @@ namespace quorate {
 class DraftSession {
  public:
   // Precondition: no batch is open in the draft, which must outlive the session, like the
-  // other two.
-  DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history);
+  // other three.
+  DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history, DatabaseActivity& activity);
 
   SQLite::Database& database() { return connection_->database(); }
   TransactionRunner& runner() { return *runner_; }

@@ -5,7 +5,6 @@
 #include <cerrno>
 #include <limits>
 
-#include "core/data/maintenance.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
@@ -17,8 +16,10 @@ Result<void> vacuum_draft(Connection& connection) {
   const auto count = [&connection](const std::string& name) {
     return connection.database().execAndGet("PRAGMA main." + name).getUInt();
   };
-  vacuum_progress.steps = 0;
-  vacuum_progress.all_steps = kStepsPerPage * (count("page_count") - count("freelist_count"));
+  if (DatabaseActivity* const activity = connection.activity()) {
+    activity->vacuum.steps = 0;
+    activity->vacuum.all_steps = kStepsPerPage * (count("page_count") - count("freelist_count"));
+  }
   sqlite3* const database = connection.handle();
   sqlite3_limit(database, SQLITE_LIMIT_ATTACHED, 1);
   const int longest = sqlite3_limit(database, SQLITE_LIMIT_LENGTH, std::numeric_limits<int>::max());

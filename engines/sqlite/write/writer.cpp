@@ -59,7 +59,7 @@ void Writer::discard_batch() noexcept {
 void Writer::begin(const PrepareLimits& limits) {
   discard_batch();
   is_open_ = true;
-  if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_, history_);
+  if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_, history_, activity_);
   if (limits.growth_bytes == 0) session_->save_space();
   session_->begin();
   if (draft_.sqlite_version() != SQLITE_VERSION_NUMBER) {

@@ -15,9 +15,12 @@ namespace quorate {
 
 class Writer {
  public:
-  // The copy must outlive the writer.
-  explicit Writer(PageCopy& copy)
-      : copy_(copy), draft_(copy), history_(copy.committed()->file, copy.history().settings()) {}
+  // Both must outlive the writer.
+  Writer(PageCopy& copy, DatabaseActivity& activity)
+      : copy_(copy),
+        activity_(activity),
+        draft_(copy, activity.vacuum),
+        history_(copy.committed()->file, copy.history().settings()) {}
 
   Draft& draft() { return draft_; }
 
@@ -52,6 +55,7 @@ class Writer {
                         Settled& settled, BatchOutcome& outcome, bool in_savepoints);
 
   PageCopy& copy_;
+  DatabaseActivity& activity_;
   Draft draft_;
   BatchHistory history_;
   // Opened when needed, and closed when what it has cached may be wrong.

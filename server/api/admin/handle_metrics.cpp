@@ -251,10 +251,10 @@ void append_certificates(std::string& out, const std::set<std::string>& files) {
 
 // The text of a statement shows the schema, and may show values in double quotes. So whoever may
 // not read all tables gets only the sums.
-void append_statements(std::string& out, const SharedValue<Rights>& rights) {
+void append_statements(std::string& out, const StatementTimes& times,
+                       const SharedValue<Rights>& rights) {
   const bool shows_text = !rights || rights->everywhere(Access::read);
-  auto longest =
-      statement_times().longest(shows_text ? kStatements : std::numeric_limits<std::size_t>::max());
+  auto longest = times.longest(shows_text ? kStatements : std::numeric_limits<std::size_t>::max());
   if (longest.empty()) return;
   StatementTimes::Entry all{.form = "(all)"};
   if (!shows_text) {
@@ -296,7 +296,7 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
   const ServedDatabase& main = services.main;
   append_subscribers(out, main.feeds ? &main.feeds->hub : nullptr);
   append_webhooks(out, main.webhooks ? main.webhooks->counts() : WebhookCounts());
-  append_statements(out, request.context.rights);
+  append_statements(out, main.activity.statements, request.context.rights);
   append_certificates(out, services.certificates);
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);
   co_return response;

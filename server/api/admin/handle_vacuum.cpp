@@ -1,7 +1,6 @@
 // POST and GET /v1/vacuum
 #include <algorithm>
 
-#include "core/data/maintenance.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
@@ -47,7 +46,7 @@ HandlerResult post_vacuum(const ServedDatabase& served, const HttpRequest& reque
   if (auto supported = check_engine(served.access.dialect); !supported) co_return fail(supported);
   const RequestSlot turn(served.vacuums, 1);
   if (!turn.is_acquired()) co_return fail(ErrorCode::overloaded, "VACUUM is already in progress.");
-  vacuum_progress.all_steps = 0;
+  served.activity.vacuum.all_steps = 0;
   const Result<WriteReceipt> receipt = co_await write_transaction(
       served.access.database, std::move(*transaction),
       {.deadline = deadline_after(kVacuumTime), .context = request.context});
@@ -61,8 +60,8 @@ HandlerResult get_vacuum(const ServedDatabase& served, const HttpRequest& reques
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
   if (auto supported = check_engine(served.access.dialect); !supported) co_return fail(supported);
   JsonTree answer{{"running", served.vacuums != 0}};
-  if (const std::uint64_t all = vacuum_progress.all_steps; served.vacuums != 0 && all != 0)
-    answer["percent"] = std::min(kAll - 1, kAll * vacuum_progress.steps / all);
+  if (const std::uint64_t all = served.activity.vacuum.all_steps; served.vacuums != 0 && all != 0)
+    answer["percent"] = std::min(kAll - 1, kAll * served.activity.vacuum.steps / all);
   co_return HttpResponse{.body = to_text(answer)};
 }
 
