@@ -26,9 +26,9 @@ def require_commit(commit: str) -> None:
 
 
 def is_moved(former: PurePosixPath, now: PurePosixPath) -> bool:
-    """Whether a file kept its name and its two top directories, or its only one."""
-    top = former.parent.parts[:2]
-    return former.name == now.name and bool(top) and now.parent.parts[: len(top)] == top
+    """Whether a file kept its name and its two top directories, or its only one. Others may now stand between them."""
+    top, directories = former.parent.parts[:2], now.parent.parts
+    return former.name == now.name and bool(top) and directories[:1] == top[:1] and top[-1] in directories
 
 
 def find_new_files(commit: str) -> list[str]:

@@ -186,6 +186,14 @@ def test_moved_files_stay_old(repository):
     assert "ruff: FAILED (files: 1)" in lint(repository, status=1)
 
 
+def test_files_stay_old_when_their_directory_moves_down(repository):
+    (repository / "lib/old/unused.py").unlink()
+    write(repository, {"lib/roof/old/unused.py": "import json\nimport sys\n"})
+    assert lint(repository, status=0) == ""
+    write(repository, {"other/lib/old/unused.py": "import re\n"})
+    assert "ruff: FAILED (files: 1)" in lint(repository, status=1)
+
+
 def test_only_named_files_are_checked(repository):
     write(repository, {"good.sh": "#!/bin/sh\ntrue\n", "bad.sh": BAD["shellcheck"][1]})
     assert "lib/old/script is not a new file" in lint(repository, "./good.sh", "lib/old/script", status=0)
