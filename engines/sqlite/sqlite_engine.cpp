@@ -48,7 +48,7 @@ void SqliteEngine::close() {
   replica_.reset();
 }
 
-Replica& SqliteEngine::replica() const {
+SqliteCopy& SqliteEngine::replica() const {
   if (replica_) return *replica_;
   throw ThrownError({.code = is_open_ ? ErrorCode::internal : ErrorCode::io_error,
                      .message = "The database " + file_->path.string() +

@@ -12,7 +12,7 @@ namespace quorate {
 
 struct DatabaseFile;
 class PageCopy;
-class Replica;
+class SqliteCopy;
 class Writer;
 
 class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
@@ -71,7 +71,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
   void open();
   void close();
   // These two throw ThrownError if there is none.
-  Replica& replica() const;
+  SqliteCopy& replica() const;
   Writer& writer();
   template <typename Change>
   Result<void> change_copy(Change change);
@@ -80,7 +80,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
 
   std::shared_ptr<DatabaseFile> file_;
   // Null while the database has no meta, and if it could not be opened after a restore.
-  std::unique_ptr<Replica> replica_;
+  std::unique_ptr<SqliteCopy> replica_;
   // The replica, if it has the format `pages`.
   PageCopy* copy_ = nullptr;
   // Null while there is no draft.

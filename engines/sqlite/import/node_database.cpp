@@ -32,7 +32,7 @@ bool belongs_to_state(const fs::path& file) {
 }
 
 // Fails with anything but SQLITE_CORRUPT for a file that may be another program's.
-std::unique_ptr<Replica> open_by_format(const fs::path& file) {
+std::unique_ptr<SqliteCopy> open_by_format(const fs::path& file) {
   // A reader could not roll back the journal that another program has left.
   SQLite::Database database = open_own_database(file, true);
   database.exec("PRAGMA writable_schema = ON");
@@ -47,7 +47,7 @@ std::unique_ptr<Replica> open_by_format(const fs::path& file) {
 
 }  // namespace
 
-std::unique_ptr<Replica> open_replica(const fs::path& file) {
+std::unique_ptr<SqliteCopy> open_replica(const fs::path& file) {
   if (has_state(file)) unpack_snapshot(file);
   try {
     return open_by_format(file);

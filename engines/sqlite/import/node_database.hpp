@@ -12,7 +12,7 @@ namespace quorate {
 
 // Returns null if the database has never belonged to a cluster. That one, a damaged one and one of
 // a later release are left as they are.
-std::unique_ptr<Replica> open_replica(const std::filesystem::path& file);
+std::unique_ptr<SqliteCopy> open_replica(const std::filesystem::path& file);
 
 // Whether nothing in the database belongs to the user.
 bool is_blank_database(const std::filesystem::path& file);

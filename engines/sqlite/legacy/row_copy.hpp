@@ -17,7 +17,7 @@
 
 namespace quorate {
 
-class RowCopy final : public Replica {
+class RowCopy final : public SqliteCopy {
  public:
   // Precondition: the file has a meta.
   explicit RowCopy(const std::filesystem::path& file);

@@ -24,7 +24,7 @@
 
 namespace quorate {
 
-class PageCopy final : public Replica {
+class PageCopy final : public SqliteCopy {
  public:
   // Opens a file that has this row in this page.
   PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own_page);

@@ -12,9 +12,9 @@
 
 namespace quorate {
 
-class Replica {
+class SqliteCopy {
  public:
-  virtual ~Replica() = default;
+  virtual ~SqliteCopy() = default;
 
   virtual ClusterMeta read_meta() = 0;
   virtual Result<void> write_meta(const ClusterMeta& meta) = 0;
