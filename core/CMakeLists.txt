@@ -35,53 +35,45 @@ add_library(quorate_core STATIC
   history/history_settings.cpp
   history/table_lineage.cpp
   history/undo_commands.cpp
-  node/base_sender.cpp
-  node/batch_decider.cpp
-  node/batch_runner.cpp
+  host/cluster_state.cpp
+  host/node_accounts.cpp
+  host/node_health.cpp
+  host/stall_watch.cpp
+  host/submission.cpp
+  legacy/base_sender.cpp
+  legacy/format_switch.cpp
+  legacy/waiting_writes.cpp
   node/call_handler.cpp
-  node/checkpoints.cpp
   node/cluster_view.cpp
-  node/commit_queue.cpp
   node/consensus_driver.cpp
   node/consensus_driver_reads.cpp
-  node/content_restore.cpp
-  node/content_verifier.cpp
-  node/culprit_watch.cpp
   node/db_node.cpp
   node/db_node_opening.cpp
   node/follower_progress.cpp
-  node/format_switch.cpp
-  node/held_batch.cpp
-  node/index_repair.cpp
-  node/last_copy.cpp
   node/leadership_transfer.cpp
-  node/log_applier.cpp
-  node/log_replay.cpp
+  node/log_compactor.cpp
   node/log_room.cpp
   node/log_scrubber.cpp
   node/membership_manager.cpp
   node/node.cpp
-  node/node_context.cpp
-  node/outcome_lookup.cpp
-  node/pending_writes.cpp
-  node/prepare_round.cpp
-  node/query_stream.cpp
-  node/read_service.cpp
-  node/former_holder.cpp
-  node/kept_moments.cpp
-  node/recent_outcomes.cpp
+  node/node_view.cpp
   node/removal_check.cpp
-  node/snapshot_streamer.cpp
-  node/snapshot_transfer.cpp
   node/space_keeper.cpp
-  node/stall_watch.cpp
-  node/turns.cpp
-  node/waiting_writes.cpp
   node/witness_node.cpp
-  node/write_admission.cpp
-  node/write_limits.cpp
-  node/write_pipeline.cpp
-  node/write_responder.cpp
+  replica/checkpoints.cpp
+  replica/index_repair.cpp
+  replica/kept_moments.cpp
+  replica/last_copy.cpp
+  replica/log_applier.cpp
+  replica/log_replay.cpp
+  replica/query_stream.cpp
+  replica/read_service.cpp
+  replica/replica.cpp
+  replica/replica_opening.cpp
+  replica/replica_restore.cpp
+  replica/replica_verifier.cpp
+  replica/snapshot_streamer.cpp
+  replica/snapshot_transfer.cpp
   runtime/growing_pool.cpp
   runtime/last_words.cpp
   runtime/thread_executor.cpp
@@ -122,9 +114,28 @@ add_library(quorate_core STATIC
   wire/result_codec.cpp
   wire/transaction_codec.cpp
   wire/wire_codec.cpp
+  writing/batch_decider.cpp
+  writing/batch_holder.cpp
+  writing/batch_runner.cpp
+  writing/commit_queue.cpp
+  writing/control_entries.cpp
+  writing/culprit_watch.cpp
+  writing/former_holder.cpp
+  writing/held_batch.cpp
+  writing/outcome_lookup.cpp
+  writing/prepare_round.cpp
+  writing/recent_outcomes.cpp
+  writing/write_admission.cpp
+  writing/write_batch.cpp
+  writing/write_limits.cpp
+  writing/write_lock.cpp
+  writing/write_pipeline.cpp
+  writing/write_responder.cpp
+  writing/write_scheduler.cpp
 )
 set_source_files_properties(util/version.cpp PROPERTIES COMPILE_DEFINITIONS QUORATE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(quorate_core PUBLIC Threads::Threads PRIVATE PkgConfig::XXHASH PkgConfig::ZSTD)
 # tests/cluster/next_release.cpp replaces these two when it is linked.
 compile_by_directory(quorate_core ALONE util/version.cpp wire/wire_codec.cpp
-  TOGETHER "cluster|consensus|coordinator|data|runtime|telemetry|util" "sql|storage|wire")
+  TOGETHER "cluster|consensus|coordinator|data|runtime|telemetry|util" "sql|storage|wire"
+  "host|legacy|node|replica|writing")

@@ -95,8 +95,8 @@ void MultiDbCoordinator::Routing::try_again_if(const std::function<bool(const Se
   for (Sent& sent : lost) try_again(std::move(sent), is_leader_lost);
 }
 
-// A leader usually refuses a request that brings it down (core/node/culprit_watch.hpp). One that is
-// killed for lack of memory cannot, and looks like any other that is killed.
+// A leader usually refuses a request that brings it down (core/writing/culprit_watch.hpp). One that
+// is killed for lack of memory cannot, and looks like any other that is killed.
 void MultiDbCoordinator::Routing::try_again(Sent sent, bool is_leader_lost) {
   const auto is_second_loss = [&](Term& lost_in_term) {
     if (!is_leader_lost || options.broken == Rule::give_up_after_two_leaders) return false;

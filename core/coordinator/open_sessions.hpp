@@ -9,8 +9,8 @@
 #include <memory>
 #include <mutex>
 
-#include "core/node/turns.hpp"
 #include "core/storage/engine.hpp"
+#include "core/writing/write_lock.hpp"
 
 namespace quorate {
 
@@ -21,7 +21,7 @@ class OpenSessions {
 
     // Null before the opening.
     std::unique_ptr<StorageEngine> session;
-    Turns progress;
+    WriteLock progress;
   };
 
   // `limits` must outlive it.

@@ -11,7 +11,7 @@
 
 #include "core/coordinator/open_sessions.hpp"
 #include "core/coordinator/shared_database.hpp"
-#include "core/node/query_stream.hpp"
+#include "core/replica/query_stream.hpp"
 #include "core/runtime/growing_pool.hpp"
 #include "core/telemetry/query_times.hpp"
 #include "core/util/guaranteed_callback.hpp"

@@ -8,7 +8,7 @@
 #include <mutex>
 #include <optional>
 
-#include "core/node/commit_queue.hpp"
+#include "core/host/submission.hpp"
 
 namespace quorate {
 

@@ -32,23 +32,26 @@ bool is_for_admins(const CallBody& call) {
 
 }  // namespace
 
-CallHandler::CallHandler(NodeContext& node, const OutcomeLookup& outcomes,
-                         ContentVerifier& verifier, ReadService& reads, MembershipManager& members,
-                         WritePipeline& writes)
+CallHandler::CallHandler(const NodeRuntime& node, const ClusterState& cluster,
+                         const NodeAccounts& accounts, ConsensusDriver& driver, WriteRouter& router,
+                         NodeObserver& observer, const ViewPublisher& publisher,
+                         MembershipManager& membership, Replica& replica, Transport& transport)
     : node_(node),
-      outcomes_(outcomes),
-      verifier_(verifier),
-      reads_(reads),
-      members_(members),
-      writes_(writes),
-      outbox_(std::make_shared<Outbox>(node.options.transport, node.options.observer, node.id(),
-                                       node.instance)) {}
+      cluster_(cluster),
+      accounts_(accounts),
+      driver_(driver),
+      router_(router),
+      observer_(observer),
+      publisher_(publisher),
+      membership_(membership),
+      replica_(replica),
+      outbox_(std::make_shared<Outbox>(transport, observer, node.id(), node.instance())) {}
 
 void CallHandler::serve(CallBody call, RequestContext context, std::int64_t deadline_us,
                         Answer done) {
-  node_.options.writer.post([this, call = std::move(call), context = std::move(context),
-                             deadline_us, done = std::move(done)]() mutable {
-    if (node_.stopped || !node_.leads) return done(fail(not_leader(node_.id())));
+  node_.writer().post([this, call = std::move(call), context = std::move(context), deadline_us,
+                       done = std::move(done)]() mutable {
+    if (node_.is_stopped() || !cluster_.leads) return done(fail(not_leader(node_.id())));
     serve_if_permitted(std::move(call), std::move(context), deadline_us, std::move(done));
   });
 }
@@ -58,7 +61,7 @@ bool CallHandler::serve_at_once(const NodeId& from, Call& call) {
     serve_read_index(replier(outbox_, from, call, node_.now_us()));
     return true;
   }
-  if (!node_.leads) return false;
+  if (!cluster_.leads) return false;
   const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
   if (const auto* known = std::get_if<KnownAccountsCall>(&call.body)) {
     tell_accounts(*known, deadline_us, replier(outbox_, from, call, node_.now_us()));
@@ -66,7 +69,7 @@ bool CallHandler::serve_at_once(const NodeId& from, Call& call) {
   }
   if (std::holds_alternative<StatusCall>(call.body)) {
     replier(outbox_, from, call,
-            node_.now_us())(status_of(node_.view(), node_.id(), node_.options.timing));
+            node_.now_us())(status_of(publisher_.view(), node_.id(), node_.timing()));
     return true;
   }
   auto* read = std::get_if<QueryCall>(&call.body);
@@ -79,12 +82,12 @@ void CallHandler::handle(const NodeId& from, Call& call) {
   Answer reply = replier(outbox_, from, call, node_.now_us());
   const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
   if (auto* change = std::get_if<MemberCall>(&call.body); change != nullptr && call.term == 0) {
-    return node_.options.observer.on_member_call(std::move(*change), deadline_us, std::move(reply));
+    return observer_.on_member_call(std::move(*change), deadline_us, std::move(reply));
   }
-  if (!node_.leads || (call.term != 0 && node_.leadership.term != call.term)) {
+  if (!cluster_.leads || (call.term != 0 && cluster_.leadership.term != call.term)) {
     if (const auto* write = std::get_if<WriteCall>(&call.body))
-      return answer_with<WriteReceipt>(std::move(reply))(outcomes_.outcome_of_copies(
-          *write, call.term, writes_.is_in_flight(write->transaction.id)));
+      return answer_with<WriteReceipt>(std::move(reply))(
+          replica_.outcome_of_copies(*write, call.term));
     return reply(fail(not_leader(node_.id())));
   }
   if (auto* write = std::get_if<WriteCall>(&call.body))
@@ -100,16 +103,16 @@ void CallHandler::serve_if_permitted(CallBody call, RequestContext context,
     return serve_as_leader(std::move(call), std::move(context), deadline_us, std::move(done));
   auto serve = [this, call = std::move(call), context = std::move(context), deadline_us,
                 is_for_users](Answer answer) mutable {
-    if (node_.stopped || !node_.leads) return answer(fail(not_leader(node_.id())));
+    if (node_.is_stopped() || !cluster_.leads) return answer(fail(not_leader(node_.id())));
     SharedValue<Rights> rights;
-    if (const auto may = node_.decide(rights, context.login); !may) return answer(fail(may));
+    if (const auto may = accounts_.decide(rights, context.login); !may) return answer(fail(may));
     if (rights && !is_for_users)
       return answer(fail(ErrorCode::not_permitted, "You are not an admin any more."));
     serve_as_leader(std::move(call), std::move(context), deadline_us, std::move(answer));
   };
   when_current(
       deadline_us, std::move(done), [this, serve = std::move(serve)](Answer answer) mutable {
-        node_.options.writer.post([serve = std::move(serve), answer = std::move(answer)]() mutable {
+        node_.writer().post([serve = std::move(serve), answer = std::move(answer)]() mutable {
           serve(std::move(answer));
         });
       });
@@ -124,35 +127,35 @@ void CallHandler::serve_as_leader(CallBody call, RequestContext context, std::in
   } else if (auto* read = std::get_if<QueryCall>(&call)) {
     serve_query(std::move(*read), deadline_us, std::move(done));
   } else if (auto* mode = std::get_if<ModeCall>(&call)) {
-    node_.submit({.kind = EntryKind::mode,
-                  .payload = std::make_shared<const std::string>(encode_mode(mode->mode)),
-                  .deadline_us = deadline_us,
-                  .done = answer_with_index(std::move(done))});
+    router_.submit({.kind = EntryKind::mode,
+                    .payload = std::make_shared<const std::string>(encode_mode(mode->mode)),
+                    .deadline_us = deadline_us,
+                    .done = answer_with_index(std::move(done))});
   } else if (std::holds_alternative<VerifyCall>(call)) {
-    verifier_.verify(deadline_us, answer_with<VerifyReport>(std::move(done)));
+    replica_.verify(deadline_us, answer_with<VerifyReport>(std::move(done)));
   } else if (std::holds_alternative<StatusCall>(call)) {
-    done(status_of(node_.view(), node_.id(), node_.options.timing));
+    done(status_of(publisher_.view(), node_.id(), node_.timing()));
   } else if (auto* restore = std::get_if<RestoreCall>(&call)) {
-    node_.submit({.kind = EntryKind::restore,
-                  .restore = std::move(restore->record),
-                  .deadline_us = deadline_us,
-                  .done = answer_with_index(std::move(done))});
+    router_.submit({.kind = EntryKind::restore,
+                    .restore = std::move(restore->record),
+                    .deadline_us = deadline_us,
+                    .done = answer_with_index(std::move(done))});
   } else if (auto* accounts = std::get_if<AccountsCall>(&call)) {
-    node_.submit({.kind = EntryKind::accounts,
-                  .payload = std::make_shared<const std::string>(std::move(accounts->accounts)),
-                  .deadline_us = deadline_us,
-                  .done = answer_with_index(std::move(done))});
+    router_.submit({.kind = EntryKind::accounts,
+                    .payload = std::make_shared<const std::string>(std::move(accounts->accounts)),
+                    .deadline_us = deadline_us,
+                    .done = answer_with_index(std::move(done))});
   } else if (const auto* known = std::get_if<KnownAccountsCall>(&call)) {
     tell_accounts(*known, deadline_us, std::move(done));
   } else if (const auto* outcome = std::get_if<OutcomeCall>(&call)) {
-    done(writes_.state_of_key(outcome->key));
+    done(replica_.state_of_key(outcome->key));
   } else if (auto* handover = std::get_if<TransferCall>(&call)) {
     transfer(handover->to, deadline_us, std::move(done));
   } else if (auto* change = std::get_if<MemberCall>(&call)) {
-    node_.submit({.kind = EntryKind::membership,
-                  .change = std::move(*change),
-                  .deadline_us = deadline_us,
-                  .done = answer_with_index(std::move(done))});
+    router_.submit({.kind = EntryKind::membership,
+                    .change = std::move(*change),
+                    .deadline_us = deadline_us,
+                    .done = answer_with_index(std::move(done))});
   }
 }
 
@@ -160,18 +163,18 @@ void CallHandler::serve_write(NodeId from, WriteCall call, RequestContext contex
                               std::int64_t deadline_us, Answer done) {
   call.transaction.forwarded = true;
   const std::size_t bytes = size_of(call.transaction);
-  node_.submit({.kind = EntryKind::batch,
-                .transaction = std::move(call.transaction),
-                .since = call.since,
-                .sent_after_us = call.sent_after_us,
-                .place = call.place,
-                .is_forwarded = true,
-                .via = std::move(from),
-                .is_of_client = true,
-                .bytes = bytes,
-                .deadline_us = deadline_us,
-                .done = answer_with<WriteReceipt>(std::move(done)),
-                .context = std::move(context)});
+  router_.submit({.kind = EntryKind::batch,
+                  .transaction = std::move(call.transaction),
+                  .since = call.since,
+                  .sent_after_us = call.sent_after_us,
+                  .place = call.place,
+                  .is_forwarded = true,
+                  .via = std::move(from),
+                  .is_of_client = true,
+                  .bytes = bytes,
+                  .deadline_us = deadline_us,
+                  .done = answer_with<WriteReceipt>(std::move(done)),
+                  .context = std::move(context)});
 }
 
 // Gives the guarantees of a `leader` read. A linearizable read needs no more here, because its
@@ -179,12 +182,12 @@ void CallHandler::serve_write(NodeId from, WriteCall call, RequestContext contex
 void CallHandler::serve_query(QueryCall call, std::int64_t deadline_us, Answer done) {
   call.query.deadline = deadline_at(deadline_us);
   const auto run = [this, deadline_us](QueryCall read, Index from, Answer answer) {
-    reads_.query(std::move(read.query), std::max(read.min_index, from), deadline_us,
-                 answer_with<QueryResponse>(std::move(answer)));
+    replica_.reads().query(std::move(read.query), std::max(read.min_index, from), deadline_us,
+                           answer_with<QueryResponse>(std::move(answer)));
   };
-  if (const auto index = node_.driver->leased_index())
+  if (const auto index = driver_.leased_index())
     return run(std::move(call), *index, std::move(done));
-  node_.driver->read_index(
+  driver_.read_index(
       [this, run, call = std::move(call), done = std::move(done)](ReadAnswer answer) mutable {
         if (!answer.confirmed) return done(fail(not_leader(node_.id())));
         run(std::move(call), answer.index, std::move(done));
@@ -192,27 +195,27 @@ void CallHandler::serve_query(QueryCall call, std::int64_t deadline_us, Answer d
 }
 
 void CallHandler::serve_read_index(Answer done) {
-  node_.driver->read_index([id = node_.id(), done = std::move(done)](ReadAnswer answer) mutable {
+  driver_.read_index([id = node_.id(), done = std::move(done)](ReadAnswer answer) mutable {
     if (!answer.confirmed) return done(fail(not_leader(id)));
     done(IndexAnswer{answer.index});
   });
 }
 
 void CallHandler::transfer(const NodeId& to, std::int64_t deadline_us, Answer done) {
-  auto outcome = members_.transfer(to, deadline_us, done);
+  auto outcome = membership_.transfer(to, deadline_us, done);
   if (!outcome) return;
-  writes_.confirm({.kind = EntryKind::membership,
-                   .deadline_us = deadline_us,
-                   .done = answer_with_index(std::move(done))},
-                  std::move(*outcome));
+  replica_.confirm({.kind = EntryKind::membership,
+                    .deadline_us = deadline_us,
+                    .done = answer_with_index(std::move(done))},
+                   std::move(*outcome));
 }
 
 void CallHandler::when_current(std::int64_t deadline_us, Answer done,
                                std::move_only_function<void(Answer)> then) {
-  node_.driver->read_index([this, deadline_us, done = std::move(done),
-                            then = std::move(then)](ReadAnswer answer) mutable {
+  driver_.read_index([this, deadline_us, done = std::move(done),
+                      then = std::move(then)](ReadAnswer answer) mutable {
     if (!answer.confirmed) return done(fail(not_leader(node_.id())));
-    reads_.when_applied(
+    replica_.reads().when_applied(
         answer.index, deadline_us,
         [done = std::move(done), then = std::move(then)](Result<void> reached) mutable {
           if (!reached) return done(fail(reached));
@@ -223,8 +226,16 @@ void CallHandler::when_current(std::int64_t deadline_us, Answer done,
 
 void CallHandler::tell_accounts(KnownAccountsCall call, std::int64_t deadline_us, Answer done) {
   when_current(deadline_us, std::move(done), [this, call](Answer answer) {
-    answer(KnownAccounts{encode(node_.accounts()->change_since(call.version))});
+    answer(KnownAccounts{encode(accounts_.current()->change_since(call.version))});
   });
+}
+
+std::shared_ptr<void> CallHandler::count_arrival(const MessageBody& body) {
+  const auto* const call = std::get_if<Call>(&body);
+  if (call == nullptr || !std::holds_alternative<WriteCall>(call->body)) return nullptr;
+  ++*arrivals_;
+  // The message may be handled after the node is gone.
+  return {arrivals_.get(), [count = arrivals_](const void*) { --*count; }};
 }
 
 }  // namespace quorate

@@ -5,12 +5,20 @@
 // only on the writer thread.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
 
-#include "core/node/read_service.hpp"
-#include "core/node/write_pipeline.hpp"
+#include "core/host/cluster_state.hpp"
+#include "core/host/node_accounts.hpp"
+#include "core/host/node_runtime.hpp"
+#include "core/host/write_router.hpp"
+#include "core/node/consensus_driver.hpp"
+#include "core/node/membership_manager.hpp"
+#include "core/node/node.hpp"
+#include "core/node/node_view.hpp"
+#include "core/replica/replica.hpp"
 
 namespace quorate {
 
@@ -18,8 +26,10 @@ class CallHandler {
  public:
   using Answer = std::move_only_function<void(Result<CallResponse>)>;
 
-  CallHandler(NodeContext& node, const OutcomeLookup& outcomes, ContentVerifier& verifier,
-              ReadService& reads, MembershipManager& members, WritePipeline& writes);
+  CallHandler(const NodeRuntime& node, const ClusterState& cluster, const NodeAccounts& accounts,
+              ConsensusDriver& driver, WriteRouter& router, NodeObserver& observer,
+              const ViewPublisher& publisher, MembershipManager& membership, Replica& replica,
+              Transport& transport);
 
   // [any] See DbNode::serve().
   void serve(CallBody call, RequestContext context, std::int64_t deadline_us, Answer done);
@@ -27,6 +37,11 @@ class CallHandler {
   // for a query that this node cannot serve as leader; pass those to handle().
   bool serve_at_once(const NodeId& from, Call& call);
   void handle(const NodeId& from, Call& call);
+  // [any] Counts a write from another node that waits for the writer thread, until the result is
+  // destroyed. Null for other messages.
+  std::shared_ptr<void> count_arrival(const MessageBody& body);
+  // [any]
+  bool has_arrivals() const { return *arrivals_ != 0; }
   // [any] Stops sending replies.
   void close() { outbox_->open = false; }
 
@@ -47,13 +62,18 @@ class CallHandler {
   void when_current(std::int64_t deadline_us, Answer done,
                     std::move_only_function<void(Answer)> then);
 
-  NodeContext& node_;
-  const OutcomeLookup& outcomes_;
-  ContentVerifier& verifier_;
-  ReadService& reads_;
-  MembershipManager& members_;
-  WritePipeline& writes_;
+  const NodeRuntime& node_;
+  const ClusterState& cluster_;
+  const NodeAccounts& accounts_;
+  ConsensusDriver& driver_;
+  WriteRouter& router_;
+  NodeObserver& observer_;
+  const ViewPublisher& publisher_;
+  MembershipManager& membership_;
+  Replica& replica_;
   const std::shared_ptr<Outbox> outbox_;
+  const std::shared_ptr<std::atomic<std::size_t>> arrivals_ =
+      std::make_shared<std::atomic<std::size_t>>(0);
 };
 
 }  // namespace quorate

@@ -1,7 +1,8 @@
 // The cluster as one node sees it, for GET /v1/cluster.
 #pragma once
 
-#include "core/node/node_context.hpp"
+#include "core/node/node.hpp"
+#include "core/node/node_view.hpp"
 
 namespace quorate {
 

@@ -14,21 +14,12 @@
 #include <unordered_map>
 
 #include "core/consensus/raft.hpp"
+#include "core/host/consensus.hpp"
 #include "core/node/log_room.hpp"
 #include "core/runtime/executor.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {
-
-struct Leadership {
-  Role role = Role::follower;
-  Term term = 0;
-  // Empty if unknown.
-  NodeId leader = {};
-  // On the leader: the index of the first entry of its term.
-  Index term_start = 0;
-  bool operator==(const Leadership&) const = default;
-};
 
 struct Committed {
   std::vector<Entry> entries;
@@ -58,7 +49,7 @@ class ConsensusListener {
   virtual bool check_stalled() { return false; }
 };
 
-class ConsensusDriver {
+class ConsensusDriver final : public Consensus {
  public:
   struct Options {
     RaftConfig raft;
@@ -83,23 +74,20 @@ class ConsensusDriver {
   // [any] Starts no more work; a running task still finishes.
   void stop();
 
-  using ProposalCallback = std::move_only_function<void(ProposalAnswer)>;
-  using ReadCallback = std::move_only_function<void(ReadAnswer)>;
-
-  // [any] Proposes an entry. `done` is called before the entry is delivered as committed, and not
-  // at all if the driver stops.
-  void propose(Proposal proposal, ProposalCallback done);
-  // [any] Confirms leadership for a linearizable read (thesis §6.4). The answer is unconfirmed if
-  // the driver stops, or if expire_reads() finds that the deadline has passed.
-  void read_index(ReadCallback done,
-                  std::int64_t deadline_us = std::numeric_limits<std::int64_t>::max());
+  // [any]
+  void propose(Proposal proposal, ProposalCallback done) override;
+  // [any]
+  void read_index(ReadCallback done) override {
+    read_index(std::move(done), std::numeric_limits<std::int64_t>::max());
+  }
+  // [any] The answer is also unconfirmed if expire_reads() finds that the deadline has passed.
+  void read_index(ReadCallback done, std::int64_t deadline_us);
   // [any]
   void expire_reads(std::int64_t now_us);
   // [any]
   void receive(NodeId from, Instance instance, RaftBody body);
-  // [any] Reads an entry back from the log. `done` is called on the consensus thread, and not at
-  // all if the driver stops.
-  void read(Index index, std::move_only_function<void(Entry)> done);
+  // [any]
+  void read(Index index, std::move_only_function<void(Entry)> done) override;
   // [any] Reports that the connection to this node was closed.
   void peer_lost(NodeId node);
   // [any] Transfers leadership, if this node is the leader and `to` can take over.
@@ -113,26 +101,9 @@ class ConsensusDriver {
   // [any] Compacts the log up to this index, which must be applied and durable in the database.
   void compact(Index index);
 
-  // [any] The state after the latest step.
-  struct View {
-    Leadership leadership;
-    Index commit = 0;
-    // The commit index last reported by a leader in this node's current run; 0 if none yet.
-    Index leader_commit = 0;
-    TimeUs last_leader_contact = 0;
-    Index last_index = 0;
-    // Index of the last compacted entry.
-    Index base = 0;
-    // The latest in the log, committed or not. Never null once the driver has started.
-    std::shared_ptr<const Membership> membership;
-    Index membership_index = 0;
-    // Approximate.
-    std::uint64_t log_bytes = 0;
-    // The leader has entries that the disk has no room for.
-    bool refuses_entries = false;
-    std::map<NodeId, Raft::PeerView> peers;
-  };
-  View view() const;
+  using View = ConsensusView;
+  // [any]
+  View view() const override;
   // [any] On a leader with a valid lease: returns an index after which a read sees everything that
   // was acknowledged an election timeout ago, and usually everything. nullopt: only read_index()
   // can tell whether this node still leads.

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int64_t kSweepUs = 25'000;
 constexpr std::int64_t kReportIntervalUs = 100'000;
-constexpr std::int64_t kCheckIntervalUs = 1'000'000;
+
 constexpr std::uint64_t kMuchMoreRoomBytes = 16UL * 1024 * 1024;
 
 template <typename... Functions>
@@ -22,45 +22,41 @@ struct Overloaded : Functions... {
 }  // namespace
 
 DbNode::~DbNode() {
-  std::vector<Submission> untouched = writes_.take_untouched();
-  writes_.decider().fail_deciding("stopped");
+  std::vector<Submission> untouched = replica_.close_writes();
   switch_.start_over();
   const Error stopped{.code = ErrorCode::shutting_down,
                       .message = "Node " + id() + " has stopped."};
-  reads_.fail_all();
-  verifier_.fail_all(stopped);
+  replica_.close_reads(stopped);
   transfer_.abort(stopped);
-  if (!untouched.empty()) node_.options.observer.on_returned(std::move(untouched));
+  if (!untouched.empty()) give_back(std::move(untouched));
 }
 
 void DbNode::start() {
-  node_.driver->start();
-  node_.options.writer.post([this] { sweep(); });
+  driver_.start();
+  node_.writer().post([this] { sweep(); });
 }
 
 void DbNode::announce_stop() {
-  node_.is_stopping = true;
+  publisher_.note_stopping();
   node_.post([this] { report_progress(true); });
 }
 
 void DbNode::stop() {
-  node_.stopped = true;
+  node_.stop();
   calls_.close();
-  node_.leads = false;
-  node_.driver->stop();
-  node_.options.engine->interrupt_readers();
-  reads_.end_streams(
-      {.code = ErrorCode::shutting_down, .message = "Node " + id() + " has stopped."});
+  cluster_.leads = false;
+  driver_.stop();
+  replica_.stop({.code = ErrorCode::shutting_down, .message = "Node " + id() + " has stopped."});
 }
 
 void DbNode::submit(Submission&& submission) {
   if (switch_.must_wait(submission)) return switch_.hold(std::move(submission));
-  writes_.submit(std::move(submission));
+  replica_.submit(std::move(submission));
 }
 
 void DbNode::read_index(std::int64_t deadline_us,
                         std::move_only_function<void(std::optional<Index>)> done) {
-  node_.driver->read_index(
+  driver_.read_index(
       [done = std::move(done)](ReadAnswer answer) mutable {
         done(answer.confirmed ? std::optional(answer.index) : std::nullopt);
       },
@@ -68,79 +64,79 @@ void DbNode::read_index(std::int64_t deadline_us,
 }
 
 ClusterStatus DbNode::status() const {
-  return status_of(node_.view(), id(), node_.options.timing);
+  return status_of(publisher_.view(), id(), node_.timing());
 }
 
 NodeCounts DbNode::counts() const {
-  const ConsensusDriver::View consensus = node_.driver->view();
+  const ConsensusDriver::View consensus = driver_.view();
   return {.id = id(),
-          .serves = node_.serves,
-          .leads = node_.leads,
+          .serves = publisher_.serves(),
+          .leads = cluster_.leads,
           .term = consensus.leadership.term,
           .commit_index = consensus.commit,
-          .applied_index = node_.applied_index,
+          .applied_index = replica_.applied_index(),
           .log_bytes = consensus.log_bytes,
-          .queued_writes = writes_.queued(),
-          .streams = reads_.streams()};
+          .queued_writes = replica_.queued_writes(),
+          .streams = replica_.streams()};
 }
 
 bool DbNode::has_caught_up() const {
-  const ConsensusDriver::View consensus = node_.driver->view();
-  if (!serves() || node_.fetches_snapshot || consensus.leadership.leader.empty()) return false;
+  const ConsensusDriver::View consensus = driver_.view();
+  if (!serves() || replica_.fetches_snapshot() || consensus.leadership.leader.empty()) return false;
   const bool leads = consensus.leadership.role == Role::leader;
   const Index goal = leads ? consensus.leadership.term_start : consensus.leader_commit;
-  return leads ? node_.applied_index >= goal
-               : goal != 0 && node_.applied_index + kCaughtUpLag >= goal;
+  return leads ? replica_.applied_index() >= goal
+               : goal != 0 && replica_.applied_index() + kCaughtUpLag >= goal;
 }
 
-// --- the main loop: every event ends in a turn ---
+// --- the main loop: every event ends in advance() ---
 
-void DbNode::turn() {
-  node_.stall_watch.beat();
-  const Index before = node_.applied.index;
-  if (!applier_.apply_decided()) return;
-  if (node_.applied.index != before) {
-    node_.driver->applied(node_.applied.index);
-    checkpoints_.flush_if_due();
-    report_progress(node_.report_due);
-    reads_.wake();
-    applier_.prepare_waiting();
+void DbNode::advance() {
+  stall_watch_.beat();
+  const Index before = cluster_.applied.index;
+  if (!replica_.apply_decided()) return;
+  if (cluster_.applied.index != before) {
+    driver_.applied(cluster_.applied.index);
+    compactor_.flush_if_due();
+    report_progress(replica_.is_report_due());
+    replica_.resume_waiting();
   }
-  if (node_.options.trusts_content) verifier_.trust_copy();
-  writes_.process_queue();
-  transfer_.advance(writes_.busy_until_us());
+  replica_.run_writes();
+  transfer_.advance(replica_.busy_until_us());
 }
 
 void DbNode::on_committed(Committed committed) {
   // While nobody else waits, the client hears of it first.
-  const bool is_quiet = node_.leads && writes_.queued() == 0 && committed.entries.size() == 1;
+  const bool is_quiet =
+      cluster_.leads && replica_.queued_writes() == 0 && committed.entries.size() == 1;
   auto take = [this, is_quiet, committed = std::move(committed)]() mutable {
     switch_.note_committed(committed.entries);
-    std::ranges::move(committed.entries, std::back_inserter(node_.to_apply));
-    node_.matches = std::move(committed.matches);
-    if (!is_quiet) return turn();
-    node_.post([this] { turn(); });
-    writes_.decider().answer_before_applying(node_.to_apply.back());
+    replica_.take_committed(std::move(committed.entries));
+    cluster_.matches = std::move(committed.matches);
+    if (!is_quiet) return advance();
+    node_.post([this] { advance(); });
+    replica_.answer_before_applying();
   };
   node_.post(std::move(take));
 }
 
 void DbNode::on_leadership(Leadership leadership) {
-  const Index leader_commit = node_.driver->view().leader_commit;
+  const Index leader_commit = driver_.view().leader_commit;
   node_.post([this, leadership = std::move(leadership), leader_commit]() mutable {
     take_leadership(std::move(leadership), leader_commit);
   });
 }
 
 void DbNode::on_log_failure(Error error) {
-  node_.leads = false;
-  node_.options.writer.post(
-      [this, error = std::move(error)]() mutable { go_down(NodeState::failed, std::move(error)); });
+  cluster_.leads = false;
+  node_.writer().post([this, error = std::move(error)]() mutable {
+    health_.go_down(NodeState::failed, std::move(error));
+  });
 }
 
 void DbNode::on_snapshot_wanted(NodeId leader, SnapshotOffer offer) {
   node_.post([this, leader = std::move(leader), at_least = offer.base.index] {
-    if (node_.is_up()) snapshots_.fetch(leader, at_least);
+    if (health_.is_up()) replica_.fetch_snapshot(leader, at_least);
   });
 }
 
@@ -150,105 +146,93 @@ void DbNode::on_other_instance(NodeId node, Instance instance) {
 
 void DbNode::on_log_conflict() {
   node_.post([this] {
-    node_.go_down({.code = ErrorCode::quarantined,
-                   .message = "The others have other entries where this node's were committed. Old "
-                              "files may have been put back "
-                              "on one of them. This node re-syncs; what only it had is lost.",
-                   .node = id()});
+    health_.go_down({.code = ErrorCode::quarantined,
+                     .message =
+                         "The others have other entries where this node's were committed. Old "
+                         "files may have been put back "
+                         "on one of them. This node re-syncs; what only it had is lost.",
+                     .node = id()});
   });
 }
 
 bool DbNode::check_stalled() {
-  const bool is_stalled = node_.stall_watch.check(node_.options.consensus.now_us());
-  const bool is_refusing = writes_.culprits().check(is_stalled);
+  const bool is_stalled = stall_watch_.check(options_.consensus.now_us());
+  const bool is_refusing = replica_.check_culprit(is_stalled);
   return is_stalled && !is_refusing && node_.keeps(Rule::stalled_leader_hands_over);
 }
 
 bool DbNode::is_stalled() const {
-  return node_.stall_watch.is_stalled(node_.options.consensus.now_us(),
-                                      to_us(node_.options.timing.election_timeout));
+  return stall_watch_.is_stalled(options_.consensus.now_us(),
+                                 to_us(node_.timing().election_timeout));
 }
 
 void DbNode::take_leadership(Leadership leadership, Index leader_commit) {
-  const bool led = node_.leadership.role == Role::leader;
-  const bool leads = leadership.role == Role::leader && node_.is_running();
-  const bool same_reign = led && leads && leadership.term == node_.leadership.term;
-  node_.leadership = std::move(leadership);
-  if (!node_.leadership.leader.empty()) verifier_.hear_leader(leader_commit);
-  node_.leads = leads;
+  const bool led = cluster_.leadership.role == Role::leader;
+  const bool leads = leadership.role == Role::leader && health_.is_running();
+  const bool same_reign = led && leads && leadership.term == cluster_.leadership.term;
+  cluster_.leadership = std::move(leadership);
+  if (!cluster_.leadership.leader.empty()) replica_.hear_leader(leader_commit);
+  cluster_.leads = leads;
   if (!same_reign) {
-    node_.reports.clear();
-    node_.reported_us.clear();
-    node_.leadership_since_us = node_.now_us();
-    node_.publish_reports();
+    cluster_.reports.clear();
+    cluster_.reported_us.clear();
+    cluster_.leadership_since_us = node_.now_us();
+    publisher_.publish_reports();
     space_.on_leadership_change();
     members_.on_leadership_change();
-    verifier_.on_leadership_change();
+    replica_.on_leadership_change();
     switch_.start_over();
-    if (led) writes_.decider().on_leadership_lost();
+    if (led) replica_.on_leadership_lost();
     // A held batch may still be committed, so it is not released here. The log tells when to
     // discard it, or sweep() does so after a while.
   }
   transfer_.check();
-  turn();
+  advance();
 }
 
 // Runs periodically, and handles everything that has a deadline.
 void DbNode::sweep() {
-  if (node_.stopped) return;
-  node_.stall_watch.beat();
+  if (node_.is_stopped()) return;
+  stall_watch_.beat();
   const std::int64_t now = node_.now_us();
   // Timers go before other tasks, so slow sweeps would leave those no turn.
-  node_.options.writer.post_at(now + kSweepUs, [this] { node_.post([this] { sweep(); }); });
-  writes_.expire_queued(now);
-  node_.driver->expire_reads(now);
-  reads_.expire(now, space_.is_short());
-  verifier_.expire(now);
-  if (!node_.is_up()) return;
-  node_.followers.note_commit(known_commit(), now);
-  snapshots_.maintain();
-  transfer_.advance(writes_.busy_until_us());
+  node_.writer().post_at(now + kSweepUs, [this] { node_.post([this] { sweep(); }); });
+  replica_.expire_queued(now);
+  driver_.expire_reads(now);
+  replica_.expire_reads(now, space_.is_short());
+  if (!health_.is_up()) return;
+  followers_.note_commit(known_commit(), now);
+  replica_.maintain_snapshots();
+  transfer_.advance(replica_.busy_until_us());
   transfer_.check();
   members_.maintain();
-  verifier_.maintain(now);
-  restore_.maintain();
+  scrubber_.maintain(now);
+  replica_.maintain(now);
   switch_.maintain();
-  writes_.maintain();
+  // A restore from a backup compares its digest, which any batch would change.
+  if (!options_.keeps_format) replica_.maintain_engine();
   make_room();
-  node_.publish_refusal(write_refusal());
-  check_database(now);
-  writes_.expire(now);
-  const Timing& timing = node_.options.timing;
-  const std::int64_t patience = 2 * (to_us(timing.prepare_timeout) + to_us(timing.commit_wait));
-  if (node_.held && !node_.held->is_in_log && !writes_.decider().is_deciding() &&
-      now - node_.held->since_us > patience)
-    node_.held.reset();
-  report_progress(node_.report_due);
-  turn();
-}
-
-// Notices when the database was replaced, deleted or changed by another program.
-void DbNode::check_database(std::int64_t now) {
-  if (!node_.is_running() || now - checked_database_us_ < kCheckIntervalUs) return;
-  checked_database_us_ = now;
-  if (auto healthy = node_.options.engine->check_health(); !healthy) node_.go_down(healthy.error());
+  publisher_.publish_refusal(write_refusal());
+  replica_.check_database(now);
+  replica_.expire_writes(now);
+  report_progress(replica_.is_report_due());
+  advance();
 }
 
 void DbNode::make_room() {
   const SpaceKeeper::Need need = space_.look();
-  node_.explain(NodeContext::Topic::space, space_.is_behind() ? kNoRoomForEntries : "");
+  health_.explain(NodeHealth::Topic::space, space_.is_behind() ? kNoRoomForEntries : "");
   if (space_.awaits_space()) members_.yield_leadership(0);
   // Nodes may share a disk.
   if (space_.stays_short()) members_.yield_leadership(space_.free_bytes() + kMuchMoreRoomBytes);
-  if (need.resign) node_.driver->resign(node_.leadership.term);
-  if (need.refuse_writes) writes_.refuse_queued(space_.no_room(node_.mode));
-  if (need.compact_log) checkpoints_.trim_now(Checkpoints::Drops::applied);
+  if (need.resign) driver_.resign(cluster_.leadership.term);
+  if (need.refuse_writes) replica_.refuse_queued(space_.no_room(cluster_.mode));
+  if (need.compact_log) compactor_.trim_now(LogCompactor::Drops::applied);
   if (!need.free_space) return;
   if (space_.is_low()) {
-    if (auto freed = node_.options.engine->free_space(); !freed)
-      return node_.go_down(freed.error());
+    if (auto freed = replica_.free_space(); !freed) return health_.go_down(freed.error());
   }
-  checkpoints_.trim_now(Checkpoints::Drops::all_possible);
+  compactor_.trim_now(LogCompactor::Drops::all_possible);
   report_progress(true);
 }
 
@@ -264,62 +248,63 @@ std::optional<Error> DbNode::write_refusal() const {
 void DbNode::report_progress(bool now) {
   if (!now && node_.now_us() - last_report_us_ < kReportIntervalUs) return;
   last_report_us_ = node_.now_us();
-  node_.report_due = false;
-  const NodeId& leader = node_.leadership.leader;
+  replica_.note_reported();
+  const NodeId& leader = cluster_.leadership.leader;
   if (leader.empty() || leader == id()) return;
-  node_.send(leader, AppliedReport{.applied = node_.applied,
-                                   .durable = node_.durable,
-                                   .digest = node_.options.engine->get_digest(),
-                                   .state = node_.state,
-                                   .doubt = verifier_.doubt(),
-                                   .is_short_of_space = space_.is_short(),
-                                   .free_bytes = space_.free_bytes(),
-                                   .reaches_majority = members_.reaches_majority() &&
-                                                       switch_.could_lead() && !node_.is_stopping,
-                                   .detail = node_.detail,
-                                   .engine = node_.options.engine_name,
-                                   .engine_version = node_.options.engine_version,
-                                   .api_url = node_.options.api_url,
-                                   .version = kVersion,
-                                   .is_stopping = node_.is_stopping,
-                                   .refuses_entries = space_.is_behind()});
+  node_.send(leader,
+             AppliedReport{.applied = cluster_.applied,
+                           .durable = replica_.durable(),
+                           .digest = replica_.digest(),
+                           .state = health_.state(),
+                           .doubt = replica_.doubt(),
+                           .is_short_of_space = space_.is_short(),
+                           .free_bytes = space_.free_bytes(),
+                           .reaches_majority = members_.reaches_majority() &&
+                                               switch_.could_lead() && !publisher_.is_stopping(),
+                           .detail = health_.detail(),
+                           .engine = node_.engine_name(),
+                           .engine_version = node_.engine_version(),
+                           .api_url = options_.api_url,
+                           .version = kVersion,
+                           .is_stopping = publisher_.is_stopping(),
+                           .refuses_entries = space_.is_behind()});
 }
 
-void DbNode::go_down(NodeState state, Error why) {
-  if (!node_.is_up()) return;
-  node_.state = state;
-  node_.leads = false;
-  node_.explain(NodeContext::Topic::state, why.message);
-  node_.driver->stop();
-  node_.held.reset();
-  node_.to_apply.clear();
-  writes_.decider().on_leadership_lost();
-  writes_.decider().fail_deciding("failed");
+void DbNode::on_down(NodeState state, Error why) {
+  cluster_.leads = false;
+  health_.explain(NodeHealth::Topic::state, why.message);
+  driver_.stop();
+  replica_.abandon_writes();
   switch_.start_over();
-  node_.publish();
-  reads_.end_streams({.code = ErrorCode::node_unavailable,
-                      .message = "Node " + id() + " has stopped serving: " + why.message,
-                      .node = id()});
+  publish();
+  replica_.reads().end_streams({.code = ErrorCode::node_unavailable,
+                                .message = "Node " + id() + " has stopped serving: " + why.message,
+                                .node = id()});
   report_progress(true);
-  node_.options.observer.on_down(id(), state, std::move(why));
+  options_.observer.on_down(id(), state, std::move(why));
+}
+
+void DbNode::on_progress(Position applied) {
+  cluster_.applied = applied;
+  publish();
 }
 
 void DbNode::receive(Message message) {
   if (auto* raft = std::get_if<RaftBody>(&message.body)) {
-    return node_.driver->receive(std::move(message.from), message.instance, std::move(*raft));
+    return driver_.receive(std::move(message.from), message.instance, std::move(*raft));
   }
   if (const auto* report = std::get_if<AppliedReport>(&message.body)) {
-    node_.followers.note_report(message.from, report->applied.index, report->is_stopping,
-                                node_.now_us());
+    followers_.note_report(message.from, report->applied.index, report->is_stopping,
+                           node_.now_us());
   }
   auto* reply = std::get_if<CallReply>(&message.body);
   if (reply != nullptr && !members_.has_asked(reply->id))
-    return node_.options.observer.on_reply(std::move(*reply));
+    return options_.observer.on_reply(std::move(*reply));
   auto* call = std::get_if<Call>(&message.body);
   if (call != nullptr && calls_.serve_at_once(message.from, *call)) return;
   node_.post(
-      [this, counted = node_.count_arrival(message.body), message = std::move(message)]() mutable {
-        if (node_.is_up()) take(message.from, message.body);
+      [this, counted = calls_.count_arrival(message.body), message = std::move(message)]() mutable {
+        if (health_.is_up()) take(message.from, message.body);
       });
 }
 
@@ -328,47 +313,46 @@ void DbNode::take(const NodeId& from, MessageBody& body) {
   std::visit(Overloaded{[](RaftBody&) {},
                         // This node belongs to a cluster already.
                         [](ClusterAssignment&) {},
-                        [&](PrepareRequest& request) { applier_.handle(from, request); },
-                        [&](ReleaseBatch& release) { applier_.handle(release); },
-                        [&](PrepareReply& answer) { writes_.decider().handle(from, answer); },
+                        [&](PrepareRequest& request) { replica_.handle(from, request); },
+                        [&](ReleaseBatch& release) { replica_.handle(from, release); },
+                        [&](PrepareReply& answer) { replica_.handle(from, answer); },
                         [&](AppliedReport& report) { take_report(from, report); },
-                        [&](CompactBelow& compact) { checkpoints_.handle(from, compact); },
-                        [&](RepairContent& order) { verifier_.handle(from, order); },
-                        [&](ContentReport& report) { verifier_.handle(from, report); },
-                        [&](SnapshotRequest& request) { snapshots_.handle(from, request); },
-                        [&](SnapshotChunk& chunk) { snapshots_.handle(from, chunk); },
+                        [&](CompactBelow& compact) { compactor_.handle(from, compact); },
+                        [&](RepairContent& order) { replica_.handle(from, order); },
+                        [&](ContentReport& report) { replica_.handle(from, report); },
+                        [&](SnapshotRequest& request) { replica_.handle(from, request); },
+                        [&](SnapshotChunk& chunk) { replica_.handle(from, chunk); },
                         [&](Call& call) { calls_.handle(from, call); },
                         [&](CallReply& reply) { members_.handle(reply); }},
              body);
 }
 
 void DbNode::take_report(const NodeId& from, AppliedReport& report) {
-  node_.reported_us[from] = node_.now_us();
-  const auto [found, is_first] = node_.reports.try_emplace(from, report);
+  cluster_.reported_us[from] = node_.now_us();
+  const auto [found, is_first] = cluster_.reports.try_emplace(from, report);
   AppliedReport& known = found->second;
   // Messages that reached its process while the node was being opened are lost.
   const bool has_come_up = gone_.erase(from) != 0 || is_first || report.state != known.state;
   // A lower position is an old report, unless the node has restarted or its files have gone back.
   const bool is_news = has_come_up || report.applied >= known.applied ||
                        report.version != known.version ||
-                       node_.driver->view().peers[from].match < known.applied.index;
+                       driver_.view().peers[from].match < known.applied.index;
   if (is_news) known = report;
-  node_.publish_reports();
-  if (has_come_up) writes_.decider().on_report(from);
-  turn();
-  checkpoints_.compact_if_due();
+  publisher_.publish_reports();
+  if (has_come_up) replica_.on_come_up(from);
+  advance();
+  compactor_.compact_if_due();
 }
 
 void DbNode::on_unreachable(const NodeId& node) {
-  node_.driver->peer_lost(node);
-  node_.followers.note_gone(node);
-  node_.options.observer.on_unreachable(node);
+  driver_.peer_lost(node);
+  followers_.note_gone(node);
+  options_.observer.on_unreachable(node);
   node_.post([this, node] {
-    if (!node_.is_up()) return;
+    if (!health_.is_up()) return;
     gone_.insert(node);
-    writes_.on_unreachable(node);
-    writes_.decider().check_prepares();
-    turn();
+    replica_.on_unreachable(node);
+    advance();
   });
 }
 

@@ -1,5 +1,5 @@
-// A data node: one ReplicatedEngine, one log, one Raft participant. Connects the components that do
-// the work, and drives them.
+// Runs a data node: one Raft participant with its log, the members, accounts, disk space and
+// health, and the Replica of its database. Connects these parts, and drives them.
 //
 // Threads. Members marked [any] may be called from any thread and return immediately. Everything
 // else runs on the node's writer executor (the engine's only writer) or, inside ConsensusDriver, on
@@ -12,10 +12,13 @@
 
 #include <set>
 
+#include "core/legacy/format_switch.hpp"
 #include "core/node/call_handler.hpp"
-#include "core/node/format_switch.hpp"
-#include "core/node/log_applier.hpp"
-#include "core/node/write_pipeline.hpp"
+#include "core/node/log_compactor.hpp"
+#include "core/node/log_scrubber.hpp"
+#include "core/node/node_options.hpp"
+#include "core/node/space_keeper.hpp"
+#include "core/replica/replica.hpp"
 #include "core/telemetry/core_counts.hpp"
 
 namespace quorate {
@@ -23,7 +26,10 @@ namespace quorate {
 class DbNode final : public MessageReceiver,
                      public Node,
                      private ConsensusListener,
-                     private NodeActions {
+                     private HealthListener,
+                     private NodeLoop,
+                     private ReplicaListener,
+                     private WriteRouter {
  public:
   using Options = NodeOptions;
   using Answer = CallHandler::Answer;
@@ -42,7 +48,7 @@ class DbNode final : public MessageReceiver,
   void start();
   // [any] Starts an election at once, unless there is an active leader. For callers that know that
   // no other node is about to do so.
-  void campaign() { node_.driver->campaign(); }
+  void campaign() { driver_.campaign(); }
   // [any] Tells the leader that this node will stop soon, and so must not get leadership.
   void announce_stop();
   // [any] Starts no more work. Then stop the executors, then destroy the node.
@@ -53,9 +59,9 @@ class DbNode final : public MessageReceiver,
   void submit(Submission&& submission) override;
 
   // [any] Only for its members marked [any].
-  ReadService& reads() { return reads_; }
+  ReadService& reads() { return replica_.reads(); }
   // [any] See ConsensusDriver::leased_index(). Wait for this index before reading.
-  std::optional<Index> leased_index() const { return node_.driver->leased_index(); }
+  std::optional<Index> leased_index() const { return driver_.leased_index(); }
   // [any] Gets an index to wait for before a linearizable read, or nullopt if this node is not the
   // leader.
   void read_index(std::int64_t deadline_us,
@@ -73,38 +79,37 @@ class DbNode final : public MessageReceiver,
   void on_unreachable(const NodeId& node) override;
 
   // [any]
-  bool leads() const { return node_.leads && !is_stalled(); }
+  bool leads() const { return cluster_.leads && !is_stalled(); }
   // As of the last applied entry.
-  ConsistencyMode mode() const { return node_.mode; }
+  ConsistencyMode mode() const { return cluster_.mode; }
   // As of the last applied entry.
-  std::shared_ptr<const Accounts> accounts() const { return node_.accounts(); }
+  std::shared_ptr<const Accounts> accounts() const { return accounts_.current(); }
   // [any] The version of accounts(), which costs less.
-  std::uint64_t accounts_version() const { return node_.accounts_version(); }
+  std::uint64_t accounts_version() const { return accounts_.version(); }
   // Whether this node has content that may be read.
-  bool serves() const { return node_.serves && !is_stalled(); }
+  bool serves() const { return publisher_.serves() && !is_stalled(); }
   // [any] Whether writes wait for the switch to pages, as far as this node knows.
   bool stops_writes() const { return switch_.stops_writes(); }
   NodeCounts counts() const;
-  NodeView view() const { return node_.view(); }
-  ConsensusDriver::View consensus_view() const { return node_.driver->view(); }
-  std::uint64_t views_published() const { return node_.driver->views_published(); }
+  NodeView view() const { return publisher_.view(); }
+  ConsensusDriver::View consensus_view() const { return driver_.view(); }
+  std::uint64_t views_published() const { return driver_.views_published(); }
 
   // The Node interface, all [any].
   const NodeId& id() const override { return node_.id(); }
-  Leadership leadership() const override { return node_.driver->leadership(); }
+  Leadership leadership() const override { return driver_.leadership(); }
   bool reaches(const NodeId& node) const override { return node_.reaches(node); }
   void send_call(const NodeId& to, Call call) override { node_.send(to, std::move(call)); }
-  Index applied_index() const override { return node_.applied_index; }
-  Index known_commit() const override { return node_.driver->known_commit(); }
+  Index applied_index() const override { return replica_.applied_index(); }
+  Index known_commit() const override { return driver_.known_commit(); }
   bool has_caught_up() const override;
   bool is_stalled() const override;
-  const std::string& cluster_id() const override { return node_.cluster_id; }
+  const std::string& cluster_id() const override { return node_.cluster_id(); }
   ClusterStatus status() const override;
 
  private:
-  // What open() has found.
-  struct Opened;
-  DbNode(Options options, Opened opened);
+  DbNode(Options options, ReplicaOptions replica, OpenedReplica opened);
+  ReplicaHost replica_host();
 
   // Called on the consensus thread.
   void on_committed(Committed committed) override;
@@ -115,35 +120,51 @@ class DbNode final : public MessageReceiver,
   void on_log_conflict() override;
   bool check_stalled() override;
 
-  void turn() override;
-  void go_down(NodeState state, Error why) override;
+  // Called by the replica, and by the node's other parts.
+  void advance() override;
+  void give_back(std::vector<Submission> submissions) override {
+    options_.observer.on_returned(std::move(submissions));
+  }
+  bool has_arrivals() const override { return calls_.has_arrivals(); }
+  void on_down(NodeState state, Error why) override;
+  void on_detail() override { publish(); }
+  void on_progress(Position applied) override;
+  void on_comparison() override { scrubber_.start(); }
+  void on_mode(ConsistencyMode mode) override { cluster_.mode = mode; }
+  void on_membership(const Membership& membership) override { cluster_.adopt(membership); }
+  void on_accounts(Accounts accounts) override { accounts_.set(std::move(accounts)); }
+
+  void publish() { publisher_.publish(replica_.digest()); }
   void take_leadership(Leadership leadership, Index leader_commit);
   void sweep();
   void make_room();
   std::optional<Error> write_refusal() const;
-  void check_database(std::int64_t now);
+
   void report_progress(bool now);
   void take(const NodeId& from, MessageBody& body);
   void take_report(const NodeId& from, AppliedReport& report);
 
-  NodeContext node_;
-  OutcomeLookup outcomes_;
-  ContentVerifier verifier_;
-  ReadService reads_;
-  SnapshotTransfer snapshots_;
+  // Its engine and snapshots have moved to the replica.
+  const Options options_;
+  NodeRuntime node_;
+  ClusterState cluster_;
+  NodeAccounts accounts_;
+  NodeHealth health_;
+  StallWatch stall_watch_;
+  FollowerProgress followers_;
+  ConsensusDriver driver_;
+  ViewPublisher publisher_;
   LeadershipTransfer transfer_;
   MembershipManager members_;
-  ContentRestore restore_;
   SpaceKeeper space_;
-  Checkpoints checkpoints_;
-  WritePipeline writes_;
-  LogApplier applier_;
+  Replica replica_;
+  LogScrubber scrubber_;
+  LogCompactor compactor_;
   CallHandler calls_;
   FormatSwitch switch_;
   // Nodes that have become unreachable since their last report.
   std::set<NodeId> gone_;
   std::int64_t last_report_us_ = 0;
-  std::int64_t checked_database_us_ = 0;
 };
 
 }  // namespace quorate

@@ -1,107 +1,100 @@
-// What a node finds in its files when it is opened, and whether it can trust it.
-#include <algorithm>
+// Puts a data node together from what its files hold.
 #include <utility>
 
 #include "core/node/db_node.hpp"
-#include "core/node/log_replay.hpp"
 
 namespace quorate {
+namespace {
 
-struct DbNode::Opened {
-  ClusterMeta meta;
-  StoredLog log;
-  // The last position that is certainly committed. While the content is being repaired, the leader
-  // tells what follows.
-  Position applied;
-  bool repairs = false;
-  bool fits_log = true;
-  std::string repair_reason = {};
-};
-
-Result<std::unique_ptr<DbNode>> DbNode::open(Options options) {
-  if (auto installed = SnapshotTransfer::install(options); !installed) return fail(installed);
-  auto meta = options.engine->read_meta();
-  if (!meta) return fail(meta);
-  if (!*meta)
-    return fail(ErrorCode::corrupt,
-                "the database of node " + options.node.id + " has no _cluster_meta");
-  auto stored = options.log->load();
-  if (!stored) return fail(stored);
-  if (!stored->belongs_to_cluster())
-    return fail(ErrorCode::corrupt,
-                "the log of node " + options.node.id + " belongs to no cluster");
-  const EntryRange missing = options.engine->missing_entries();
-  const Index applied = (*meta)->applied.index;
-  const Index lowest = missing.empty() ? applied : std::min(applied, missing.after);
-  const Index highest = missing.empty() ? applied : std::max(applied, missing.last);
-  const bool is_ahead = highest > stored->last_index;
-  if (is_ahead && !options.repair && options.broken != Rule::notice_lost_end) {
-    return fail(ErrorCode::corrupt,
-                "the log of node " + options.node.id +
-                    " has lost entries that its database holds; it must not vote");
-  }
-  Opened opened{.meta = std::move(**meta), .log = std::move(*stored)};
-  opened.fits_log = opened.log.base.index <= lowest && !is_ahead;
-  if (options.repair) {
-    opened.repair_reason = "Its copy is not trusted.";
-  } else if (!opened.fits_log) {
-    opened.repair_reason = "Its database is at index " + std::to_string(lowest) +
-                           ", but its log holds " + std::to_string(opened.log.base.index + 1) +
-                           " to " + std::to_string(opened.log.last_index) + ".";
-  } else if (!missing.empty() && options.broken != Rule::replay_missing_entries) {
-    const auto replayed = replay_entries(missing, *options.log, *options.engine);
-    if (!replayed && replayed.error().code != ErrorCode::quarantined) return fail(replayed);
-    if (!replayed) opened.repair_reason = replayed.error().message;
-    meta = options.engine->read_meta();
-    if (!meta && replayed) return fail(meta);
-    if (meta && *meta) opened.meta = std::move(**meta);
-  }
-  if (auto accounts = decode_accounts(opened.meta.accounts); !accounts) return fail(accounts);
-  opened.repairs = !opened.repair_reason.empty();
-  opened.applied = opened.repairs ? opened.log.base : opened.meta.applied;
-  return std::unique_ptr<DbNode>(new DbNode(std::move(options), std::move(opened)));
+NodeRuntime::Options runtime_options(const NodeOptions& options, const OpenedReplica& opened) {
+  return {.id = options.node.id,
+          .instance = opened.log.instance,
+          .cluster_id = opened.meta.cluster_id,
+          .limits = options.limits,
+          .timing = options.timing,
+          .engine_name = options.engine_name,
+          .engine_version = options.engine_version,
+          .writer = options.writer,
+          .readers = options.readers,
+          .transport = options.transport,
+          .broken = options.broken};
 }
 
-DbNode::DbNode(Options options, Opened opened)
-    : node_(std::move(options), *this, opened.meta.cluster_id, opened.log.instance),
-      outcomes_(node_, opened.applied.index, opened.log.hard_state.term),
-      verifier_(node_),
-      reads_(node_, verifier_),
-      snapshots_(node_, verifier_, opened.fits_log),
-      transfer_(node_),
-      members_(node_, transfer_),
-      restore_(node_, outcomes_),
-      space_(node_),
-      checkpoints_(node_, snapshots_),
-      writes_(node_, outcomes_, members_, transfer_, restore_, space_),
-      applier_(node_, outcomes_, verifier_, restore_, space_, checkpoints_, writes_.decider()),
-      calls_(node_, outcomes_, verifier_, reads_, members_, writes_),
-      switch_(
-          node_, outcomes_, verifier_, members_,
-          [this](Submission&& own) { writes_.submit(std::move(own)); }, opened.applied.index) {
-  const Options& own = node_.options;
-  node_.mode = opened.meta.mode;
-  node_.set_accounts(decode_accounts(opened.meta.accounts).value());
-  const Membership& membership = opened.meta.membership;
-  node_.membership = membership.members.empty() ? opened.log.membership : membership;
-  node_.applied = opened.applied;
-  node_.applied_index = opened.applied.index;
-  node_.durable = opened.log.base.index;
-  node_.state = opened.repairs ? NodeState::repairing : NodeState::running;
-  node_.explain(NodeContext::Topic::state, opened.repair_reason);
-  if (own.is_altered) verifier_.doubt_copies();
-  RaftConfig raft = raft_config(id(), node_.instance, own.timing, own.limits, own.broken);
-  raft.has_content = !opened.repairs;
-  node_.driver =
-      std::make_unique<ConsensusDriver>(ConsensusDriver::Options{.raft = std::move(raft),
-                                                                 .executor = own.consensus,
-                                                                 .transport = own.transport,
-                                                                 .log = *own.log,
-                                                                 .listener = *this,
-                                                                 .applied = opened.applied.index,
-                                                                 .delivers = !opened.repairs},
-                                        std::move(opened.log));
-  node_.publish();
+ConsensusDriver::Options driver_options(const NodeOptions& options, Instance instance,
+                                        const OpenedReplica& opened, ConsensusListener& listener) {
+  RaftConfig raft =
+      raft_config(options.node.id, instance, options.timing, options.limits, options.broken);
+  raft.has_content = !opened.repairs();
+  return {.raft = std::move(raft),
+          .executor = options.consensus,
+          .transport = options.transport,
+          .log = *options.log,
+          .listener = listener,
+          .applied = opened.start.applied.index,
+          .delivers = !opened.repairs()};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<DbNode>> DbNode::open(Options options) {
+  ReplicaOptions replica{.engine = std::move(options.engine),
+                         .snapshots = std::move(options.snapshots),
+                         .repair = options.repair,
+                         .is_altered = options.is_altered,
+                         .trusts_content = options.trusts_content,
+                         .part_bytes = options.part_bytes,
+                         .writer_cpu_us = std::move(options.writer_cpu_us)};
+  auto opened = load_replica(replica, *options.log, options.node.id, options.broken);
+  if (!opened) return fail(opened);
+  if (opened->meta.membership.members.empty()) opened->meta.membership = opened->log.membership;
+  return std::unique_ptr<DbNode>(
+      new DbNode(std::move(options), std::move(replica), std::move(*opened)));
+}
+
+DbNode::DbNode(Options options, ReplicaOptions replica, OpenedReplica opened)
+    : options_(std::move(options)),
+      node_(runtime_options(options_, opened)),
+      cluster_(node_),
+      health_(opened.repairs() ? NodeState::repairing : NodeState::running, *this),
+      driver_(driver_options(options_, node_.instance(), opened, *this), std::move(opened.log)),
+      publisher_(node_, cluster_, health_, driver_, options_.space.get(), followers_,
+                 options_.consensus, options_.api_url),
+      transfer_(node_, cluster_, driver_, *this),
+      members_(node_, cluster_, health_, driver_, *this, followers_, transfer_, options_.transport,
+               options_.dual_write_degrade),
+      space_(node_, cluster_, driver_, options_.space.get()),
+      replica_(replica_host(), std::move(replica), opened.start),
+      scrubber_(node_, cluster_, health_, driver_, *options_.log, options_.consensus, replica_),
+      compactor_(node_, cluster_, health_, driver_, replica_),
+      calls_(node_, cluster_, accounts_, driver_, *this, options_.observer, publisher_, members_,
+             replica_, options_.transport),
+      switch_(node_, cluster_, health_, *this, replica_,
+              {.hosts_all_members = options_.hosts_all_members,
+               .keeps_format = options_.keeps_format,
+               .part_bytes = options_.part_bytes,
+               .yield_leadership = [this] { members_.yield_leadership(0); }}) {
+  cluster_.mode = opened.meta.mode;
+  cluster_.membership = opened.meta.membership;
+  cluster_.applied = opened.start.applied;
+  accounts_.set(decode_accounts(opened.meta.accounts).value());
+  health_.explain(NodeHealth::Topic::state, opened.repair_reason);
+  publish();
+}
+
+ReplicaHost DbNode::replica_host() {
+  return {.node = node_,
+          .cluster = cluster_,
+          .accounts = accounts_,
+          .health = health_,
+          .stall_watch = stall_watch_,
+          .consensus = driver_,
+          .loop = *this,
+          .router = *this,
+          .listener = *this,
+          .members = members_,
+          .write_space = space_,
+          .entry_space = space_,
+          .reserve = options_.space.get()};
 }
 
 }  // namespace quorate

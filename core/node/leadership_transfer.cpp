@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/node/outcome_lookup.hpp"
-
 namespace quorate {
 
 // Raft gives up after an election timeout.
@@ -19,7 +17,7 @@ void LeadershipTransfer::begin(NodeId to, std::int64_t deadline_us, Answer done)
               .begun_us = node_.now_us(),
               .deadline_us = deadline_us,
               .done = std::move(done)};
-  node_.post([this] { node_.actions.turn(); });
+  node_.post([this] { loop_.advance(); });
 }
 
 void LeadershipTransfer::withdraw() {
@@ -27,22 +25,22 @@ void LeadershipTransfer::withdraw() {
 }
 
 void LeadershipTransfer::advance(std::optional<std::int64_t> busy_until_us) {
-  if (!pending_ || pending_->started_us || !node_.leads) return;
+  if (!pending_ || pending_->started_us || !cluster_.leads) return;
   const std::int64_t now = node_.now_us();
   if (busy_until_us) {
     const std::int64_t patient_until =
-        std::max(*busy_until_us, pending_->begun_us + to_us(node_.options.limits.turn_time));
+        std::max(*busy_until_us, pending_->begun_us + to_us(node_.limits().turn_time));
     if (now < std::min(patient_until, pending_->deadline_us - election_us())) return;
   }
   pending_->started_us = now;
   pending_->deadline_us = std::min(pending_->deadline_us, now + 2 * election_us());
-  node_.driver->transfer(pending_->to);
+  driver_.transfer(pending_->to);
 }
 
 void LeadershipTransfer::check() {
   if (!pending_) return;
-  if (node_.leadership.leader == pending_->to) return end(IndexAnswer{node_.applied.index});
-  if (!pending_->started_us && !node_.leads) return end(fail(not_leader(node_.id())));
+  if (cluster_.leadership.leader == pending_->to) return end(IndexAnswer{cluster_.applied.index});
+  if (!pending_->started_us && !cluster_.leads) return end(fail(not_leader(node_.id())));
   if (node_.now_us() < pending_->deadline_us) return;
   end(fail(ErrorCode::node_unavailable,
            "Node " + pending_->to + " did not become leader in time."));

@@ -7,7 +7,10 @@
 #include <functional>
 #include <optional>
 
-#include "core/node/node_context.hpp"
+#include "core/host/cluster_state.hpp"
+#include "core/host/node_loop.hpp"
+#include "core/host/node_runtime.hpp"
+#include "core/node/consensus_driver.hpp"
 
 namespace quorate {
 
@@ -15,7 +18,9 @@ class LeadershipTransfer {
  public:
   using Answer = std::move_only_function<void(Result<CallResponse>)>;
 
-  explicit LeadershipTransfer(NodeContext& node) : node_(node) {}
+  LeadershipTransfer(const NodeRuntime& node, const ClusterState& cluster, ConsensusDriver& driver,
+                     NodeLoop& loop)
+      : node_(node), cluster_(cluster), driver_(driver), loop_(loop) {}
 
   bool is_pending() const { return pending_.has_value(); }
   // Whether a client waits for the pending one.
@@ -47,9 +52,12 @@ class LeadershipTransfer {
   };
 
   void end(Result<CallResponse> result);
-  std::int64_t election_us() const { return to_us(node_.options.timing.election_timeout); }
+  std::int64_t election_us() const { return to_us(node_.timing().election_timeout); }
 
-  NodeContext& node_;
+  const NodeRuntime& node_;
+  const ClusterState& cluster_;
+  ConsensusDriver& driver_;
+  NodeLoop& loop_;
   std::optional<Pending> pending_;
 };
 

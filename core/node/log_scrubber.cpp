@@ -17,18 +17,17 @@ constexpr std::int64_t kKeepDamagedUs = 10'000'000;
 
 void LogScrubber::start() {
   if (std::exchange(is_checking_, true)) return;
-  node_.options.consensus.post([this] { check_from(0, 0); });
+  log_thread_.post([this] { check_from(0, 0); });
 }
 
 void LogScrubber::check_from(std::uint64_t place, Index damaged_through) {
-  if (node_.stopped) return;
-  const Result<LogCheck> part = node_.options.log->check(place);
-  if (!part) return node_.post([this, error = part.error()] { node_.go_down(error); });
+  if (node_.is_stopped()) return;
+  const Result<LogCheck> part = log_.check(place);
+  if (!part) return node_.post([this, error = part.error()] { health_.go_down(error); });
   damaged_through = std::max(damaged_through, part->damaged_through);
   if (part->next) {
-    Executor& consensus = node_.options.consensus;
-    consensus.post_at(
-        consensus.now_us() + kScrubPauseUs,
+    log_thread_.post_at(
+        log_thread_.now_us() + kScrubPauseUs,
         [this, next = *part->next, damaged_through] { check_from(next, damaged_through); });
     return;
   }
@@ -36,30 +35,29 @@ void LogScrubber::check_from(std::uint64_t place, Index damaged_through) {
     is_checking_ = false;
     if (damaged_through == 0) return;
     if (std::exchange(damaged_through_, damaged_through) == 0) found_us_ = node_.now_us();
-    node_.explain(NodeContext::Topic::log, "Its log is damaged. The entries up to " +
-                                               std::to_string(damaged_through) +
-                                               " are removed once its database has them.");
+    health_.explain(NodeHealth::Topic::log, "Its log is damaged. The entries up to " +
+                                                std::to_string(damaged_through) +
+                                                " are removed once its database has them.");
   });
 }
 
 bool LogScrubber::is_needed_by_others() const {
   const auto lacks_them = [this](const auto& peer) { return peer.second.match < damaged_through_; };
-  return node_.leads && (backed_up_to() < damaged_through_ ||
-                         std::ranges::any_of(node_.driver->view().peers, lacks_them));
+  return cluster_.leads && (backed_up_to() < damaged_through_ ||
+                            std::ranges::any_of(driver_.view().peers, lacks_them));
 }
 
 void LogScrubber::maintain(std::int64_t now_us) {
-  if (damaged_through_ == 0 || !node_.is_running()) return;
-  if (node_.options.engine->get_version().index < damaged_through_) return;
+  if (damaged_through_ == 0 || !health_.is_running()) return;
+  if (replica_.stored_index() < damaged_through_) return;
   if (now_us - found_us_ < kKeepDamagedUs && is_needed_by_others()) return;
-  const Result<std::uint64_t> durable = node_.options.engine->flush();
-  if (!durable) return node_.go_down(durable.error());
-  node_.durable = std::max(node_.durable, *durable);
+  const std::optional<Index> durable = replica_.flush();
+  if (!durable) return;
   // On a full disk, the next comparison tries again.
   const Index through = std::exchange(damaged_through_, 0);
   if (*durable < through) return;
-  node_.driver->compact(through);
-  node_.explain(NodeContext::Topic::log, "");
+  driver_.compact(through);
+  health_.explain(NodeHealth::Topic::log, "");
 }
 
 }  // namespace quorate

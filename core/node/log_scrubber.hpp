@@ -5,13 +5,27 @@
 // Threads: the writer thread. The log is read on the consensus executor, a little at a time.
 #pragma once
 
-#include "core/node/node_context.hpp"
+#include "core/consensus/log_store.hpp"
+#include "core/host/cluster_state.hpp"
+#include "core/host/node_health.hpp"
+#include "core/host/node_runtime.hpp"
+#include "core/node/consensus_driver.hpp"
+#include "core/replica/replica.hpp"
+#include "core/runtime/executor.hpp"
 
 namespace quorate {
 
 class LogScrubber {
  public:
-  explicit LogScrubber(NodeContext& node) : node_(node) {}
+  LogScrubber(const NodeRuntime& node, const ClusterState& cluster, NodeHealth& health,
+              ConsensusDriver& driver, LogStore& log, Executor& log_thread, Replica& replica)
+      : node_(node),
+        cluster_(cluster),
+        health_(health),
+        driver_(driver),
+        log_(log),
+        log_thread_(log_thread),
+        replica_(replica) {}
 
   // Begins to read the log, unless that is under way.
   void start();
@@ -22,7 +36,13 @@ class LogScrubber {
   void check_from(std::uint64_t place, Index damaged_through);
   bool is_needed_by_others() const;
 
-  NodeContext& node_;
+  const NodeRuntime& node_;
+  const ClusterState& cluster_;
+  NodeHealth& health_;
+  ConsensusDriver& driver_;
+  LogStore& log_;
+  Executor& log_thread_;
+  Replica& replica_;
   bool is_checking_ = false;
   // The last entry that has to go; 0 if there is none.
   Index damaged_through_ = 0;

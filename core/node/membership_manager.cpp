@@ -33,11 +33,11 @@ Result<Membership> MembershipManager::changed(const Membership& before,
   } else if (present != nullptr) {
     // A node that has lost its files. Another process that uses its id is kept out while the real
     // node is alive.
-    const auto peers = node_.driver->view().peers;
+    const auto peers = driver_.view().peers;
     const auto peer = peers.find(member.id);
     const bool alive =
         member.id == node_.id() ||
-        (peer != peers.end() && node_.reaches(member.id) && node_.in_contact(peer->second));
+        (peer != peers.end() && node_.reaches(member.id) && cluster_.in_contact(peer->second));
     if (alive) {
       return fail(ErrorCode::identity_mismatch,
                   "Another process takes part as node " + member.id +
@@ -55,12 +55,12 @@ Result<Membership> MembershipManager::changed(const Membership& before,
 }
 
 bool MembershipManager::has_live_majority(const Membership& membership) const {
-  const ConsensusDriver::View view = node_.driver->view();
+  const ConsensusDriver::View view = driver_.view();
   const auto is_alive = [&](const Member& member) {
     if (!member.voter || member.id == node_.id()) return member.voter;
     const auto peer = view.peers.find(member.id);
     return peer != view.peers.end() && peer->second.answered && node_.reaches(member.id) &&
-           node_.in_contact(peer->second);
+           cluster_.in_contact(peer->second);
   };
   const auto alive = static_cast<std::size_t>(std::ranges::count_if(membership.members, is_alive));
   return alive >= membership.majority();
@@ -69,8 +69,8 @@ bool MembershipManager::has_live_majority(const Membership& membership) const {
 std::optional<Result<WriteReceipt>> MembershipManager::transfer(const NodeId& to,
                                                                 std::int64_t deadline_us,
                                                                 Answer& done) {
-  if (to == node_.id()) return WriteReceipt{.index = node_.applied.index};
-  const Member* member = node_.membership.find(to);
+  if (to == node_.id()) return WriteReceipt{.index = cluster_.applied.index};
+  const Member* member = cluster_.membership.find(to);
   if (member == nullptr)
     return fail(ErrorCode::not_found, "Node " + to + " is not a member of this cluster.");
   if (member->witness || !member->voter) {
@@ -78,15 +78,15 @@ std::optional<Result<WriteReceipt>> MembershipManager::transfer(const NodeId& to
                                                   (member->witness ? "witness." : "learner."));
   }
   // A leader accepts no writes during a transfer, so the other node must be able to take over soon.
-  const ConsensusDriver::View view = node_.driver->view();
+  const ConsensusDriver::View view = driver_.view();
   const auto peer = view.peers.find(to);
-  if (peer == view.peers.end() || !node_.in_contact(peer->second) || !node_.reaches(to))
+  if (peer == view.peers.end() || !cluster_.in_contact(peer->second) || !node_.reaches(to))
     return fail(ErrorCode::node_unavailable, "Node " + to + " does not answer.");
-  if (const auto report = node_.reports.find(to);
-      report != node_.reports.end() && report->second.state != NodeState::running)
+  if (const auto report = cluster_.reports.find(to);
+      report != cluster_.reports.end() && report->second.state != NodeState::running)
     return fail(ErrorCode::node_unavailable,
                 "Node " + to + " cannot lead now. " + report->second.detail);
-  if (node_.followers.of(to).is_stopping)
+  if (followers_.of(to).is_stopping)
     return fail(ErrorCode::node_unavailable, "Node " + to + " is shutting down.");
   if (transfer_.is_awaited()) {
     done(fail(ErrorCode::overloaded, "A leadership transfer is already in progress."));
@@ -103,49 +103,50 @@ void MembershipManager::on_leadership_change() {
 
 void MembershipManager::submit_change(Member member) {
   is_changing_ = true;
-  node_.submit({.kind = EntryKind::membership,
-                .change = MemberCall{.member = std::move(member)},
-                .deadline_us = node_.now_us() + to_us(node_.options.limits.default_timeout),
-                .done = [this](const Result<WriteReceipt>&) { is_changing_ = false; }});
+  router_.submit({.kind = EntryKind::membership,
+                  .change = MemberCall{.member = std::move(member)},
+                  .deadline_us = node_.now_us() + to_us(node_.limits().default_timeout),
+                  .done = [this](const Result<WriteReceipt>&) { is_changing_ = false; }});
 }
 
 void MembershipManager::readmit(const NodeId& node, Instance instance) {
-  const Member* present = node_.membership.find(node);
-  if (!node_.leads || is_changing_ || present == nullptr || present->instance == instance) return;
+  const Member* present = cluster_.membership.find(node);
+  if (!cluster_.leads || is_changing_ || present == nullptr || present->instance == instance)
+    return;
   submit_change({.id = node, .instance = instance, .voter = false});
 }
 
 void MembershipManager::yield_leadership(std::uint64_t min_free_bytes) const {
-  if (!node_.leads) return;
-  const ConsensusDriver::View view = node_.driver->view();
-  for (const Member& member : node_.membership.members) {
+  if (!cluster_.leads) return;
+  const ConsensusDriver::View view = driver_.view();
+  for (const Member& member : cluster_.membership.members) {
     const auto peer = view.peers.find(member.id);
     if (peer != view.peers.end() && can_lead(member, peer->second, view.last_index) &&
-        node_.reports.at(member.id).free_bytes >= min_free_bytes)
-      return node_.driver->transfer(member.id);
+        cluster_.reports.at(member.id).free_bytes >= min_free_bytes)
+      return driver_.transfer(member.id);
   }
 }
 
 void MembershipManager::maintain() {
-  removal_.look(node_.driver->view());
+  removal_.look(driver_.view());
   update_members();
 }
 
 bool MembershipManager::is_caught_up(const NodeId& member_id, const Raft::PeerView& peer,
                                      Index last_index) const {
-  const Member* member = node_.membership.find(member_id);
-  if (member == nullptr || !node_.in_contact(peer) || peer.needs_snapshot ||
+  const Member* member = cluster_.membership.find(member_id);
+  if (member == nullptr || !cluster_.in_contact(peer) || peer.needs_snapshot ||
       peer.match + kCaughtUpLag < last_index)
     return false;
   if (member->witness) return true;
-  const auto report = node_.reports.find(member_id);
-  return report != node_.reports.end() && report->second.state == NodeState::running &&
-         peer.match != 0 && report->second.applied.index + kCaughtUpLag >= node_.applied.index;
+  const auto report = cluster_.reports.find(member_id);
+  return report != cluster_.reports.end() && report->second.state == NodeState::running &&
+         peer.match != 0 && report->second.applied.index + kCaughtUpLag >= cluster_.applied.index;
 }
 
 bool MembershipManager::is_silent(const Member& member) const {
   return !member.witness &&
-         node_.silence_us(member.id) > 2 * to_us(node_.options.timing.degrade_after);
+         cluster_.silence_us(member.id) > 2 * to_us(node_.timing().degrade_after);
 }
 
 bool MembershipManager::can_lead(const Member& member, const Raft::PeerView& peer,
@@ -153,7 +154,7 @@ bool MembershipManager::can_lead(const Member& member, const Raft::PeerView& pee
   if (!member.voter || member.witness || is_silent(member) ||
       !is_caught_up(member.id, peer, last_index))
     return false;
-  const AppliedReport& report = node_.reports.at(member.id);
+  const AppliedReport& report = cluster_.reports.at(member.id);
   return !report.is_short_of_space && report.reaches_majority;
 }
 
@@ -162,20 +163,20 @@ bool MembershipManager::reaches_majority() const {
     return member.voter && (member.id == node_.id() || node_.reaches(member.id));
   };
   const auto reached =
-      static_cast<std::size_t>(std::ranges::count_if(node_.membership.members, is_reached));
-  return reached >= node_.membership.majority();
+      static_cast<std::size_t>(std::ranges::count_if(cluster_.membership.members, is_reached));
+  return reached >= cluster_.membership.majority();
 }
 
 // As leader, makes one change at a time: promotes learners that have caught up, and takes nodes out
 // of dual_write and back in.
 void MembershipManager::update_members() {
-  if (!node_.leads || is_changing_) return;
-  const ConsensusDriver::View view = node_.driver->view();
+  if (!cluster_.leads || is_changing_) return;
+  const ConsensusDriver::View view = driver_.view();
   const std::int64_t now = node_.now_us();
-  if (view.membership_index > node_.applied.index ||
-      node_.applied.index < node_.leadership.term_start)
+  if (view.membership_index > cluster_.applied.index ||
+      cluster_.applied.index < cluster_.leadership.term_start)
     return;
-  for (Member member : node_.membership.members) {
+  for (Member member : cluster_.membership.members) {
     const auto peer = view.peers.find(member.id);
     const bool is_self = member.id == node_.id();
     if (peer == view.peers.end() && !is_self) continue;
@@ -183,9 +184,8 @@ void MembershipManager::update_members() {
     const bool caught_up =
         is_self || (!hangs && is_caught_up(member.id, peer->second, view.last_index));
     const bool gone = hangs || (!is_self && now - peer->second.last_contact >
-                                                to_us(node_.options.timing.degrade_after));
-    const bool degrades =
-        node_.options.dual_write_degrade && node_.mode == ConsistencyMode::dual_write;
+                                                to_us(node_.timing().degrade_after));
+    const bool degrades = dual_write_degrade_ && cluster_.mode == ConsistencyMode::dual_write;
     if (!member.voter && caught_up) {
       member.voter = true;
       member.out = false;
@@ -203,11 +203,11 @@ void MembershipManager::update_members() {
 
 // Transfers leadership to the preferred leader once that has been healthy for a while.
 void MembershipManager::return_to_preferred_leader(const ConsensusDriver::View& view) {
-  const Member* self = node_.membership.find(node_.id());
-  const auto preferred = std::ranges::find_if(node_.membership.members, &Member::preferred);
+  const Member* self = cluster_.membership.find(node_.id());
+  const auto preferred = std::ranges::find_if(cluster_.membership.members, &Member::preferred);
   const std::int64_t now = node_.now_us();
   const bool wanted =
-      preferred != node_.membership.members.end() && (self == nullptr || !self->preferred);
+      preferred != cluster_.membership.members.end() && (self == nullptr || !self->preferred);
   const auto peer = wanted ? view.peers.find(preferred->id) : view.peers.end();
   const bool is_well =
       peer != view.peers.end() && can_lead(*preferred, peer->second, view.last_index);
@@ -216,14 +216,14 @@ void MembershipManager::return_to_preferred_leader(const ConsensusDriver::View& 
     preferred_well_since_us_ = now;
     return;
   }
-  if (now - preferred_well_since_us_ < to_us(node_.options.timing.hand_back_after)) return;
+  if (now - preferred_well_since_us_ < to_us(node_.timing().hand_back_after)) return;
   // If it does not take over, it is asked again after the same time.
   preferred_well_since_us_ = now;
   transfer_.begin(preferred->id, std::numeric_limits<std::int64_t>::max(), nullptr);
 }
 
 void MembershipManager::handle(const CallReply& reply) {
-  if (removal_.is_removed(reply)) node_.actions.go_down(NodeState::removed, removal_.error());
+  if (removal_.is_removed(reply)) health_.go_down(NodeState::removed, removal_.error());
 }
 
 }  // namespace quorate

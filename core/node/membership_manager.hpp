@@ -9,27 +9,41 @@
 #include <functional>
 #include <optional>
 
+#include "core/host/cluster_state.hpp"
+#include "core/host/member_changes.hpp"
+#include "core/host/node_health.hpp"
+#include "core/host/node_runtime.hpp"
+#include "core/host/write_router.hpp"
+#include "core/node/consensus_driver.hpp"
+#include "core/node/follower_progress.hpp"
 #include "core/node/leadership_transfer.hpp"
-#include "core/node/node_context.hpp"
 #include "core/node/removal_check.hpp"
 
 namespace quorate {
 
-class MembershipManager {
+class MembershipManager final : public MemberChanges {
  public:
   using Answer = LeadershipTransfer::Answer;
 
-  MembershipManager(NodeContext& node, LeadershipTransfer& transfer)
+  MembershipManager(const NodeRuntime& node, const ClusterState& cluster, NodeHealth& health,
+                    ConsensusDriver& driver, WriteRouter& router, const FollowerProgress& followers,
+                    LeadershipTransfer& transfer, Transport& transport, bool dual_write_degrade)
       : node_(node),
+        cluster_(cluster),
+        health_(health),
+        driver_(driver),
+        router_(router),
+        followers_(followers),
         transfer_(transfer),
+        dual_write_degrade_(dual_write_degrade),
         removal_({.id = node.id(),
-                  .instance = node.instance,
-                  .cluster_id = node.cluster_id,
-                  .election_timeout_us = to_us(node.options.timing.election_timeout)},
-                 node.options.transport, node.options.writer) {}
+                  .instance = node.instance(),
+                  .cluster_id = node.cluster_id(),
+                  .election_timeout_us = to_us(node.timing().election_timeout)},
+                 transport, node.writer()) {}
 
-  // Returns the membership after the change; equal to `before` if there is nothing to do.
-  Result<Membership> changed(const Membership& before, const MemberCall& change) const;
+  Result<Membership> changed(const Membership& before, const MemberCall& change) const override;
+  bool holds_writes() const override { return transfer_.holds_writes(); }
 
   // As leader: transfers leadership to that node, and calls `done` once it has taken over or failed
   // to. If there is nothing to do or the transfer is impossible, returns the outcome instead and
@@ -68,8 +82,15 @@ class MembershipManager {
   void update_members();
   void return_to_preferred_leader(const ConsensusDriver::View& view);
 
-  NodeContext& node_;
+  const NodeRuntime& node_;
+  const ClusterState& cluster_;
+  NodeHealth& health_;
+  ConsensusDriver& driver_;
+  WriteRouter& router_;
+  const FollowerProgress& followers_;
   LeadershipTransfer& transfer_;
+  // See NodeOptions::dual_write_degrade.
+  const bool dual_write_degrade_;
   // A membership change that this node started as leader is in progress.
   bool is_changing_ = false;
   std::int64_t preferred_well_since_us_ = 0;

@@ -9,14 +9,11 @@
 #include <vector>
 
 #include "core/cluster/cluster_config.hpp"
-#include "core/node/commit_queue.hpp"
+#include "core/host/shared_space.hpp"
+#include "core/host/submission.hpp"
 #include "core/node/consensus_driver.hpp"
 
 namespace quorate {
-
-// What a node says about itself while it stays behind for lack of space.
-inline constexpr const char* kNoRoomForEntries =
-    "Its disk has no room for the latest changes. It catches up once there is more.";
 
 // All members may be called from any thread and return immediately.
 class Node {

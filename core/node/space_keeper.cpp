@@ -31,7 +31,7 @@ std::uint64_t free_of(const AppliedReport& report) {
 
 Error SpaceKeeper::no_room(ConsistencyMode mode) const {
   const auto [free, tightest] = free_where_needed(mode, Stored::log);
-  const bool is_own = node_.options.space != nullptr && free_bytes() <= free;
+  const bool is_own = reserve_ != nullptr && free_bytes() <= free;
   const NodeId& full = is_full() ? full_node_ : is_own ? node_.id() : tightest;
   return {
       .code = ErrorCode::disk_full,
@@ -43,17 +43,17 @@ Error SpaceKeeper::no_room(ConsistencyMode mode) const {
 }
 
 SpaceKeeper::Need SpaceKeeper::look() {
-  if (node_.options.space == nullptr) return {};
+  if (reserve_ == nullptr) return {};
   const std::int64_t now = node_.now_us();
   const bool was_full = is_full();
-  const ConsensusDriver::View view = node_.driver->view();
+  const ConsensusDriver::View view = driver_.view();
   sidelined_.clear();
   for (const auto& [member, peer] : view.peers) {
-    if (peer.needs_snapshot || node_.silence_us(member) > kSilentUs) sidelined_.insert(member);
+    if (peer.needs_snapshot || cluster_.silence_us(member) > kSilentUs) sidelined_.insert(member);
   }
-  is_behind_ = awaits_space_ || (view.refuses_entries && !node_.leads);
-  is_short_ = node_.options.space->is_short() || is_behind_;
-  is_low_ = is_short_ || node_.options.space->is_low();
+  is_behind_ = awaits_space_ || (view.refuses_entries && !cluster_.leads);
+  is_short_ = reserve_->is_short() || is_behind_;
+  is_low_ = is_short_ || reserve_->is_low();
   full_node_ = find_full_node();
   const bool begins = is_full() && !was_full;
   if (begins) writes_wait_until_us_ = now + kFreeingTimeUs;
@@ -63,7 +63,8 @@ SpaceKeeper::Need SpaceKeeper::look() {
   if (frees || compacts) freed_us_ = now;
   if (!blocks_others(view)) unblocked_us_ = now;
   // Even the first entry of a new leader may not fit.
-  const bool cannot_begin = node_.leads && node_.applied.index < node_.leadership.term_start &&
+  const bool cannot_begin = cluster_.leads &&
+                            cluster_.applied.index < cluster_.leadership.term_start &&
                             now >= writes_wait_until_us_;
   return {.refuse_writes = is_full() && (awaits_space_ || cannot_begin),
           .free_space = frees,
@@ -74,17 +75,17 @@ SpaceKeeper::Need SpaceKeeper::look() {
 // Whether a majority refuses this leader's last entry, but could go on without it. Their disks may
 // have filled up since they had last reported.
 bool SpaceKeeper::blocks_others(const ConsensusDriver::View& view) const {
-  if (!node_.leads || view.last_index == view.commit) return false;
+  if (!cluster_.leads || view.last_index == view.commit) return false;
   const auto refuses = [&](const Member& member) {
-    const auto report = node_.reports.find(member.id);
+    const auto report = cluster_.reports.find(member.id);
     const auto peer = view.peers.find(member.id);
-    return takes_part(member) && report != node_.reports.end() && peer != view.peers.end() &&
+    return takes_part(member) && report != cluster_.reports.end() && peer != view.peers.end() &&
            peer->second.match == view.commit && report->second.free_bytes >= kMarginBytes &&
            (member.witness || report->second.applied.index == view.commit) &&
            report->second.refuses_entries;
   };
-  const auto refusing = std::ranges::count_if(node_.membership.members, refuses);
-  return std::cmp_greater_equal(refusing, node_.membership.majority());
+  const auto refusing = std::ranges::count_if(cluster_.membership.members, refuses);
+  return std::cmp_greater_equal(refusing, cluster_.membership.majority());
 }
 
 // The room on a node that is down, hangs or waits for a snapshot helps nobody.
@@ -94,13 +95,13 @@ bool SpaceKeeper::takes_part(const Member& member) const {
 }
 
 bool SpaceKeeper::is_any_copy_full() const {
-  return std::ranges::any_of(node_.dual_write_nodes(), [this](const NodeId& member) {
-    return node_.is_short_of_space(member);
+  return std::ranges::any_of(cluster_.dual_write_nodes(), [this](const NodeId& member) {
+    return cluster_.is_short_of_space(member);
   });
 }
 
 bool SpaceKeeper::is_other_low() const {
-  return std::ranges::any_of(node_.reports, [this](const auto& each) {
+  return std::ranges::any_of(cluster_.reports, [this](const auto& each) {
     const auto& [member, report] = each;
     return (report.is_short_of_space || free_of(report) < kLowBytes) && node_.reaches(member);
   });
@@ -108,24 +109,23 @@ bool SpaceKeeper::is_other_low() const {
 
 NodeId SpaceKeeper::find_full_node() const {
   if (is_short_) return node_.id();
-  if (!node_.leads) return {};
+  if (!cluster_.leads) return {};
   NodeId full;
   std::size_t voters_with_room = 0;
-  for (const Member& member : node_.membership.members) {
-    if (node_.is_short_of_space(member.id)) {
+  for (const Member& member : cluster_.membership.members) {
+    if (cluster_.is_short_of_space(member.id)) {
       full = member.id;
     } else if (takes_part(member)) {
       ++voters_with_room;
     }
   }
-  const bool needs_all = node_.mode == ConsistencyMode::dual_write && is_any_copy_full();
-  return needs_all || voters_with_room < node_.membership.majority() ? full : NodeId();
+  const bool needs_all = cluster_.mode == ConsistencyMode::dual_write && is_any_copy_full();
+  return needs_all || voters_with_room < cluster_.membership.majority() ? full : NodeId();
 }
 
-bool SpaceKeeper::waits_for_space(const Entry& entry, const Error& why) {
-  const bool is_open = node_.options.engine->get_version().index < entry.index;
-  if (why.code != ErrorCode::disk_full || node_.options.space == nullptr || !is_open) return false;
-  node_.options.space->release();
+bool SpaceKeeper::waits_for_space(const Error& why) {
+  if (why.code != ErrorCode::disk_full || reserve_ == nullptr) return false;
+  reserve_->release();
   awaits_space_ = is_short_ = true;
   full_node_ = node_.id();
   return true;
@@ -134,21 +134,20 @@ bool SpaceKeeper::waits_for_space(const Entry& entry, const Error& why) {
 // Small entries must go on, because they may delete rows.
 bool SpaceKeeper::has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
                                std::size_t earlier_bytes) const {
-  if (node_.options.space == nullptr) return true;
+  if (reserve_ == nullptr) return true;
   const bool is_large = entry_bytes + earlier_bytes > kLargeBytes;
   if (is_large && free_where_needed(mode, Stored::log).first < 3 * entry_bytes + 2 * earlier_bytes)
     return false;
-  return node_.options.space->has_room_for(entry_bytes, earlier_bytes,
-                                           node_.membership.members.size());
+  return reserve_->has_room_for(entry_bytes, earlier_bytes, cluster_.membership.members.size());
 }
 
 // Nodes may share a disk, and each writes what is new three times: to its log, to the database's
 // own and into the database. What the others have reported may be a moment old.
 SpaceKeeper::Room SpaceKeeper::room_for_batch(ConsistencyMode mode) const {
-  if (node_.options.space == nullptr) return {};
-  const std::uint64_t free = node_.options.space->recent_free_bytes();
+  if (reserve_ == nullptr) return {};
+  const std::uint64_t free = reserve_->recent_free_bytes();
   const std::uint64_t share =
-      (std::max(free, kMarginBytes) - kMarginBytes) / node_.membership.members.size();
+      (std::max(free, kMarginBytes) - kMarginBytes) / cluster_.membership.members.size();
   const std::uint64_t of_others = free_where_needed(mode, Stored::content).first;
   const bool may_grow = !is_full() && (mode != ConsistencyMode::dual_write || !is_any_copy_full());
   return {.growth_bytes = may_grow ? std::min(share, of_others) / 3 : 0,
@@ -161,17 +160,18 @@ std::pair<std::uint64_t, NodeId> SpaceKeeper::free_where_needed(ConsistencyMode 
                                                                 Stored stored) const {
   std::pair least(kAnyGrowth, node_.id());
   std::vector<std::pair<std::uint64_t, NodeId>> free;
-  for (const Member& member : node_.membership.members) {
+  for (const Member& member : cluster_.membership.members) {
     if (member.id == node_.id() || !takes_part(member)) continue;
-    const auto report = node_.reports.find(member.id);
-    const bool counts = report != node_.reports.end() && (!member.witness || stored == Stored::log);
+    const auto report = cluster_.reports.find(member.id);
+    const bool counts =
+        report != cluster_.reports.end() && (!member.witness || stored == Stored::log);
     free.emplace_back(counts ? free_of(report->second) : kAnyGrowth, member.id);
     if (mode == ConsistencyMode::dual_write && counts_for_dual_write(member))
       least = std::min(least, free.back());
   }
   std::ranges::sort(free, std::greater());
   // This node is one of the majority.
-  const std::size_t others = std::min(node_.membership.majority() - 1, free.size());
+  const std::size_t others = std::min(cluster_.membership.majority() - 1, free.size());
   return others == 0 ? least : std::min(least, free[others - 1]);
 }
 

@@ -10,34 +10,32 @@
 #include <set>
 #include <utility>
 
-#include "core/node/node_context.hpp"
+#include "core/host/cluster_state.hpp"
+#include "core/host/node_runtime.hpp"
+#include "core/host/shared_space.hpp"
+#include "core/node/consensus_driver.hpp"
 #include "core/storage/prepare_limits.hpp"
+#include "core/storage/space_reserve.hpp"
 
 namespace quorate {
 
-class SpaceKeeper {
+class SpaceKeeper final : public SpaceForWrites, public SpaceForEntries {
  public:
-  explicit SpaceKeeper(const NodeContext& node) : node_(node) {}
+  SpaceKeeper(const NodeRuntime& node, const ClusterState& cluster, const ConsensusDriver& driver,
+              SpaceReserve* reserve)
+      : node_(node), cluster_(cluster), driver_(driver), reserve_(reserve) {}
 
   // The node whose full disk keeps the content from growing: this node or, on the leader, one that
   // is needed to commit larger content. Empty if there is none.
   const NodeId& full_node() const { return full_node_; }
-  bool is_full() const { return !full_node_.empty(); }
   // Whether this node's own disk is nearly full.
   bool is_short() const { return is_short_; }
-  // Whether it is, or soon may be. The node then no longer uses space only for speed.
-  bool is_low() const { return is_low_; }
-  // Whether it still is after space has been freed.
+  // Whether it still is nearly full after space has been freed.
   bool stays_short() const { return is_short_ && is_full() && !writes_wait(); }
   // Free space on this node's disk; 0 if it is not checked.
-  std::uint64_t free_bytes() const {
-    return node_.options.space == nullptr ? 0 : node_.options.space->free_bytes();
-  }
-  // Whether a committed entry waits for space on this node's disk.
-  bool awaits_space() const { return awaits_space_; }
-  // Whether an entry does, to be applied or to be logged.
+  std::uint64_t free_bytes() const { return reserve_ == nullptr ? 0 : reserve_->free_bytes(); }
+  // Whether an entry waits for space on this disk, to be applied or to be logged.
   bool is_behind() const { return is_behind_; }
-  Error no_room(ConsistencyMode mode) const;
 
   // What to do now. look() is called periodically.
   struct Need {
@@ -54,28 +52,21 @@ class SpaceKeeper {
   Need look();
   void on_leadership_change() { full_node_.clear(); }
 
-  // A committed entry could not be applied. Returns true if it will be applied as soon as there is
-  // space.
-  bool waits_for_space(const Entry& entry, const Error& why);
-  void note_applied() { awaits_space_ = false; }
+  // --- for replicas ---
 
-  // As leader: whether an entry of this size may be proposed. If it is a part of a batch, the nodes
-  // may still have to apply those before it.
+  bool is_full() const override { return !full_node_.empty(); }
+  bool is_low() const override { return is_low_; }
+  Room room_for_batch(ConsistencyMode mode) const override;
   bool has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
-                    std::size_t earlier_bytes = 0) const;
-  // As leader: how much one batch may add to the content, and how much of it the batch may write.
-  struct Room {
-    std::uint64_t growth_bytes = kAnyGrowth;
-    std::uint64_t write_bytes = kAnyGrowth;
-  };
-  Room room_for_batch(ConsistencyMode mode) const;
-  // Whether writes must wait for space that is being freed.
-  bool writes_wait() const;
+                    std::size_t earlier_bytes) const override;
+  Error no_room(ConsistencyMode mode) const override;
+  bool writes_wait() const override;
+  bool takes_one_at_a_time() const override;
+  void take_one_at_a_time() override;
 
-  // Whether transactions run one at a time, so that none fails because of the space that another
-  // one needs.
-  bool takes_one_at_a_time() const;
-  void take_one_at_a_time();
+  bool waits_for_space(const Error& why) override;
+  bool awaits_space() const override { return awaits_space_; }
+  void note_applied() override { awaits_space_ = false; }
 
  private:
   bool takes_part(const Member& member) const;
@@ -87,7 +78,10 @@ class SpaceKeeper {
   enum class Stored : std::uint8_t { log, content };
   std::pair<std::uint64_t, NodeId> free_where_needed(ConsistencyMode mode, Stored stored) const;
 
-  const NodeContext& node_;
+  const NodeRuntime& node_;
+  const ClusterState& cluster_;
+  const ConsensusDriver& driver_;
+  SpaceReserve* const reserve_;
   bool is_short_ = false;
   bool is_low_ = false;
   bool is_behind_ = false;

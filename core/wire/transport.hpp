@@ -199,7 +199,7 @@ struct RestoreEnd {
   Digest digest;
   // The file has passed EngineFiles::accept(). Release 0.2 sends it as the client did.
   bool is_base = false;
-  // The base is the content itself, in the format `pages` (core/node/format_switch.hpp). Only a
+  // The base is the content itself, in the format `pages` (core/legacy/format_switch.hpp). Only a
   // leader makes such a record, so this and the next member are in the log, but in no call.
   bool is_switch = false;
   // For the switch: no entry after this index holds a transaction.

@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "core/history/history_block.hpp"
-#include "core/node/query_stream.hpp"
+#include "core/replica/query_stream.hpp"
 #include "server/changes/feed_services.hpp"
 #include "server/changes/outgoing_text.hpp"
 #include "server/rows/row_access.hpp"

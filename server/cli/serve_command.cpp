@@ -17,7 +17,7 @@
 #include <stop_token>
 #include <thread>
 
-#include "core/node/kept_moments.hpp"
+#include "core/replica/kept_moments.hpp"
 #include "core/telemetry/database_activity.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/access/first_admin.hpp"

@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "core/node/log_replay.hpp"
+#include "core/replica/log_replay.hpp"
 #include "core/storage/file.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/cluster_files.hpp"

@@ -5,7 +5,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <memory>
 
-#include "core/node/query_stream.hpp"
+#include "core/replica/query_stream.hpp"
 #include "server/libsql/libsql_call.hpp"
 
 namespace quorate {

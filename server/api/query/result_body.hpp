@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "core/node/query_stream.hpp"
+#include "core/replica/query_stream.hpp"
 #include "server/access/shared_slots.hpp"
 #include "server/api/query/result_format.hpp"
 #include "server/http/body_stream.hpp"

@@ -1,0 +1,62 @@
+// Tells a replica how much room it has on the disks that all databases share.
+//
+// Threads: the writer thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "core/data/consistency_mode.hpp"
+#include "core/storage/prepare_limits.hpp"
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+// What a node says about itself while it stays behind for lack of space.
+inline constexpr const char* kNoRoomForEntries =
+    "Its disk has no room for the latest changes. It catches up once there is more.";
+
+// For a leader's new writes.
+class SpaceForWrites {
+ public:
+  // How much one batch may add to the database, and how much of it the batch may write.
+  struct Room {
+    std::uint64_t growth_bytes = kAnyGrowth;
+    std::uint64_t write_bytes = kAnyGrowth;
+  };
+
+  virtual ~SpaceForWrites() = default;
+
+  // Whether a full disk, here or on a node that a commit needs, keeps the database from growing.
+  virtual bool is_full() const = 0;
+  // Whether this node's own disk is nearly full, or soon may be. The node then no longer uses space
+  // only for speed.
+  virtual bool is_low() const = 0;
+  virtual Room room_for_batch(ConsistencyMode mode) const = 0;
+  // Whether an entry of this size may be proposed. If it is a part of a batch, the nodes may still
+  // have to apply those before it.
+  virtual bool has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
+                            std::size_t earlier_bytes) const = 0;
+  virtual Error no_room(ConsistencyMode mode) const = 0;
+  // Whether writes must wait for space that is being freed.
+  virtual bool writes_wait() const = 0;
+  // Whether transactions run one at a time, so that none fails because of the space that another
+  // one needs.
+  virtual bool takes_one_at_a_time() const = 0;
+  virtual void take_one_at_a_time() = 0;
+};
+
+// For committed entries.
+class SpaceForEntries {
+ public:
+  virtual ~SpaceForEntries() = default;
+
+  // A committed entry has failed without changing the database. Returns true if it should be
+  // retried as soon as there is space.
+  virtual bool waits_for_space(const Error& why) = 0;
+  // Whether a committed entry waits for space on this node's disk.
+  virtual bool awaits_space() const = 0;
+  virtual void note_applied() = 0;
+};
+
+}  // namespace quorate

@@ -1,0 +1,98 @@
+#include "core/node/log_compactor.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/storage/backed_up.hpp"
+
+namespace quorate {
+namespace {
+
+// On a full disk, the log is kept only for so long for a node that is away, hangs or is full
+// itself. It may take the room that the others need to go on.
+constexpr std::int64_t kStuckUs = 20'000'000;
+// The same for a backup, which is told to hurry.
+constexpr std::int64_t kBackupStuckUs = 5'000'000;
+
+}  // namespace
+
+void LogCompactor::flush_if_due() {
+  if (replica_.is_checkpoint_due()) trim_now(Drops::durable);
+}
+
+void LogCompactor::trim_now(Drops drops) {
+  if (replica_.checkpoint()) compact_if_due(drops);
+}
+
+void LogCompactor::note_progress() {
+  for (const Member& member : cluster_.membership.members) {
+    const auto report = cluster_.reports.find(member.id);
+    const Index applied = report == cluster_.reports.end() ? 0 : report->second.applied.index;
+    Progress& known = progress_[member.id];
+    if (applied != known.applied || applied >= cluster_.applied.index ||
+        known.at_us < cluster_.leadership_since_us)
+      known = {.applied = applied, .at_us = node_.now_us()};
+  }
+}
+
+void LogCompactor::note_backup(Drops drops) {
+  const Index kept = backed_up_to();
+  const bool lacks = kept < cluster_.applied.index;
+  if (std::exchange(backed_up_, kept) != kept || !lacks) backup_awaited_us_.reset();
+  if (drops == Drops::durable || !lacks) return;
+  is_backup_awaited() = true;
+  if (backup_awaited_us_.value_or(-1) < cluster_.leadership_since_us)
+    backup_awaited_us_ = node_.now_us();
+}
+
+Index LogCompactor::first_needed(Drops drops) const {
+  Index needed = replica_.durable();
+  for (const Member& member : cluster_.membership.members) {
+    if (member.id == node_.id() || member.witness) continue;
+    if (drops == Drops::all_possible && node_.now_us() - progress_.at(member.id).at_us > kStuckUs)
+      continue;
+    const auto found = cluster_.reports.find(member.id);
+    if (found == cluster_.reports.end()) return 0;
+    const AppliedReport& report = found->second;
+    needed = std::min(needed, drops == Drops::durable ? report.durable : report.applied.index);
+  }
+  const bool is_stuck = backup_awaited_us_ && node_.now_us() - *backup_awaited_us_ > kBackupStuckUs;
+  return drops == Drops::all_possible && is_stuck ? needed : std::min(needed, backed_up_);
+}
+
+// The log is needed from the point where the least durable database ends. Data nodes keep only as
+// much of it as the limit allows, and a node that misses more gets a snapshot. A witness cannot
+// provide snapshots, so it keeps everything that is needed: if all data nodes but a lagging one are
+// lost, that one gets the rest from the witness. A backup needs the log, too.
+void LogCompactor::compact_if_due(Drops drops) {
+  if (!cluster_.leads) return;
+  note_progress();
+  note_backup(drops);
+  const Index needed = first_needed(drops);
+  const Index surplus = surplus_below(driver_.view(), node_.limits().log_retain_bytes);
+  Index floor = std::max(needed, std::min(surplus, replica_.durable()));
+  // The receiver of the snapshot continues from there in the log. Without these entries it would
+  // have to start over, again and again. But it may have no room to receive it, and keep asking.
+  const auto lent = replica_.log_needed_from();
+  if (lent && drops != Drops::all_possible) floor = std::min(floor, *lent);
+  // A node that lacks space is told again, because it may not have been able to follow last time.
+  if (drops == Drops::durable && floor <= compacted_below_ && needed <= needed_from_) return;
+  compacted_below_ = std::max(compacted_below_, floor);
+  needed_from_ = std::max(needed_from_, needed);
+  for (const Member& member : cluster_.membership.members) {
+    const bool keeps_all = member.witness && node_.keeps(Rule::witness_keeps_what_is_missing);
+    // Only its own full disk is a reason for a witness to drop what another node lacks.
+    const Drops its_own =
+        cluster_.is_short_of_space(member.id) ? drops : std::min(drops, Drops::applied);
+    if (member.id != node_.id())
+      node_.send(member.id, CompactBelow{.index = keeps_all ? first_needed(its_own) : floor});
+  }
+  driver_.compact(floor);
+}
+
+void LogCompactor::handle(const NodeId& from, const CompactBelow& compact) const {
+  if (health_.is_running() && from == cluster_.leadership.leader)
+    driver_.compact(std::min(compact.index, replica_.durable()));
+}
+
+}  // namespace quorate

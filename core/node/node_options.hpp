@@ -1,0 +1,58 @@
+// Lists what a data node is opened with.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/node/node.hpp"
+#include "core/storage/replicated_engine.hpp"
+#include "core/storage/snapshot_store.hpp"
+#include "core/storage/space_reserve.hpp"
+
+namespace quorate {
+
+struct NodeOptions {
+  NodeConfig node;
+  CoreLimits limits;
+  Timing timing;
+  // As leader: lets dual_write continue without data nodes that are gone.
+  bool dual_write_degrade = false;
+  // Where this process serves clients.
+  std::string api_url = {};
+  // The content is not trusted and must be replaced, see NodeState::repairing.
+  bool repair = false;
+  // Another program may have changed the content since this node last had it.
+  bool is_altered = false;
+  // The content is the only copy, and counts as right even where it does not match its checksums.
+  bool trusts_content = false;
+  // Every member runs in this process, and so the same release.
+  bool hosts_all_members = false;
+  // See ClusterConfig::keeps_format.
+  bool keeps_format = false;
+  std::string engine_name;
+  // See ReplicatedEngine::version().
+  std::string engine_version = {};
+  // Its database must have metadata.
+  std::unique_ptr<ReplicatedEngine> engine;
+  std::unique_ptr<LogStore> log;
+  std::unique_ptr<SnapshotStore> snapshots;
+  // Null: free disk space is not checked.
+  std::shared_ptr<SpaceReserve> space = {};
+  Executor& consensus;
+  Executor& writer;
+  Executor& readers;
+  Transport& transport;
+  NodeObserver& observer;
+  // Size of the changes that one log entry holds, approximately.
+  std::size_t part_bytes = 4UL * 1024 * 1024;
+  // Tests only.
+  std::optional<Rule> broken = {};
+  // Tests only. Stands for the CPU time of the writer thread.
+  std::function<std::int64_t()> writer_cpu_us = {};
+};
+
+}  // namespace quorate

@@ -1,0 +1,240 @@
+#include "core/replica/log_applier.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace quorate {
+
+namespace {
+
+// After an entry did not fit, a node rests this many times as long as the attempt took.
+constexpr std::int64_t kRestFactor = 10;
+constexpr std::int64_t kLeastRestUs = 20'000;
+constexpr std::int64_t kMostRestUs = 10'000'000;
+
+}  // namespace
+
+bool LogApplier::apply_decided() {
+  while (!progress_.to_apply.empty() && health_.is_running() && !node_.is_stopped() &&
+         !rereads_parts_ && node_.now_us() >= retry_us_) {
+    const Entry entry = progress_.to_apply.front();
+    if (decider_.waits_for_followers(entry)) return true;
+    if (!held_ || !space_.awaits_space()) tried_us_ = node_.now_us();
+    Result<bool> is_replaced = apply(entry);
+    if (!is_replaced) {
+      if (waits_for_space(entry, is_replaced.error())) return true;
+      if (const auto first = std::exchange(missing_from_, std::nullopt)) {
+        reread_parts(*first, entry.index);
+        return true;
+      }
+      // The entry remains committed. Every future leader has it; only this node does not.
+      decider_.complete_unapplied(entry);
+      health_.go_down(failure_to_apply(std::move(is_replaced.error()), entry.index));
+      return false;
+    }
+    progress_.to_apply.pop_front();
+    space_.note_applied();
+    if (*is_replaced) {
+      install_replacement(entry);
+      return false;
+    }
+    progress_.applied = entry.position();
+    progress_.applied_index = progress_.applied.index;
+    // Must come before any response, because the client's next request has to see this entry.
+    listener_.on_progress(progress_.applied);
+    decider_.settle(entry);
+  }
+  return true;
+}
+
+bool LogApplier::waits_for_space(const Entry& entry, const Error& why) {
+  const bool is_open = engine_.get_version().index < entry.index;
+  if (!is_open || !space_.waits_for_space(why)) return false;
+  const std::int64_t now = node_.now_us();
+  retry_us_ = now + std::clamp(kRestFactor * (now - tried_us_), kLeastRestUs, kMostRestUs);
+  return true;
+}
+
+// The new content is ready, and this node is reopened to install it. Until then, the entry does not
+// count as applied here: reads that wait for its index must not see the old content.
+void LogApplier::install_replacement(const Entry& entry) {
+  decider_.settle(entry);
+  health_.go_down(NodeState::installing,
+                  {.code = ErrorCode::node_unavailable,
+                   .message = "Node " + node_.id() + " puts the new content, of index " +
+                              std::to_string(entry.index) + ", in place.",
+                   .node = node_.id()});
+}
+
+Result<bool> LogApplier::apply(const Entry& entry) {
+  checkpoints_.note(entry);
+  if (entry.kind == EntryKind::restore) {
+    const auto record = decode_restore(*entry.payload);
+    if (!record) return fail(record);
+    const auto is_replaced = restore_.apply(*record, entry);
+    if (!is_replaced || *is_replaced) return is_replaced;
+  }
+  const auto applied = apply_kept(entry);
+  if (!applied) return fail(applied);
+  return false;
+}
+
+// Applies an entry that does not replace the content.
+Result<void> LogApplier::apply_kept(const Entry& entry) {
+  const auto change = meta_change_of(entry);
+  if (!change) return fail(change);
+  switch (entry.kind) {
+    case EntryKind::batch: return apply_batch(entry);
+    case EntryKind::noop:
+    case EntryKind::restore: return apply_empty(entry, {});
+    case EntryKind::membership: return apply_membership(entry, *change);
+    case EntryKind::mode: {
+      auto result = apply_empty(entry, *change);
+      if (result) listener_.on_mode(*change->mode);
+      return result;
+    }
+    case EntryKind::accounts: {
+      auto accounts = decode_accounts(*entry.payload, *accounts_.current());
+      if (!accounts) return fail(accounts);
+      auto result = apply_empty(entry, *change);
+      if (result) listener_.on_accounts(std::move(*accounts));
+      return result;
+    }
+    case EntryKind::barrier: {
+      const auto barrier = decode_barrier(*entry.payload);
+      if (!barrier) return fail(barrier);
+      auto result = apply_empty(entry, {});
+      if (result) verifier_.report_content(*barrier, entry.index);
+      return result;
+    }
+  }
+  return fail(ErrorCode::corrupt,
+              "entry " + std::to_string(entry.index) + " is of an unknown kind");
+}
+
+Result<void> LogApplier::apply_membership(const Entry& entry, const MetaChange& change) {
+  auto result = apply_empty(entry, change);
+  if (!result) return result;
+  listener_.on_membership(*change.membership);
+  return {};
+}
+
+// Applies an entry that is not part of a batch. This discards the batch that is held, if any.
+Result<void> LogApplier::apply_empty(const Entry& entry, const MetaChange& change) {
+  if (held_ && held_->is_in_log && !node_.keeps(Rule::discard_unfinished_series))
+    return commit_held(entry);
+  held_.release();
+  return engine_.commit_at(entry.position(), change);
+}
+
+Result<void> LogApplier::apply_batch(const Entry& entry) {
+  auto record = decode_batch(*entry.payload);
+  if (!record) return fail(record);
+  const bool is_last = record->is_last;
+  const bool is_held = held_ && held_->parts > record->part &&
+                       (held_->id == record->id || !node_.keeps(Rule::match_held_batch));
+  if (!is_held) {
+    const bool is_missing_parts = record->part != 0 && (!held_ || !held_->continues_with(*record));
+    // Most likely, the leader has given up the batch. If it is committed after all, the log has the
+    // parts.
+    if (is_missing_parts && !is_last) return {};
+    if (is_missing_parts) {
+      missing_from_ = entry.index - record->part;
+      return fail(
+          ErrorCode::node_unavailable,
+          "The parts before entry " + std::to_string(entry.index) + " are not held any more.");
+    }
+    if (auto held = held_.hold(std::move(*record)); !held) return held;
+  }
+  held_->is_in_log = true;
+  return is_last ? commit_held(entry) : Result<void>();
+}
+
+// Holds the earlier parts of a batch again, which are read back from the log. They may have been
+// released because there was no space for them.
+void LogApplier::reread_parts(Index next, Index last) {
+  rereads_parts_ = next < last;
+  if (!rereads_parts_) return loop_.advance();
+  consensus_.read(next, [this, next, last](Entry part) {
+    node_.post([this, next, last, part = std::move(part)] {
+      if (!health_.is_running()) return;
+      if (auto held = apply_batch(part); !held) {
+        if (!waits_for_space(part, held.error()))
+          return health_.go_down(failure_to_apply(held.error(), next));
+        rereads_parts_ = false;
+        return;
+      }
+      reread_parts(next + 1, last);
+    });
+  });
+}
+
+Result<void> LogApplier::commit_held(const Entry& entry) {
+  HeldBatch& held = *held_;
+  if (held.mode == ConsistencyMode::dual_write) progress_.report_due = true;
+  if (!cluster_.leads && !node_.keeps(Rule::keep_outcomes_everywhere)) {
+    for (KnownTransaction& transaction : held.transactions) transaction.key.reset();
+  }
+  auto done = held.commit(entry.position());
+  if (done) outcomes_.forget_refusals(held.transactions, entry.index);
+  if (done) outcomes_.note_commits(held.transactions);
+  if (done && !decider_.has_in_flight(held.id))
+    outcomes_.remember(std::move(held.transactions), held.mode, entry.position());
+  held_.release();
+  return done;
+}
+
+void LogApplier::handle(const NodeId& from, PrepareRequest& request) {
+  // From a leader that has been replaced.
+  if (request.term < cluster_.leadership.term) return;
+  const auto refuse = [&](ErrorCode code, std::string why) {
+    node_.send(from, PrepareReply{.term = request.term,
+                                  .batch = request.batch,
+                                  .refusal = Error{.code = code, .message = std::move(why)}});
+  };
+  if (!health_.is_running()) return refuse(ErrorCode::quarantined, health_.detail());
+  if (space_.awaits_space()) return refuse(ErrorCode::disk_full, kNoRoomForEntries);
+  if (request.base > progress_.applied.index) {
+    waiting_prepare_ = {from, std::move(request)};
+    return;
+  }
+  prepare_for(from, std::move(request));
+}
+
+void LogApplier::handle(const ReleaseBatch& release) {
+  if (waiting_prepare_ && waiting_prepare_->second.batch == release.batch) waiting_prepare_.reset();
+  if (held_ && !decider_.is_deciding() && held_->id == release.batch) held_.release();
+}
+
+void LogApplier::prepare_waiting() {
+  if (!waiting_prepare_ || waiting_prepare_->second.base > progress_.applied.index) return;
+  auto [leader, request] = std::move(*std::exchange(waiting_prepare_, std::nullopt));
+  prepare_for(leader, std::move(request));
+}
+
+void LogApplier::prepare_for(const NodeId& leader, PrepareRequest request) {
+  // Outdated: other entries have been committed since, and the sender does not wait for a reply.
+  if (cluster_.leads || request.base < progress_.applied.index || !health_.is_running()) return;
+  PrepareReply answer{.term = request.term, .batch = request.batch};
+  const auto refuse = [&](Error error) {
+    held_.release();
+    answer.refusal = std::move(error);
+    node_.send(leader, std::move(answer));
+  };
+  auto record = decode_batch(*request.payload);
+  if (!record) return refuse(record.error());
+  answer.part = record->part;
+  const bool has_parts_before = held_ && held_->id == record->id && held_->parts >= record->part;
+  if (record->part != 0 && !has_parts_before) {
+    return refuse({.code = ErrorCode::node_unavailable,
+                   .message = "It does not hold the batch's first parts."});
+  }
+  const bool is_repeated = has_parts_before && held_->parts > record->part;
+  const auto held = is_repeated ? Result<void>() : held_.hold(std::move(*record));
+  if (held) return node_.send(leader, std::move(answer));
+  const Error error = failure_to_apply(held.error(), request.base + 1);
+  refuse(error);
+  if (error.code != ErrorCode::disk_full) health_.go_down(error);
+}
+
+}  // namespace quorate

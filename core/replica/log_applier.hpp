@@ -1,0 +1,103 @@
+// Applies committed entries in log order. As a follower in dual_write, also prepares batches before
+// they are committed, and holds them open.
+//
+// Threads: the writer thread.
+#pragma once
+
+#include <optional>
+#include <utility>
+
+#include "core/host/cluster_state.hpp"
+#include "core/host/consensus.hpp"
+#include "core/host/node_accounts.hpp"
+#include "core/host/node_health.hpp"
+#include "core/host/node_loop.hpp"
+#include "core/host/node_runtime.hpp"
+#include "core/host/replica_listener.hpp"
+#include "core/host/shared_space.hpp"
+#include "core/replica/checkpoints.hpp"
+#include "core/replica/replica_restore.hpp"
+#include "core/replica/replica_verifier.hpp"
+#include "core/storage/engine_replica.hpp"
+#include "core/writing/batch_decider.hpp"
+#include "core/writing/batch_holder.hpp"
+#include "core/writing/outcome_lookup.hpp"
+#include "core/writing/replica_progress.hpp"
+
+namespace quorate {
+
+class LogApplier {
+ public:
+  LogApplier(const NodeRuntime& node, const ClusterState& cluster, const NodeAccounts& accounts,
+             NodeHealth& health, Consensus& consensus, NodeLoop& loop, ReplicaListener& listener,
+             SpaceForEntries& space, EngineReplica& engine, ReplicaProgress& progress,
+             BatchHolder& held, OutcomeLookup& outcomes, ReplicaVerifier& verifier,
+             ReplicaRestore& restore, Checkpoints& checkpoints, BatchDecider& decider)
+      : node_(node),
+        cluster_(cluster),
+        accounts_(accounts),
+        health_(health),
+        consensus_(consensus),
+        loop_(loop),
+        listener_(listener),
+        space_(space),
+        engine_(engine),
+        progress_(progress),
+        held_(held),
+        outcomes_(outcomes),
+        verifier_(verifier),
+        restore_(restore),
+        checkpoints_(checkpoints),
+        decider_(decider) {}
+
+  // Applies as much of ReplicaProgress::to_apply as possible now. Returns false if the node has
+  // gone down.
+  bool apply_decided();
+
+  // dual_write: the leader asks this node to hold a batch, or to release it.
+  void handle(const NodeId& from, PrepareRequest& request);
+  void handle(const ReleaseBatch& release);
+  // Prepares a batch that arrived too early, once the entries it builds on are applied.
+  void prepare_waiting();
+
+ private:
+  // Returns true if the content is replaced, see ReplicaRestore::apply().
+  Result<bool> apply(const Entry& entry);
+  void install_replacement(const Entry& entry);
+  Result<void> apply_kept(const Entry& entry);
+  Result<void> apply_empty(const Entry& entry, const MetaChange& change);
+  Result<void> apply_batch(const Entry& entry);
+  Result<void> apply_membership(const Entry& entry, const MetaChange& change);
+  bool waits_for_space(const Entry& entry, const Error& why);
+  void reread_parts(Index next, Index last);
+  Result<void> commit_held(const Entry& entry);
+  void prepare_for(const NodeId& leader, PrepareRequest request);
+
+  const NodeRuntime& node_;
+  const ClusterState& cluster_;
+  const NodeAccounts& accounts_;
+  NodeHealth& health_;
+  Consensus& consensus_;
+  NodeLoop& loop_;
+  ReplicaListener& listener_;
+  SpaceForEntries& space_;
+  EngineReplica& engine_;
+  ReplicaProgress& progress_;
+  BatchHolder& held_;
+  OutcomeLookup& outcomes_;
+  ReplicaVerifier& verifier_;
+  ReplicaRestore& restore_;
+  Checkpoints& checkpoints_;
+  BatchDecider& decider_;
+  // A request that waits until its base is applied, and its sender.
+  std::optional<std::pair<NodeId, PrepareRequest>> waiting_prepare_;
+  // The parts of a batch are being read back from the log. No other entry is applied meanwhile.
+  bool rereads_parts_ = false;
+  // The first part that is missing, after apply_batch() has failed for that reason.
+  std::optional<Index> missing_from_;
+  // When the latest attempt to apply an entry began, including parts that it had to read back.
+  std::int64_t tried_us_ = 0;
+  std::int64_t retry_us_ = 0;
+};
+
+}  // namespace quorate

@@ -1,0 +1,121 @@
+#include "core/replica/replica.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+namespace quorate {
+namespace {
+
+constexpr std::int64_t kCheckIntervalUs = 1'000'000;
+
+}  // namespace
+
+Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaStart& start)
+    : node_(host.node),
+      health_(host.health),
+      engine_(std::move(options.engine)),
+      store_(std::move(options.snapshots)),
+      progress_{.applied = start.applied,
+                .applied_index = start.applied.index,
+                .durable = start.log_base},
+      held_(host.node, *engine_),
+      outcomes_(host.node, host.cluster, *engine_, progress_, start.applied.index, start.term),
+      verifier_(host.node, host.cluster, host.health, host.router, host.listener, *engine_,
+                *engine_, progress_, options.copied_at, options.trusts_content),
+      reads_(host.node, host.accounts, host.health, host.stall_watch, *engine_, *engine_,
+             dynamic_cast<SnapshotSource*>(engine_.get()), progress_, verifier_),
+      last_copy_(host.node, host.cluster, host.health, *engine_, *engine_, start.fits_log),
+      snapshots_(host.node, host.cluster, host.health, host.consensus, host.reserve, *engine_,
+                 *store_, progress_, verifier_, last_copy_, options.repair),
+      restore_(host.node, host.cluster, host.router, *engine_, *engine_, *store_, held_, outcomes_),
+      checkpoints_(host.node, host.health, *engine_, progress_),
+      writes_(host, {.draft = *engine_,
+                     .engine = *engine_,
+                     .progress = progress_,
+                     .held = held_,
+                     .outcomes = outcomes_,
+                     .restore_gate = restore_,
+                     .part_bytes = options.part_bytes,
+                     .writer_cpu_us = std::move(options.writer_cpu_us)}),
+      applier_(host.node, host.cluster, host.accounts, host.health, host.consensus, host.loop,
+               host.listener, host.entry_space, *engine_, progress_, held_, outcomes_, verifier_,
+               restore_, checkpoints_, writes_.decider()) {
+  if (options.is_altered) verifier_.doubt_copies();
+}
+
+Result<WriteReceipt> Replica::outcome_of_copies(const WriteCall& call, Term term) const {
+  return outcomes_.outcome_of_copies(call, term, writes_.is_in_flight(call.transaction.id));
+}
+
+void Replica::take_committed(std::vector<Entry> entries) {
+  std::ranges::move(entries, std::back_inserter(progress_.to_apply));
+}
+
+void Replica::answer_before_applying() {
+  writes_.decider().answer_before_applying(progress_.to_apply.back());
+}
+
+void Replica::resume_waiting() {
+  reads_.wake();
+  applier_.prepare_waiting();
+}
+
+void Replica::run_writes() {
+  verifier_.trust_copy();
+  writes_.process_queue();
+}
+
+void Replica::on_unreachable(const NodeId& node) {
+  writes_.on_unreachable(node);
+  writes_.decider().check_prepares();
+}
+
+void Replica::expire_reads(std::int64_t now_us, bool is_disk_full) {
+  reads_.expire(now_us, is_disk_full);
+  verifier_.expire(now_us);
+}
+
+void Replica::maintain(std::int64_t now_us) {
+  verifier_.maintain(now_us);
+  restore_.maintain();
+}
+
+void Replica::check_database(std::int64_t now_us) {
+  if (!health_.is_running() || now_us - checked_database_us_ < kCheckIntervalUs) return;
+  checked_database_us_ = now_us;
+  if (auto healthy = engine_->check_health(); !healthy) health_.go_down(healthy.error());
+}
+
+void Replica::expire_writes(std::int64_t now_us) {
+  writes_.expire(now_us);
+  const Timing& timing = node_.timing();
+  const std::int64_t patience = 2 * (to_us(timing.prepare_timeout) + to_us(timing.commit_wait));
+  if (held_ && !held_->is_in_log && !writes_.decider().is_deciding() &&
+      now_us - held_->since_us > patience)
+    held_.release();
+}
+
+void Replica::stop(const Error& why) {
+  engine_->interrupt_readers();
+  reads_.end_streams(why);
+}
+
+void Replica::abandon_writes() {
+  held_.release();
+  progress_.to_apply.clear();
+  writes_.decider().on_leadership_lost();
+  writes_.decider().fail_deciding("failed");
+}
+
+std::vector<Submission> Replica::close_writes() {
+  std::vector<Submission> untouched = writes_.take_untouched();
+  writes_.decider().fail_deciding("stopped");
+  return untouched;
+}
+
+void Replica::close_reads(const Error& why) {
+  reads_.fail_all();
+  verifier_.fail_all(why);
+}
+
+}  // namespace quorate

@@ -1,0 +1,177 @@
+// Holds one database on one node: its engine, its writes and their outcomes, its reads and its
+// checks. It reaches its node only through ReplicaHost, and has no loop of its own: the node calls
+// it with entries, messages and the time.
+//
+// Threads: members marked [any] may be called from any thread and return immediately, the others
+// only on the writer thread. Most of those may take the node down.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/host/replica_host.hpp"
+#include "core/replica/log_applier.hpp"
+#include "core/replica/read_service.hpp"
+#include "core/replica/replica_opening.hpp"
+#include "core/replica/snapshot_transfer.hpp"
+#include "core/writing/write_pipeline.hpp"
+
+namespace quorate {
+
+class Replica {
+ public:
+  // `options` and `start` are as load_replica() has left them.
+  Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaStart& start);
+
+  // --- state ---
+
+  // [any]
+  Index applied_index() const { return progress_.applied_index; }
+  // Up to this index, the database survives a power failure without the log.
+  Index durable() const { return progress_.durable; }
+  // The last entry that has changed the engine.
+  Index stored_index() const { return engine_->get_version().index; }
+  Digest digest() const { return engine_->get_digest(); }
+  ContentFormat format() const { return engine_->format(); }
+  // See AppliedReport::doubt.
+  std::uint64_t doubt() const { return verifier_.doubt(); }
+  // Whether the next progress report to the leader must not be delayed.
+  bool is_report_due() const { return progress_.report_due; }
+  void note_reported() { progress_.report_due = false; }
+  // [any] See SnapshotTransfer::is_fetching().
+  bool fetches_snapshot() const { return snapshots_.is_fetching(); }
+
+  // --- requests ---
+
+  // [any] See WriteRouter::submit().
+  void submit(Submission&& submission) { writes_.submit(std::move(submission)); }
+  // [any]
+  std::size_t queued_writes() const { return writes_.queued(); }
+  // [any] Only for its members marked [any].
+  ReadService& reads() { return reads_; }
+  // [any]
+  std::size_t streams() const { return reads_.streams(); }
+  // [any] See ReplicaVerifier::verify().
+  void verify(std::int64_t deadline_us, ReplicaVerifier::Done done) {
+    verifier_.verify(deadline_us, std::move(done));
+  }
+  Result<CallResponse> state_of_key(const std::string& key) const {
+    return writes_.state_of_key(key);
+  }
+  // See OutcomeLookup::outcome_of_copies().
+  Result<WriteReceipt> outcome_of_copies(const WriteCall& call, Term term) const;
+  // See WritePipeline::confirm().
+  void confirm(Submission submission, Result<WriteReceipt> answer) {
+    writes_.confirm(std::move(submission), std::move(answer));
+  }
+
+  // --- the log ---
+
+  // Takes committed entries, in log order.
+  void take_committed(std::vector<Entry> entries);
+  // Responds to the clients of the last entry taken, if they need not wait until it is applied.
+  void answer_before_applying();
+  // Applies as many as possible now. Returns false if the node has gone down.
+  bool apply_decided() { return applier_.apply_decided(); }
+  // Resumes the reads and prepare requests that have waited for what is applied by now.
+  void resume_waiting();
+  // Runs queued transactions and closes batches, as far as possible now.
+  void run_writes();
+  // See WriteScheduler::busy_until_us().
+  std::optional<std::int64_t> busy_until_us() const { return writes_.busy_until_us(); }
+
+  // --- disk space; see Checkpoints ---
+
+  bool is_checkpoint_due() const { return checkpoints_.is_due(); }
+  bool checkpoint() { return checkpoints_.make(); }
+  std::optional<Index> flush() { return checkpoints_.flush(); }
+  // See SnapshotTransfer::log_needed_from().
+  std::optional<Index> log_needed_from() const { return snapshots_.log_needed_from(); }
+  // See EngineReplica::free_space().
+  Result<void> free_space() { return engine_->free_space(); }
+  void refuse_queued(const Error& error) { writes_.refuse_queued(error); }
+
+  // --- other nodes ---
+
+  void handle(const NodeId& from, PrepareRequest& request) { applier_.handle(from, request); }
+  void handle(const NodeId&, ReleaseBatch& release) { applier_.handle(release); }
+  void handle(const NodeId& from, PrepareReply& reply) { writes_.decider().handle(from, reply); }
+  void handle(const NodeId& from, RepairContent& order) { verifier_.handle(from, order); }
+  void handle(const NodeId& from, ContentReport& report) { verifier_.handle(from, report); }
+  void handle(const NodeId& from, SnapshotRequest& request) { snapshots_.handle(from, request); }
+  void handle(const NodeId& from, SnapshotChunk& chunk) { snapshots_.handle(from, chunk); }
+  // See SnapshotTransfer::fetch().
+  void fetch_snapshot(const NodeId& source, Index at_least) { snapshots_.fetch(source, at_least); }
+  void on_come_up(const NodeId& node) { writes_.decider().on_report(node); }
+  void on_unreachable(const NodeId& node);
+
+  // --- leadership ---
+
+  // Records the commit index of the current leader.
+  void hear_leader(Index commit) { verifier_.hear_leader(commit); }
+  // Resets leader-only state.
+  void on_leadership_change() { verifier_.on_leadership_change(); }
+  // See BatchDecider::on_leadership_lost().
+  void on_leadership_lost() { writes_.decider().on_leadership_lost(); }
+  // [consensus thread] See CulpritWatch::check().
+  bool check_culprit(bool is_stalled) { return writes_.culprits().check(is_stalled); }
+
+  // --- periodic work, in the order of the node's sweep ---
+
+  void expire_queued(std::int64_t now_us) { writes_.expire_queued(now_us); }
+  // Comparisons count as reads.
+  void expire_reads(std::int64_t now_us, bool is_disk_full);
+  void maintain_snapshots() { snapshots_.maintain(); }
+  // Compares the replicas when that is due, and discards an abandoned restore.
+  void maintain(std::int64_t now_us);
+  // See WritePipeline::maintain().
+  void maintain_engine() { writes_.maintain(); }
+  // Notices when the database was replaced, deleted or changed by another program.
+  void check_database(std::int64_t now_us);
+  void expire_writes(std::int64_t now_us);
+
+  // --- the end ---
+
+  // [any] Interrupts all reads, and ends all streams.
+  void stop(const Error& why);
+  // The node has gone down: drops what is not applied, and returns or fails every write.
+  void abandon_writes();
+  // Once the executors have stopped: fails the writes in flight, and returns those that can be
+  // retried on another node.
+  std::vector<Submission> close_writes();
+  // Once the executors have stopped: fails the reads and comparisons that wait.
+  void close_reads(const Error& why);
+
+  // --- only for the switch of formats, which holds writes back and replaces the database ---
+
+  OutcomeLookup& outcomes() { return outcomes_; }
+  EngineFiles& files() { return *engine_; }
+  SnapshotStore& snapshot_store() { return *store_; }
+
+ private:
+  const NodeRuntime& node_;
+  NodeHealth& health_;
+  const std::unique_ptr<ReplicatedEngine> engine_;
+  const std::unique_ptr<SnapshotStore> store_;
+  ReplicaProgress progress_;
+  BatchHolder held_;
+
+  OutcomeLookup outcomes_;
+  ReplicaVerifier verifier_;
+  ReadService reads_;
+  LastCopy last_copy_;
+  SnapshotTransfer snapshots_;
+  ReplicaRestore restore_;
+  Checkpoints checkpoints_;
+  WritePipeline writes_;
+  LogApplier applier_;
+
+  std::int64_t checked_database_us_ = 0;
+};
+
+}  // namespace quorate

@@ -1,0 +1,65 @@
+// Finds out what the files of a replica hold, and whether they can be trusted.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/consensus/log_store.hpp"
+#include "core/consensus/rules.hpp"
+#include "core/storage/replicated_engine.hpp"
+#include "core/storage/snapshot_store.hpp"
+
+namespace quorate {
+
+struct ReplicaOptions {
+  // Its database must have metadata.
+  std::unique_ptr<ReplicatedEngine> engine;
+  std::unique_ptr<SnapshotStore> snapshots;
+  // The database is not trusted and must be replaced, see NodeState::repairing.
+  bool repair = false;
+  // Another program may have changed the database since this node last had it.
+  bool is_altered = false;
+  // The database is the only copy, and counts as right even where it does not match its checksums.
+  bool trusts_content = false;
+  // Set by load_replica(), see ContentReport::copied_at.
+  Index copied_at = 0;
+  // Size of the changes that one log entry holds, approximately.
+  std::size_t part_bytes = 0;
+  // Tests only. Stands for the CPU time of the writer thread.
+  std::function<std::int64_t()> writer_cpu_us = {};
+};
+
+// Where a replica resumes.
+struct ReplicaStart {
+  // The last position that is certainly committed. While the database is being repaired, the leader
+  // tells what follows.
+  Position applied;
+  // The last entry that the log has compacted.
+  Index log_base = 0;
+  // The node's term.
+  Term term = 0;
+  // The database is as of an entry in the log.
+  bool fits_log = true;
+};
+
+struct OpenedReplica {
+  bool repairs() const { return !repair_reason.empty(); }
+
+  ClusterMeta meta;
+  StoredLog log;
+  ReplicaStart start = {};
+  // Why the database must be replaced; empty if it need not.
+  std::string repair_reason = {};
+};
+
+// Installs a completely received snapshot, if there is one, then reads the engine's metadata and
+// the log, and replays what a crash has left missing in parts of the engine. Blocks. Errors:
+// io_error, corrupt (also if the log is older than the database), disk_full.
+Result<OpenedReplica> load_replica(ReplicaOptions& options, LogStore& log, const NodeId& node,
+                                   std::optional<Rule> broken);
+
+}  // namespace quorate

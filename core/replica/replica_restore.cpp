@@ -1,0 +1,155 @@
+#include "core/replica/replica_restore.hpp"
+
+#include <utility>
+
+#include "core/writing/entry_format.hpp"
+
+namespace quorate {
+namespace {
+
+// An unfinished file is discarded if no chunk arrives for this long.
+constexpr std::int64_t kAbandonedUs = 600'000'000;
+
+// A restore stores its own outcome in the new database under this key, so that retries are
+// harmless.
+IdempotencyKey key_of(const RestoreEnd& end) {
+  constexpr std::int64_t kKeepUs = 3'600'000'000;
+  return {.key = "_restore " + to_string(end.token), .request = end.digest, .keep_us = kKeepUs};
+}
+
+// Returns true if the node is at fault rather than the file, which may then be restored another
+// time.
+bool is_own_failure(ErrorCode code) {
+  return code == ErrorCode::io_error || code == ErrorCode::disk_full;
+}
+
+std::vector<KeyedOutcome> outcomes_of(const RestoreEnd& end, const WriteReceipt& receipt) {
+  const IdempotencyKey key = key_of(end);
+  if (end.is_switch) {
+    const KeptOutcome quiet{.request = {.low = end.last_write}, .receipt = receipt};
+    return {{.key = std::string(kSwitchedKey), .keep_us = key.keep_us, .bytes = encode(quiet)}};
+  }
+  const std::string bytes = encode(KeptOutcome{.request = key.request, .receipt = receipt});
+  return {{.key = key.key, .keep_us = key.keep_us, .bytes = bytes},
+          {.key = std::string(kRestoredKey), .keep_us = key.keep_us, .bytes = bytes}};
+}
+
+}  // namespace
+
+ReplicaRestore::ReplicaRestore(const NodeRuntime& node, const ClusterState& cluster,
+                               WriteRouter& router, EngineReplica& engine, EngineFiles& files,
+                               SnapshotStore& store, BatchHolder& held,
+                               const OutcomeLookup& outcomes)
+    : node_(node),
+      cluster_(cluster),
+      router_(router),
+      engine_(engine),
+      files_(files),
+      store_(store),
+      held_(held),
+      outcomes_(outcomes) {
+  if (store.has_part_of_replacement()) last_chunk_us_ = node.now_us();
+}
+
+Result<bool> ReplicaRestore::has_all_of(const RestoreEnd& end) const {
+  if (!node_.keeps(Rule::restore_only_whole_files)) return true;
+  return store_.has_replacement(end);
+}
+
+// All committed entries have been applied at this point, so missing chunks are not on their way.
+std::optional<Result<WriteReceipt>> ReplicaRestore::outcome_of(const RestoreRecord& record) const {
+  if (!record.end) return std::nullopt;
+  if (!record.end->is_base) {
+    return fail(ErrorCode::malformed_request,
+                "The file was sent to a server of release 0.2, which cannot prepare it for this "
+                "cluster. Nothing was restored; send it to another server.");
+  }
+  auto kept = outcomes_.outcome_under(key_of(*record.end));
+  if (!kept) return fail(kept);
+  if (*kept) return std::move(**kept);
+  const auto is_whole = has_all_of(*record.end);
+  if (!is_whole) return fail(is_whole);
+  if (*is_whole) {
+    auto prepared = store_.prepare_replacement();
+    if (prepared) return std::nullopt;
+    return fail(prepared);
+  }
+  return fail(ErrorCode::node_unavailable,
+              "Not all of the file has come to node " + node_.id() +
+                  ": another restore was under way, or this node joined meanwhile. Nothing was "
+                  "restored; send it again.");
+}
+
+Result<bool> ReplicaRestore::apply(const RestoreRecord& record, const Entry& entry) {
+  if (!record.end) {
+    if (auto taken = take_chunk(record); !taken) return fail(taken);
+    return false;
+  }
+  if (!record.end->is_switch) {
+    if (auto fits = check_format(engine_, !record.end->is_base); !fits) return fail(fits);
+  }
+  const auto is_whole = has_all_of(*record.end);
+  if (!is_whole) return fail(is_whole);
+  if (!*is_whole) {
+    return fail(ErrorCode::quarantined,
+                "Entry " + std::to_string(entry.index) +
+                    " replaces the database with a file that this node has not received.");
+  }
+  const auto replaced = replace_database(entry, *record.end);
+  if (replaced) return true;
+  if (is_own_failure(replaced.error().code)) return fail(replaced);
+  // The sender was able to use the file, so this node is at fault.
+  return fail(ErrorCode::quarantined,
+              "Entry " + std::to_string(entry.index) +
+                  " replaces the database with a file that cannot be used here: " +
+                  replaced.error().message);
+}
+
+Result<void> ReplicaRestore::take_chunk(const RestoreRecord& chunk) {
+  if (chunk.bytes.empty()) {
+    drop();
+    return {};
+  }
+  last_chunk_us_ = node_.now_us();
+  const auto written = store_.write_replacement(chunk);
+  if (written || written.error().code != ErrorCode::disk_full) return written;
+  // The restore is not committed yet, so its file must not take space that writes need. Its last
+  // record will be refused, or this node will get the new database as a snapshot.
+  drop();
+  return {};
+}
+
+void ReplicaRestore::drop() {
+  store_.drop_replacement();
+  last_chunk_us_.reset();
+}
+
+// The process that received the file may have stopped before it could cancel the restore.
+void ReplicaRestore::maintain() {
+  const std::int64_t now = node_.now_us();
+  if (!cluster_.leads || !last_chunk_us_ || now - *last_chunk_us_ < kAbandonedUs) return;
+  last_chunk_us_ = now;
+  router_.submit({.kind = EntryKind::restore,
+                  .restore = RestoreRecord{},
+                  .deadline_us = now + to_us(node_.limits().default_timeout),
+                  .done = [](const Result<WriteReceipt>&) {}});
+}
+
+Result<void> ReplicaRestore::replace_database(const Entry& entry, const RestoreEnd& end) {
+  held_.release();
+  if (auto prepared = store_.prepare_replacement(); !prepared) return prepared;
+  auto meta = engine_.read_meta();
+  if (!meta) return fail(meta);
+  ClusterMeta next = **meta;
+  next.applied = entry.position();
+  if (!end.is_switch) next.digest = chain(next.digest, end.digest);
+  // The history tells when the restore has happened.
+  if (const auto clock_us = clock_of_restore(*entry.payload);
+      clock_us && end.is_base && !end.is_switch)
+    next.clock_us = clock_after(next.clock_us, *clock_us);
+  const WriteReceipt receipt{.index = entry.index, .term = entry.term, .mode = cluster_.mode};
+  return store_.complete_replacement(files_, next, outcomes_of(end, receipt),
+                                     end.is_base ? ContentFormat::pages : ContentFormat::rows);
+}
+
+}  // namespace quorate

@@ -1,0 +1,254 @@
+#include "core/writing/batch_runner.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/runtime/last_words.hpp"
+#include "core/writing/write_admission.hpp"
+
+namespace quorate {
+namespace {
+
+// Reserves space in large steps, so that a batch that is gathered in many parts is not moved for
+// each.
+template <typename T>
+void make_room(std::vector<T>& elements, std::size_t more) {
+  const std::size_t needed = elements.size() + more;
+  if (needed > elements.capacity()) elements.reserve(std::max(needed, 2 * elements.capacity()));
+}
+
+Batch take_transactions(std::vector<Submission>& submissions) {
+  Batch batch;
+  batch.reserve(submissions.size());
+  for (Submission& submission : submissions) batch.push_back(std::move(submission.transaction));
+  return batch;
+}
+
+void return_transactions(Batch batch, std::vector<Submission>& submissions) {
+  for (std::size_t i = 0; i < batch.size(); ++i) submissions[i].transaction = std::move(batch[i]);
+}
+
+ConsistencyMode mode_of(const Submission& submission, ConsistencyMode cluster_mode) {
+  return stronger(cluster_mode, submission.transaction.mode.value_or(cluster_mode));
+}
+
+}  // namespace
+
+void BatchRunner::run(std::vector<Submission> submissions) {
+  if (submissions.empty()) return;
+  const LastWords words([this] { culprits_.on_crash(); });
+  Submission& first = submissions.front();
+  // A user who may write nowhere does not get the write lock.
+  if (first.reads_only && !releases_lock(first.transaction)) first.transaction.lock.id = 0;
+  if (is_step(first.transaction)) return run_step(std::move(submissions));
+  batches_.open ? extend(std::move(submissions)) : begin(std::move(submissions));
+}
+
+void BatchRunner::extend(std::vector<Submission> submissions) {
+  const std::int64_t now = node_.now_us();
+  Batch batch = take_transactions(submissions);
+  auto extended = draft_.extend(batch, limits_.of(submissions, batch, batches_.open->mode));
+  if (drop_culprit(submissions, batch)) return;
+  if (extended && *extended)
+    return add_results(std::move(submissions), std::move(batch), **extended, now);
+  return_transactions(std::move(batch), submissions);
+  submissions = take_open_before(std::move(submissions));
+  if (!extended) return fail_all(std::move(submissions), std::move(extended.error()));
+  begin(std::move(submissions));
+  // Each transaction that is added could cause another run of all these.
+  if (batches_.open) batches_.open->is_full = true;
+}
+
+void BatchRunner::begin(std::vector<Submission> submissions) {
+  const std::int64_t now = node_.now_us();
+  const ConsistencyMode mode = mode_of(submissions.front(), cluster_.mode);
+  Batch batch = take_transactions(submissions);
+  auto outcome = draft_.prepare(batch, limits_.of(submissions, batch, mode));
+  if (drop_culprit(submissions, batch)) return;
+  open_batch(std::move(submissions), std::move(batch), std::move(outcome), now);
+}
+
+// Must follow each run of the engine. If a transaction was refused meanwhile, undoes the open
+// batch, queues the others again and returns true.
+bool BatchRunner::drop_culprit(std::vector<Submission>& submissions, Batch& batch) {
+  std::optional<CulpritWatch::Verdict> verdict = culprits_.leave();
+  if (!verdict) return false;
+  draft_.discard_batch();
+  scheduler_.free_lock();
+  return_transactions(std::move(batch), submissions);
+  // Copies that arrive later get the same response.
+  responder_.refuse(*verdict->culprit, std::move(verdict->error));
+  submissions.erase(submissions.begin() + (verdict->culprit - submissions.data()));
+  scheduler_.requeue(batches_.open ? take_open_before(std::move(submissions))
+                                   : std::move(submissions));
+  return true;
+}
+
+void BatchRunner::open_batch(std::vector<Submission> submissions, Batch batch,
+                             Result<BatchOutcome> outcome, std::int64_t since_us) {
+  if (!outcome) {
+    return_transactions(std::move(batch), submissions);
+    return fail_all(std::move(submissions), std::move(outcome.error()));
+  }
+  batches_.open = WriteBatch{
+      .term = cluster_.leadership.term,
+      .mode = stronger(cluster_.mode, batch.front().mode.value_or(cluster_.mode)),
+      .id = {node_.writer().random(), node_.writer().random()},
+      .is_full = outcome->transactions.size() < batch.size() || submissions.front().runs_alone};
+  add_results(std::move(submissions), std::move(batch), *outcome, since_us);
+}
+
+// A step runs alone, with nothing in flight.
+void BatchRunner::run_step(std::vector<Submission> submissions) {
+  if (answer_without_running(submissions.front())) return;
+  const std::int64_t since_us = node_.now_us();
+  const ConsistencyMode mode = mode_of(submissions.front(), cluster_.mode);
+  Batch batch = take_transactions(submissions);
+  const Transaction& step = batch.front();
+  auto outcome = draft_.prepare_step(step, limits_.of(submissions, batch, mode));
+  if (drop_culprit(submissions, batch)) return;
+  outcome ? scheduler_.note_step(step, outcome->transactions.front(), submissions.front().via)
+          : scheduler_.free_lock();
+  if (!outcome || !is_only_tried(step))
+    return open_batch(std::move(submissions), std::move(batch), std::move(outcome), since_us);
+  Result<TransactionResult>& result = outcome->transactions.front();
+  Result<WriteReceipt> answer =
+      result ? Result<WriteReceipt>(WriteReceipt{.transaction_id = step.id,
+                                                 .index = progress_.applied.index,
+                                                 .term = progress_.applied.term,
+                                                 .mode = mode,
+                                                 .result = std::move(*result)})
+             : fail(result);
+  return_transactions(std::move(batch), submissions);
+  Submission& submission = submissions.front();
+  // Later steps see what the opening has seen, so its confirmation holds for them. An opening that
+  // has waited for a batch needs none: it sees the data as they were when that was committed.
+  const bool is_current =
+      submission.arrived_us < batches_.led_at_us || !node_.keeps(Rule::open_turns_on_current_data);
+  if (!is_continuation(submission.transaction) && !(answer && is_current))
+    return responder_.confirm(std::move(submission), std::move(answer));
+  answer ? submission.done(std::move(answer)) : responder_.refuse(submission, answer.error());
+}
+
+// Answers a step that releases the write lock, or continues a transaction that is not open.
+bool BatchRunner::answer_without_running(Submission& submission) {
+  Transaction& step = submission.transaction;
+  const bool is_holder = scheduler_.lock().is_holder(step);
+  if (releases_lock(step)) {
+    if (is_holder) {
+      draft_.discard_batch();
+      scheduler_.free_lock();
+    }
+    submission.done(WriteReceipt{.transaction_id = step.id, .index = progress_.applied.index});
+    return true;
+  }
+  if (!is_continuation(step)) return false;
+  if (draft_.has_open_turn() && scheduler_.lock().may_continue(step)) return false;
+  if (!node_.keeps(Rule::replay_after_lost_turn) && !step.statements.empty()) {
+    step.lock = LockStep::opening(step.lock.id);
+    return false;
+  }
+  Error error = is_holder ? transaction_not_open() : lock_lost(node_.id());
+  responder_.confirm(std::move(submission), fail(std::move(error)));
+  return true;
+}
+
+// Returns the transactions of the open batch, which the engine has discarded, followed by these.
+std::vector<Submission> BatchRunner::take_open_before(std::vector<Submission> submissions) {
+  std::vector<Submission> all = std::exchange(batches_.open, std::nullopt)->take_submissions();
+  std::ranges::move(submissions, std::back_inserter(all));
+  return all;
+}
+
+void BatchRunner::fail_all(std::vector<Submission> submissions, Error error) {
+  if (error.code == ErrorCode::disk_full) {
+    // Most of them may fit, and the batches in flight may leave more room than was set aside.
+    if (submissions.size() > 1 || !batches_.in_flight.empty()) {
+      space_.take_one_at_a_time();
+      return scheduler_.requeue(std::move(submissions));
+    }
+    error = space_.no_room(mode_of(submissions.front(), cluster_.mode));
+  } else if (is_database_failure(error.code)) {
+    router_.give_back(std::move(submissions));
+    return health_.go_down(std::move(error));
+  }
+  // Other nodes would hardly do better.
+  for (Submission& submission : submissions) responder_.refuse(submission, error);
+}
+
+void BatchRunner::add_results(std::vector<Submission> submissions, Batch batch,
+                              BatchOutcome& outcome, std::int64_t since_us) {
+  auto& results = outcome.transactions;
+  WriteBatch& open = *batches_.open;
+  make_room(open.transactions, results.size());
+  make_room(open.results, results.size());
+  make_room(open.submissions, results.size());
+  const std::int64_t now = node_.now_us();
+  for (std::size_t i = submissions.size(); i-- > results.size();) {
+    submissions[i].transaction = std::move(batch[i]);
+    scheduler_.requeue(std::move(submissions[i]));
+  }
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    Submission& submission = submissions[i];
+    if (!results[i]) {
+      submission.transaction = std::move(batch[i]);
+      add_failure(std::move(submission), std::move(results[i].error()), now);
+    } else if (is_only_tried(batch[i])) {
+      submission.transaction = std::move(batch[i]);
+      WriteReceipt tried{.transaction_id = submission.transaction.id,
+                         .term = progress_.applied.term,
+                         .mode = open.mode,
+                         .result = std::move(*results[i])};
+      open.refused.push_back({.submission = std::move(submission),
+                              .answer = std::move(tried),
+                              .after = open.submissions.size()});
+    } else {
+      // A slow transaction runs alone. If it was fast this time, it does not count as slow any
+      // more.
+      if (submission.next_run_limit_us != 0 && now - since_us < WriteAllowance::kLeastUs)
+        scheduler_.note_fast(batch[i], submission.bytes, now);
+      open.note(batch[i], submission.place);
+      open.bytes += submission.bytes;
+      open.transactions.push_back(std::move(batch[i]));
+      open.results.push_back(std::move(*results[i]));
+      open.submissions.push_back(std::move(submission));
+    }
+  }
+  open.prepared_us += now - since_us;
+  open.begun_us = now - open.prepared_us;
+}
+
+void BatchRunner::add_failure(Submission submission, Error error, std::int64_t now_us) {
+  if (std::exchange(submission.is_put_back, false))
+    return scheduler_.retry_as_slow(std::move(submission), now_us);
+  if (scheduler_.is_early(submission)) return return_early(router_, std::move(submission));
+  outcomes_.note_failure(submission.transaction);
+  WriteBatch& open = *batches_.open;
+  if (!open.submissions.empty() && !node_.keeps(Rule::refuse_once_decided))
+    return responder_.refuse(submission, std::move(error));
+  open.refused.push_back({.submission = std::move(submission),
+                          .answer = std::unexpected(std::move(error)),
+                          .after = open.submissions.size()});
+}
+
+void BatchRunner::end_without_changes() {
+  draft_.discard_batch();
+  std::vector<PendingAnswer> answers = std::move(batches_.open->refused);
+  batches_.open.reset();
+  for (PendingAnswer& tried : answers) {
+    if (tried.answer) tried.answer->index = progress_.applied.index;
+  }
+  responder_.confirm(std::move(answers));
+}
+
+void BatchRunner::expire(std::int64_t now_us) {
+  if (!batches_.open) return;
+  const auto is_late = [now_us](const Submission& each) { return each.deadline_us <= now_us; };
+  if (std::ranges::none_of(batches_.open->submissions, is_late) &&
+      std::ranges::none_of(batches_.open->refused, is_late, &PendingAnswer::submission))
+    return;
+  draft_.discard_batch();
+  scheduler_.requeue(take_open_before({}));
+}
+
+}  // namespace quorate

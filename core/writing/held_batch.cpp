@@ -1,0 +1,55 @@
+#include "core/writing/held_batch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/wire/outcome_codec.hpp"
+#include "core/writing/entry_format.hpp"
+
+namespace quorate {
+
+Result<void> HeldBatch::add(BatchRecord record) {
+  if (auto fits = check_format(engine_, record.has_rows); !fits) return fits;
+  ++parts;
+  clock_us_ = record.clock_us;
+  std::ranges::move(record.transactions, std::back_inserter(transactions));
+  if (!record.is_cut && cut_.empty()) return engine_.apply(record.changes);
+  cut_ += record.changes;
+  if (record.is_cut) return {};
+  return engine_.apply(std::exchange(cut_, {}));
+}
+
+Result<void> HeldBatch::commit(Position position) {
+  MetaChange change{.clock_us = clock_us_};
+  for (const KnownTransaction& transaction : transactions) {
+    if (!transaction.key) continue;
+    const KeptOutcome outcome{.request = transaction.key->request,
+                              .receipt = {.transaction_id = transaction.id,
+                                          .index = position.index,
+                                          .term = position.term,
+                                          .mode = mode,
+                                          .result = transaction.result}};
+    change.outcomes.push_back({.key = transaction.key->key,
+                               .keep_us = transaction.key->keep_us,
+                               .bytes = encode(outcome)});
+  }
+  return engine_.commit_at(position, change);
+}
+
+Result<MetaChange> meta_change_of(const Entry& entry) {
+  MetaChange change;
+  if (entry.kind == EntryKind::mode) {
+    const auto mode = decode_mode(*entry.payload);
+    if (!mode) return fail(mode);
+    change.mode = *mode;
+  } else if (entry.kind == EntryKind::membership) {
+    auto membership = parse_membership(*entry.payload);
+    if (!membership) return fail(membership);
+    change.membership = std::move(*membership);
+  } else if (entry.kind == EntryKind::accounts) {
+    change.accounts = *entry.payload;
+  }
+  return change;
+}
+
+}  // namespace quorate

@@ -1,0 +1,27 @@
+// Holds how far one replica has come in the log. Its writes and its applier meet here.
+//
+// Threads: members marked [any] may be used on any thread, the others only on the writer thread.
+#pragma once
+
+#include <atomic>
+#include <deque>
+
+#include "core/consensus/types.hpp"
+
+namespace quorate {
+
+struct ReplicaProgress {
+  Position applied;
+  // [any] The index of `applied`.
+  std::atomic<Index> applied_index = 0;
+  // [any] Clients have been told that this entry is committed. Reads wait until it is applied.
+  std::atomic<Index> answered_index = 0;
+  // Up to this index, the database survives a power failure without the log.
+  Index durable = 0;
+  // Committed entries, in log order.
+  std::deque<Entry> to_apply = {};
+  // The next progress report to the leader must not be delayed.
+  bool report_due = false;
+};
+
+}  // namespace quorate

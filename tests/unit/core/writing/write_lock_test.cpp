@@ -1,0 +1,83 @@
+#include "core/writing/write_lock.hpp"
+
+#include <doctest/doctest.h>
+
+namespace quorate {
+namespace {
+
+constexpr std::int64_t kTurnSecond = 1'000'000;
+
+Transaction step_of(std::uint64_t turn, const std::string& user,
+                    std::optional<Digest> progress = {}) {
+  return {
+      .statements = {{.sql = "SELECT 1", .repetition = Repetition{.clock_ms = 1, .seed = turn}}},
+      .login = Login{.user = user},
+      .lock = progress ? LockStep::continuation(turn, *progress) : LockStep::opening(turn)};
+}
+
+TransactionResult results_for(const Transaction& step) {
+  return {.statements = std::vector<StatementResult>(first_number(step) + step.statements.size())};
+}
+
+// Runs the step, and returns the progress that its sender computes.
+Digest run_step_at(WriteLock& lock, const Transaction& step, Digest progress, std::int64_t now_us) {
+  lock.note(step, results_for(step), now_us);
+  for (const Repetition& answered : answers_of(step, results_for(step)))
+    progress = progress_after(progress, answered);
+  return progress;
+}
+
+TEST_CASE("only the holder's next step continues a turn") {
+  WriteLock lock{CoreLimits{}};
+  const Digest first = run_step_at(lock, step_of(7, "ann"), {}, 0);
+  const Transaction next = step_of(7, "ann", first);
+  CHECK(lock.may_continue(next));
+  CHECK_FALSE(lock.may_continue(step_of(8, "ann", first)));
+  CHECK_FALSE(lock.may_continue(step_of(7, "bob", first)));
+  const Digest second = run_step_at(lock, next, first, 0);
+  CHECK_FALSE(lock.may_continue(next));
+
+  // A failure may be kept or not.
+  const Transaction fails = step_of(7, "ann", second);
+  const Error error{.code = ErrorCode::sql_error, .statement = 1};
+  lock.note(fails, fail(error), 0);
+  const Digest third = progress_after(second, answers_of(fails, error).front());
+  CHECK(lock.may_continue(step_of(7, "ann", third)));
+  CHECK(lock.may_continue(fails));
+
+  const Transaction commit{.login = Login{.user = "ann"}, .lock = LockStep::continuation(7, third)};
+  lock.note(commit, results_for(commit), 0);
+  CHECK_FALSE(lock.is_held());
+}
+
+TEST_CASE("a turn lasts while its holder goes on, up to a limit") {
+  WriteLock lock{CoreLimits{}};
+  Digest progress = run_step_at(lock, step_of(7, "ann"), {}, 0);
+  CHECK(lock.held_until_us() == kTurnSecond);
+  progress = run_step_at(lock, step_of(7, "ann", progress), progress, 900'000);
+  CHECK(lock.held_until_us() == 1'900'000);
+  run_step_at(lock, step_of(7, "ann", progress), progress, 2'900'000);
+  CHECK(lock.held_until_us() == 3 * kTurnSecond);
+  CHECK_FALSE(lock.is_overdue(2'999'999));
+  CHECK(lock.is_overdue(3 * kTurnSecond));
+  CHECK_FALSE(lock.is_expired(599 * kTurnSecond));
+  CHECK(lock.is_expired(601 * kTurnSecond));
+  CHECK_FALSE(lock.set_aside(3 * kTurnSecond));
+}
+
+TEST_CASE("others wait less and less for a user who abandons turns") {
+  WriteLock lock{CoreLimits{}};
+  std::int64_t now_us = 0;
+  for (const std::int64_t wait_us : {1'000'000, 500'000, 250'000, 125'000, 125'000}) {
+    run_step_at(lock, step_of(7, "ann"), {}, now_us);
+    CHECK(lock.held_until_us() == now_us + wait_us);
+    CHECK(lock.set_aside(now_us += wait_us));
+  }
+  CHECK(lock.is_of_silent_user(step_of(9, "ann")));
+  CHECK_FALSE(lock.is_of_silent_user(step_of(9, "bob")));
+  run_step_at(lock, step_of(9, "bob"), {}, now_us);
+  CHECK(lock.held_until_us() == now_us + kTurnSecond);
+}
+
+}  // namespace
+}  // namespace quorate
