@@ -38,8 +38,9 @@ Result<std::unique_ptr<SharedDatabase>> SharedDatabase::open(Options options) {
   if (!first) return fail(first);
   impl->note((*first)->get_version());
   impl->streaming = std::move(*first);
-  impl->streams = std::make_unique<QueryStreams>(impl->options.name, *impl->streaming,
-                                                 impl->readers, impl->options.limits);
+  impl->streams = std::make_unique<QueryStreams>(
+      impl->options.name, std::bind_front(&StorageEngine::open_cursor, impl->streaming.get()),
+      impl->readers, impl->options.limits);
   impl->sweep();
   impl->watch();
   return std::unique_ptr<SharedDatabase>(new SharedDatabase(std::move(impl)));

@@ -152,10 +152,10 @@ void QueryStream::next(std::move_only_function<void(Result<ResultChunk>)> done) 
       }));
 }
 
-QueryStreams::QueryStreams(std::string node, EngineReads& engine, Executor& readers,
+QueryStreams::QueryStreams(std::string node, OpenCursor open_cursor, Executor& readers,
                            const CoreLimits& limits, std::function<void(const Error&)> on_failure)
     : node_(std::move(node)),
-      engine_(engine),
+      open_cursor_(std::move(open_cursor)),
       readers_(readers),
       limits_(limits),
       on_failure_(std::move(on_failure)),
@@ -171,7 +171,7 @@ Result<std::unique_ptr<QueryStream>> QueryStreams::open(Query query) {
   }
   const std::int64_t first_chunk_us = to_us(query.deadline);
   const std::int64_t own_time_ms = query.rights ? query.rights->statement_time_ms : 0;
-  Result<std::unique_ptr<Cursor>> cursor = engine_.open_cursor(std::move(query));
+  Result<std::unique_ptr<Cursor>> cursor = open_cursor_(std::move(query));
   if (!cursor) {
     --*count_;
     return fail(cursor);

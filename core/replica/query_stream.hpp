@@ -12,7 +12,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/runtime/executor.hpp"
-#include "core/storage/engine_reads.hpp"
+#include "core/storage/engine.hpp"
 
 namespace quorate {
 
@@ -43,15 +43,17 @@ class QueryStream {
 // All streams of one node. Thread-safe.
 class QueryStreams {
  public:
-  // The engine and the executor must stay valid until end_all() has returned and the executor's
-  // tasks are gone. Those tasks tell `on_failure` why a chunk could not be read.
-  QueryStreams(std::string node, EngineReads& engine, Executor& readers, const CoreLimits& limits,
-               std::function<void(const Error&)> on_failure = {});
+  using OpenCursor = std::function<Result<std::unique_ptr<Cursor>>(Query)>;
+
+  // The engine behind `open_cursor` and the executor must stay valid until end_all() has returned
+  // and the executor's tasks are gone. Those tasks tell `on_failure` why a chunk could not be read.
+  QueryStreams(std::string node, OpenCursor open_cursor, Executor& readers,
+               const CoreLimits& limits, std::function<void(const Error&)> on_failure = {});
   // Call end_all() first.
   ~QueryStreams();
 
   // Opens a stream. Blocks, so call it in a task of the reader executor. The first chunk must be
-  // ready by the query's deadline. Errors: overloaded, and those of EngineReads::open_cursor().
+  // ready by the query's deadline. Errors: overloaded, and those of `open_cursor`.
   Result<std::unique_ptr<QueryStream>> open(Query query);
 
   // Ends streams that have been open for too long, because the database has to preserve what they
@@ -67,7 +69,7 @@ class QueryStreams {
 
  private:
   const std::string node_;
-  EngineReads& engine_;
+  const OpenCursor open_cursor_;
   Executor& readers_;
   const CoreLimits limits_;
   const std::function<void(const Error&)> on_failure_;

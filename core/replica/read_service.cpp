@@ -91,8 +91,8 @@ ReadService::ReadService(const NodeRuntime& node, const NodeAccounts& accounts,
       progress_(progress),
       verifier_(verifier),
       snapshot_streamer_(node, engine_reads, source, progress, verifier),
-      streams_(node.id(), engine_reads, node.readers(), node.limits(),
-               [&verifier](const Error& error) { verifier.suspect_copy(error); }) {}
+      streams_(node.id(), std::bind_front(&EngineReads::open_cursor, &engine_reads), node.readers(),
+               node.limits(), [&verifier](const Error& error) { verifier.suspect_copy(error); }) {}
 
 Index ReadService::known_to_clients(Index min_index) const {
   if (!node_.keeps(Rule::read_what_was_answered)) return min_index;

@@ -17,7 +17,7 @@ TEST_CASE("a stream whose node ends says why, also to a reading that was never b
   REQUIRE(engine.prepare({{.statements = {create}}}, {}));
   REQUIRE(engine.commit({}));
   ManualExecutor readers;
-  QueryStreams streams("n1", engine, readers, {});
+  QueryStreams streams("n1", std::bind_front(&EngineReads::open_cursor, &engine), readers, {});
   Query query;
   query.sql = "SELECT id FROM t";
   const auto stream = streams.open(std::move(query));
