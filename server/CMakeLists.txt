@@ -123,26 +123,6 @@ add_library(quorate_server STATIC
   backup/snapshot_parts.cpp
   backup/timeline_claim.cpp
   backup/timeline_fit.cpp
-  changes/block_cache.cpp
-  changes/block_walk.cpp
-  changes/change_hub.cpp
-  changes/current_rows.cpp
-  changes/decoded_block.cpp
-  changes/event_stream.cpp
-  changes/feed_reader.cpp
-  changes/feed_request.cpp
-  changes/feed_start.cpp
-  changes/handle_changes.cpp
-  changes/handle_live.cpp
-  changes/history_cursor.cpp
-  changes/live_queries.cpp
-  changes/live_result.cpp
-  changes/outgoing_text.cpp
-  changes/recent_changes.cpp
-  changes/row_matcher.cpp
-  changes/subscription.cpp
-  changes/watch_index.cpp
-  changes/work_lanes.cpp
   cli/account_commands.cpp
   cli/backup_commands.cpp
   cli/backup_difference.cpp
@@ -214,6 +194,49 @@ add_library(quorate_server STATIC
   history/handle_timeline.cpp
   history/history_access.cpp
   history/past_rows.cpp
+  history/feeds/block_cache.cpp
+  history/feeds/block_walk.cpp
+  history/feeds/change_hub.cpp
+  history/feeds/current_rows.cpp
+  history/feeds/decoded_block.cpp
+  history/feeds/event_stream.cpp
+  history/feeds/feed_reader.cpp
+  history/feeds/feed_request.cpp
+  history/feeds/feed_start.cpp
+  history/feeds/handle_changes.cpp
+  history/feeds/handle_live.cpp
+  history/feeds/history_cursor.cpp
+  history/feeds/live_queries.cpp
+  history/feeds/live_result.cpp
+  history/feeds/outgoing_text.cpp
+  history/feeds/recent_changes.cpp
+  history/feeds/row_matcher.cpp
+  history/feeds/subscription.cpp
+  history/feeds/watch_index.cpp
+  history/feeds/work_lanes.cpp
+  history/shapes/handle_shape.cpp
+  history/shapes/shape_condition.cpp
+  history/shapes/shape_definition.cpp
+  history/shapes/shape_follower.cpp
+  history/shapes/shape_messages.cpp
+  history/shapes/shape_request.cpp
+  history/shapes/shape_values.cpp
+  history/shapes/where_constants.cpp
+  history/shapes/where_parser.cpp
+  history/undo/handle_undo.cpp
+  history/undo/handle_undo_rows.cpp
+  history/undo/staged_undo.cpp
+  history/undo/transaction_search.cpp
+  history/undo/undo_response.cpp
+  history/webhooks/handle_webhooks.cpp
+  history/webhooks/webhook_delivery.cpp
+  history/webhooks/webhook_messages.cpp
+  history/webhooks/webhook_notes.cpp
+  history/webhooks/webhook_poster.cpp
+  history/webhooks/webhook_request.cpp
+  history/webhooks/webhook_sender.cpp
+  history/webhooks/webhook_signature.cpp
+  history/webhooks/webhook_target.cpp
   health/cluster_verdicts.cpp
   health/health.cpp
   health/planned_stop.cpp
@@ -333,15 +356,6 @@ add_library(quorate_server STATIC
   scripts/script_load.cpp
   scripts/script_reader.cpp
   scripts/script_text.cpp
-  shape/handle_shape.cpp
-  shape/shape_condition.cpp
-  shape/shape_definition.cpp
-  shape/shape_follower.cpp
-  shape/shape_messages.cpp
-  shape/shape_request.cpp
-  shape/shape_values.cpp
-  shape/where_constants.cpp
-  shape/where_parser.cpp
   shell/cluster_table.cpp
   shell/csv_file.cpp
   shell/csv_import.cpp
@@ -373,20 +387,6 @@ add_library(quorate_server STATIC
   tls/certificates.cpp
   tls/received_bytes.cpp
   tls/tls_context.cpp
-  undo/handle_undo.cpp
-  undo/handle_undo_rows.cpp
-  undo/staged_undo.cpp
-  undo/transaction_search.cpp
-  undo/undo_response.cpp
-  webhooks/handle_webhooks.cpp
-  webhooks/webhook_delivery.cpp
-  webhooks/webhook_messages.cpp
-  webhooks/webhook_notes.cpp
-  webhooks/webhook_poster.cpp
-  webhooks/webhook_request.cpp
-  webhooks/webhook_sender.cpp
-  webhooks/webhook_signature.cpp
-  webhooks/webhook_target.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/docs_script.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
 )

@@ -7,14 +7,14 @@
 #include "server/api/query/query_handlers.hpp"
 #include "server/api/router.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
-#include "server/changes/change_handlers.hpp"
+#include "server/history/feeds/change_handlers.hpp"
 #include "server/history/history_handlers.hpp"
+#include "server/history/shapes/shape_handlers.hpp"
+#include "server/history/undo/undo_handlers.hpp"
+#include "server/history/webhooks/webhook_handlers.hpp"
 #include "server/libsql/libsql_handlers.hpp"
 #include "server/rows/row_handlers.hpp"
 #include "server/scripts/script_handlers.hpp"
-#include "server/shape/shape_handlers.hpp"
-#include "server/undo/undo_handlers.hpp"
-#include "server/webhooks/webhook_handlers.hpp"
 
 namespace quorate {
 namespace {

@@ -11,9 +11,9 @@
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/undo/row_difference.hpp"
 #include "server/cli/backup_history.hpp"
+#include "server/history/undo/block_frames.hpp"
 #include "server/shell/progress.hpp"
 #include "server/shell/text_table.hpp"
-#include "server/undo/block_frames.hpp"
 
 namespace quorate {
 namespace {

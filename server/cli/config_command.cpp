@@ -13,9 +13,9 @@
 #include "server/backup/backup_store.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/file_access.hpp"
+#include "server/history/webhooks/webhook_target.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/tls/tls_context.hpp"
-#include "server/webhooks/webhook_target.hpp"
 
 namespace quorate {
 namespace {

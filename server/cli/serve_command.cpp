@@ -25,19 +25,19 @@
 #include "server/app/api.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
-#include "server/changes/feed_services.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
 #include "server/csv/csv_compat.hpp"
 #include "server/health/planned_stop.hpp"
+#include "server/history/feeds/feed_services.hpp"
+#include "server/history/webhooks/webhook_sender.hpp"
+#include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
 #include "server/legacy/sql_log_upgrade.hpp"
 #include "server/telemetry/logging.hpp"
 #include "server/telemetry/trace_exporter.hpp"
-#include "server/webhooks/webhook_sender.hpp"
-#include "server/webhooks/webhook_target.hpp"
 
 namespace quorate {
 

@@ -17,10 +17,10 @@
 #include "core/util/version.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/cluster_services.hpp"
-#include "server/changes/feed_services.hpp"
 #include "server/health/health.hpp"
+#include "server/history/feeds/feed_services.hpp"
+#include "server/history/webhooks/webhook_sender.hpp"
 #include "server/tls/tls_context.hpp"
-#include "server/webhooks/webhook_sender.hpp"
 
 namespace quorate {
 namespace {

@@ -1,0 +1,125 @@
+// POST /v1/undo
+#include <limits>
+#include <utility>
+
+#include "core/util/random_number.hpp"
+#include "engines/sqlite/undo/undo_id.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/idempotency_header.hpp"
+#include "server/api/served_database.hpp"
+#include "server/history/history_access.hpp"
+#include "server/history/undo/transaction_search.hpp"
+#include "server/history/undo/undo_handlers.hpp"
+#include "server/history/undo/undo_response.hpp"
+#include "server/http/problem.hpp"
+#include "server/json/request_fields.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::size_t kMaxTransactionIdBytes = 255;
+// Without timeout_ms, an undo gets the longest timeout there is, and this much for its size.
+constexpr std::chrono::milliseconds kTimePerBlock{250};
+
+struct UndoBody {
+  UndoRequest undo;
+  std::optional<std::int64_t> index;
+  std::optional<std::chrono::milliseconds> timeout;
+};
+
+Result<UndoBody> decode_undo(const ApiLimits& limits, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {"integers"}); !known) return fail(known);
+  Result<JsonValue> json = read_json(request.body, limits.json);
+  if (!json) return fail(json);
+  const JsonPointer root;
+  const Result<JsonValue::Object*> object = expect_object(root, *json);
+  if (!object) return fail(object);
+  UndoBody body;
+  std::optional<Error> error;
+  store(integer_style(request), body.undo.integers, error);
+  for (auto& [name, value] : **object) {
+    const JsonPointer place = root.at(name);
+    if (name == "transaction_id") {
+      store(expect_string(place, value), body.undo.transaction_id, error);
+    } else if (name == "index") {
+      store(expect_integer(place, value, 0, std::numeric_limits<std::int64_t>::max()), body.index,
+            error);
+    } else if (name == "dry_run") {
+      store(expect_boolean(place, value), body.undo.options.is_dry_run, error);
+    } else if (name == "skip_conflicts") {
+      store(expect_boolean(place, value), body.undo.options.skips_conflicts, error);
+    } else if (name == "trust_keys") {
+      store(expect_boolean(place, value), body.undo.options.trusts_keys, error);
+    } else if (name == "timeout_ms") {
+      store(expect_timeout(place, value, limits.core), body.timeout, error);
+    } else {
+      return unknown_field(
+          root, name, "transaction_id, index, dry_run, skip_conflicts, trust_keys, timeout_ms");
+    }
+  }
+  if (error) return fail(std::move(*error));
+  const std::string& id = body.undo.transaction_id;
+  if (id.empty() || id.size() > kMaxTransactionIdBytes)
+    return malformed(root.at("transaction_id"), "must be the id of a transaction.");
+  return body;
+}
+
+// The key stands for what the client has sent, and not for what the search has found this time.
+Result<std::optional<IdempotencyKey>> key_of_undo(const CoreLimits& limits,
+                                                  const HttpRequest& request,
+                                                  const UndoRequest& undo) {
+  Transaction sent;
+  sent.statements.push_back(undo_statement(
+      {.options = undo.options, .target = UndoTarget{.transaction_id = undo.transaction_id}}));
+  if (auto taken = take_idempotency_key(request, limits, sent); !taken) return fail(taken);
+  return std::move(sent.key);
+}
+
+// The same whether there is no such transaction, or the client may not see it.
+Result<HttpResponse> missing_transaction(const UndoBody& body, const HistoryPage& history,
+                                         std::string_view request_id) {
+  const std::uint64_t before = body.index.value_or(0) > 0
+                                   ? static_cast<std::uint64_t>(*body.index - 1)
+                                   : std::numeric_limits<std::uint64_t>::max();
+  if (const std::optional<HistoryGap> gap = find_gap(history, "", before))
+    return gap_response(*gap, request_id);
+  return fail(ErrorCode::not_found,
+              "The history has no transaction \"" + body.undo.transaction_id +
+                  "\". It may have expired, or have changed no table that has a history.");
+}
+
+}  // namespace
+
+HandlerResult post_undo(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<UndoBody> body = decode_undo(served.limits, request);
+  if (!body) co_return fail(body);
+  const Result<std::optional<IdempotencyKey>> key =
+      key_of_undo(served.limits.core, request, body->undo);
+  if (!key) co_return fail(key);
+  if (auto supported = check_history_engine(served.access.dialect); !supported)
+    co_return fail(supported);
+  Result<SearchOutcome> found =
+      co_await search_transaction(served.access, body->undo.transaction_id, request.context);
+  if (!found && *key) doubt_if_retryable(found.error());
+  if (!found) co_return fail(found);
+  // A retry gets its original response even if the transaction has expired since.
+  if (!found->is_found() && !*key)
+    co_return missing_transaction(*body, found->history, request.context.id);
+  const UndoAttempt attempt = [&](UndoOptions options) {
+    Transaction command{.id = make_undo_id(body->undo.transaction_id, random_number()),
+                        .is_command = true};
+    command.statements.push_back(undo_statement({.options = options, .target = found->target}));
+    if (options.is_dry_run) only_try(command);
+    if (!options.is_dry_run) command.key = *key;
+    const auto time = body->timeout.value_or(served.limits.core.max_timeout +
+                                             kTimePerBlock * static_cast<int>(found->blocks));
+    return write_transaction(served.access.database, std::move(command),
+                             {.deadline = deadline_after(time), .context = request.context});
+  };
+  Result<HttpResponse> response = co_await answer_undo(body->undo, attempt, request.context.id);
+  if (!response && response.error().code == ErrorCode::not_found)
+    co_return missing_transaction(*body, found->history, request.context.id);
+  co_return response;
+}
+
+}  // namespace quorate

@@ -1,0 +1,183 @@
+// GET /v1/webhooks, and GET, PUT and DELETE /v1/webhooks/{name}
+#include <set>
+#include <utility>
+
+#include "core/history/history_commands.hpp"
+#include "server/access/secrets.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/served_database.hpp"
+#include "server/history/change_json.hpp"
+#include "server/history/webhooks/webhook_handlers.hpp"
+#include "server/history/webhooks/webhook_request.hpp"
+#include "server/history/webhooks/webhook_sender.hpp"
+#include "server/history/webhooks/webhook_signature.hpp"
+#include "server/http/request_target.hpp"
+#include "server/json/json_tree.hpp"
+
+namespace quorate {
+namespace {
+
+// Below what common proxies and frameworks accept by default.
+constexpr std::size_t kUsualPartBytes = 64UL * 1024;
+
+boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const DatabaseAccess& access,
+                                                               const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
+  if (auto supported = check_history_engine(access.dialect); !supported) co_return fail(supported);
+  const ReadOptions options{.deadline = deadline_after(access.limits.default_timeout),
+                            .context = request.context};
+  const HistoryQuery query{.wants_notes = true};
+  co_return co_await read_history(access, query, options);
+}
+
+boost::asio::awaitable<Result<WriteReceipt>> write_definition(const DatabaseAccess& access,
+                                                              WebhookSender& webhooks,
+                                                              const HttpRequest& request,
+                                                              std::string name,
+                                                              std::optional<std::string> note) {
+  const WriteOptions options{.deadline = deadline_after(access.limits.default_timeout),
+                             .context = request.context};
+  Result<WriteReceipt> receipt = co_await write_transaction(
+      access.database, note_command(definition_key(name), std::move(note)), options);
+  webhooks.wake();
+  co_return receipt;
+}
+
+std::string webhook_name(const HttpRequest& request) {
+  return percent_decoded(request.path_arguments.front());
+}
+
+std::unexpected<Error> no_such_webhook(const std::string& name) {
+  return fail(ErrorCode::not_found,
+              "There is no webhook \"" + name + "\". GET /v1/webhooks lists what there is.");
+}
+
+// The process that sends knows more than it has saved.
+DeliveryState known_state(const WebhookSender& webhooks, const HistoryPage& page,
+                          const Webhook& webhook) {
+  return webhooks.state_of(webhook).value_or(
+      DeliveryState{.progress = progress_in(page.notes, webhook)});
+}
+
+JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::uint64_t index) {
+  const WebhookProgress& progress = state.progress;
+  const char* const running = progress.error.empty() ? "delivering" : "retrying";
+  JsonTree json{{"name", webhook.name},
+                {"url", webhook.url},
+                {"tables", webhook.tables},
+                {"integers", webhook.integers == IntegerStyle::string ? "string" : "number"},
+                {"position", to_string(progress.position)},
+                {"state", progress.is_stopped ? "stopped" : running},
+                {"index", index}};
+  if (webhook.part_bytes) json["part_bytes"] = *webhook.part_bytes;
+  if (progress.error.empty()) return json;
+  json["last_error"] = state.last_error.empty() ? progress.error : state.last_error;
+  json["failing_since"] = history_time_text(progress.failing_since_us);
+  if (state.attempts != 0) json["attempts"] = state.attempts;
+  return json;
+}
+
+Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint64_t index) {
+  if (webhook.id.empty()) {
+    webhook.id = random_id();
+    webhook.secret = make_webhook_secret();
+    webhook.part_bytes = kUsualPartBytes;
+  }
+  if (webhook.run.empty() || wanted.after || wanted.skips_to_now) {
+    webhook.run = random_id();
+    webhook.start = wanted.after.value_or(FeedPosition::after(index));
+  }
+  webhook.revision = random_id();
+  webhook.url = wanted.url;
+  webhook.secret = wanted.secret.value_or(webhook.secret);
+  webhook.tables = wanted.tables;
+  webhook.integers = wanted.integers;
+  if (wanted.part_bytes) webhook.part_bytes = wanted.part_bytes;
+  webhook.checked_index = index;
+  return webhook;
+}
+
+// A table that is new in the list of a continuing webhook only needs a history now. The others must
+// have had one since the position.
+std::optional<HistoryGap> find_gap_after_change(const HistoryPage& page, Webhook before,
+                                                const Webhook& after,
+                                                const FeedPosition& position) {
+  if (before.run != after.run) {
+    before.tables = after.tables;
+    before.checked_index = 0;
+  }
+  const std::set<std::string, TableNameOrder> listed(after.tables.begin(), after.tables.end());
+  std::erase_if(before.tables, [&listed](const auto& table) { return !listed.contains(table); });
+  const std::optional<HistoryGap> gap = find_webhook_gap(page, before, position);
+  return gap ? gap : find_webhook_gap(page, after, position);
+}
+
+}  // namespace
+
+HandlerResult get_webhooks(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
+  if (!page) co_return fail(page);
+  JsonTree list = JsonTree::array();
+  for (const Webhook& webhook : webhooks_in(page->notes))
+    list.push_back(
+        webhook_json(webhook, known_state(*served.webhooks, *page, webhook), page->through));
+  const JsonTree body{{"webhooks", std::move(list)}, {"index", page->through}};
+  co_return HttpResponse{.index = page->through, .body = to_text(body)};
+}
+
+HandlerResult get_webhook(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
+  if (!page) co_return fail(page);
+  const std::optional<Webhook> webhook = find_webhook(page->notes, webhook_name(request));
+  if (!webhook) co_return no_such_webhook(webhook_name(request));
+  const JsonTree body =
+      webhook_json(*webhook, known_state(*served.webhooks, *page, *webhook), page->through);
+  co_return HttpResponse{.index = page->through, .body = to_text(body)};
+}
+
+HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
+  if (!page) co_return fail(page);
+  const std::string name = webhook_name(request);
+  if (auto valid = check_webhook_name(name); !valid) co_return fail(valid);
+  const Result<WebhookRequest> wanted = decode_webhook_request(request.body, served.limits.json);
+  if (!wanted) co_return fail(wanted);
+  if (auto target = allowed_target(wanted->url, served.limits.history.webhook_hosts); !target)
+    co_return fail(target);
+  if (wanted->after && wanted->after->index() > page->through) {
+    co_return fail(ErrorCode::malformed_request,
+                   "/after is beyond the latest index, " + std::to_string(page->through) + ".");
+  }
+  const Webhook before = find_webhook(page->notes, name).value_or(Webhook{.name = name});
+  const bool is_new = before.id.empty();
+  if (is_new && webhooks_in(page->notes).size() >= kMaxWebhooks) {
+    co_return fail(ErrorCode::limit_exceeded,
+                   "There are " + std::to_string(kMaxWebhooks) + " webhooks. Delete one first.");
+  }
+  const Webhook webhook = changed_webhook(before, *wanted, page->through);
+  const FeedPosition position = webhook.run == before.run
+                                    ? known_state(*served.webhooks, *page, before).progress.position
+                                    : webhook.start;
+  if (const auto gap = find_gap_after_change(*page, before, webhook, position))
+    co_return gap_response(*gap, request.context.id);
+  const Result<WriteReceipt> receipt =
+      co_await write_definition(served.access, *served.webhooks, request, name, to_note(webhook));
+  if (!receipt) co_return fail(receipt);
+  JsonTree body = webhook_json(webhook, {.progress = {.position = position}}, receipt->index);
+  if (is_new || wanted->secret) body["secret"] = webhook.secret;
+  co_return HttpResponse{
+      .headers = {{"Cache-Control", "no-store"}}, .index = receipt->index, .body = to_text(body)};
+}
+
+HandlerResult delete_webhook(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
+  if (!page) co_return fail(page);
+  const std::string name = webhook_name(request);
+  if (!page->notes.contains(definition_key(name))) co_return no_such_webhook(name);
+  const Result<WriteReceipt> receipt =
+      co_await write_definition(served.access, *served.webhooks, request, name, std::nullopt);
+  if (!receipt) co_return fail(receipt);
+  co_return HttpResponse{.status = 204, .index = receipt->index};
+}
+
+}  // namespace quorate

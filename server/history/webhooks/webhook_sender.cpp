@@ -1,0 +1,191 @@
+#include "server/history/webhooks/webhook_sender.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <exception>
+#include <future>
+#include <set>
+#include <utility>
+
+#include "core/history/history_commands.hpp"
+#include "core/util/unix_time.hpp"
+#include "server/api/handler_tools.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::milliseconds kLookEvery{500};
+constexpr std::chrono::seconds kSaveEvery{1};
+constexpr std::chrono::seconds kNotesTime{5};
+constexpr std::chrono::seconds kLastSaveTime{1};
+
+// Like await_result(), but waits only for kLastSaveTime once the sender stops. The callback may
+// then outlive the sender's executor, so it cannot resume the coroutine.
+template <typename T, typename Start>
+boost::asio::awaitable<Result<T>> await_until_stop(const std::atomic<bool>& is_stopping,
+                                                   Deadline deadline, Start start) {
+  const auto promise = std::make_shared<std::promise<Result<T>>>();
+  auto result = promise->get_future();
+  start([promise](Result<T> got) { promise->set_value(std::move(got)); });
+  while (result.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
+    if (is_stopping) deadline = std::min(deadline, deadline_after(kLastSaveTime));
+    if (std::chrono::steady_clock::now() >= deadline)
+      co_return fail(ErrorCode::deadline_exceeded, "The database did not respond in time.");
+    co_await pause_subscriber(std::chrono::milliseconds(5));
+  }
+  co_return result.get();
+}
+
+}  // namespace
+
+WebhookSender::WebhookSender(const FeedServices& feeds)
+    : context_{.feeds = feeds,
+               .executor = io_.get_executor(),
+               .poster = WebhookPoster(feeds.options),
+               .ask_to_save = [this] { wake(); }} {
+  boost::asio::co_spawn(context_.executor, run(), boost::asio::detached);
+  thread_ = std::jthread([this] { io_.run(); });
+}
+
+void WebhookSender::wake() {
+  is_woken_ = true;
+  WakeSignal::wake(signal_);
+}
+
+std::optional<DeliveryState> WebhookSender::state_of(const Webhook& webhook) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = deliveries_.find(webhook.name);
+  if (found == deliveries_.end() || found->second->webhook().revision != webhook.revision)
+    return std::nullopt;
+  return found->second->state();
+}
+
+WebhookCounts WebhookSender::counts() const {
+  WebhookCounts counts{.delivered = context_.delivered, .failed = context_.failed};
+  const std::lock_guard lock(mutex_);
+  for (const auto& [name, delivery] : deliveries_) {
+    const DeliveryState state = delivery->state();
+    std::size_t& running = state.progress.error.empty() ? counts.delivering : counts.retrying;
+    ++(state.progress.is_stopped ? counts.stopped : running);
+    if (state.pending_since_us != 0 && !state.progress.is_stopped)
+      counts.delay_ms = std::max(counts.delay_ms, unix_ms() - state.pending_since_us / 1'000);
+  }
+  return counts;
+}
+
+void WebhookSender::stop() {
+  is_stopping_ = true;
+  wake();
+  thread_ = {};
+}
+
+boost::asio::awaitable<void> WebhookSender::run() {
+  while (true) {
+    co_await signal_->wait(deadline_after(kLookEvery));
+    if (is_stopping_) break;
+    try {
+      co_await look();
+    } catch (const std::exception& exception) {
+      spdlog::error("webhooks: {}", exception.what());
+    }
+  }
+  for (const auto& [name, delivery] : deliveries_) delivery->stop();
+  if (!deliveries_.empty()) co_await save(kLastSaveTime);
+  follow_notes({});
+}
+
+boost::asio::awaitable<void> WebhookSender::look() {
+  const bool is_woken = is_woken_.exchange(false);
+  const ClusterStatus status = context_.feeds.access.cluster.known_status();
+  // In between two terms of this process, another leader may have come further.
+  if (!is_leading(status) || status.term != notes_term_) {
+    follow_notes({});
+    notes_term_ = 0;
+  }
+  if (!is_leading(status)) co_return;
+  const bool has_notes = co_await read_notes(status.term);
+  if (!has_notes || is_stopping_) co_return;
+  follow_notes(webhooks_in(notes_));
+  reached_.clear();
+  if (is_woken || std::chrono::steady_clock::now() >= next_save_) co_await save(kNotesTime);
+}
+
+boost::asio::awaitable<bool> WebhookSender::read_notes(std::uint64_t term) {
+  const bool is_new_term = term != notes_term_;
+  const std::uint64_t applied = context_.feeds.access.database.applied_index();
+  if (!is_new_term && applied == notes_index_) co_return true;
+  const HistoryQuery query{.wants_notes = true};
+  const ReadOptions options{
+      .consistency = is_new_term ? ReadConsistency::linearizable : ReadConsistency::local,
+      .min_index = applied,
+      .deadline = deadline_after(kNotesTime)};
+  const auto start = [&](Database::Callback<QueryResponse> done) {
+    context_.feeds.access.database.query(to_query(query), options, std::move(done));
+  };
+  auto read = co_await await_until_stop<QueryResponse>(is_stopping_, options.deadline, start);
+  Result<HistoryPage> page = read ? history_page_in(std::move(read->result)) : fail(read);
+  if (!page) co_return false;
+  notes_ = std::move(page->notes);
+  notes_index_ = page->through;
+  notes_term_ = term;
+  co_return true;
+}
+
+// Runs a delivery for each of these, and no other.
+void WebhookSender::follow_notes(const std::vector<Webhook>& webhooks) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(deliveries_, [&](const auto& each) {
+    const Webhook& webhook = each.second->webhook();
+    if (std::ranges::count(webhooks, webhook.revision, &Webhook::revision) != 0) return false;
+    each.second->stop();
+    reached_[progress_key(webhook)] = each.second->state().progress.position;
+    return true;
+  });
+  for (const Webhook& webhook : webhooks) {
+    if (deliveries_.contains(webhook.name)) continue;
+    WebhookProgress progress = progress_in(notes_, webhook);
+    if (const auto reached = reached_.find(progress_key(webhook)); reached != reached_.end())
+      progress.position = std::max(progress.position, reached->second);
+    auto delivery = std::make_shared<WebhookDelivery>(context_, webhook, std::move(progress));
+    deliveries_[webhook.name] = delivery;
+    // Posted, because a coroutine that began here would run under the lock.
+    boost::asio::post(io_, [this, delivery, index = notes_index_] {
+      boost::asio::co_spawn(context_.executor, WebhookDelivery::run(delivery, index),
+                            boost::asio::detached);
+    });
+  }
+}
+
+// Compares with the notes, not with what it wrote last. That repeats a write that was lost, and
+// repairs a late one of an earlier leader.
+boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time) {
+  std::optional<Transaction> changes;
+  const auto add = [&changes](const std::string& key, std::optional<std::string> value) {
+    Transaction command = note_command(key, std::move(value));
+    if (changes) return changes->statements.push_back(std::move(command.statements.front()));
+    changes = std::move(command);
+  };
+  std::set<std::string> used;
+  for (const auto& [name, delivery] : deliveries_) {
+    const Webhook& webhook = delivery->webhook();
+    const std::string note = to_note(delivery->state().progress);
+    if (note != to_note(progress_in(notes_, webhook))) add(progress_key(webhook), note);
+    used.insert(progress_key(webhook));
+  }
+  for (const auto& [key, note] : notes_) {
+    if (is_progress_key(key) && !used.contains(key)) add(key, std::nullopt);
+  }
+  if (!changes) co_return;
+  const WriteOptions options{.deadline = deadline_after(time)};
+  const auto start = [&](Database::Callback<WriteReceipt> done) {
+    context_.feeds.access.database.write(std::move(*changes), options, std::move(done));
+  };
+  const auto saved = co_await await_until_stop<WriteReceipt>(is_stopping_, options.deadline, start);
+  if (!saved) spdlog::debug("webhooks: cannot save their positions: {}", saved.error().message);
+  next_save_ = deadline_after(kSaveEvery);
+}
+
+}  // namespace quorate
