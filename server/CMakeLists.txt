@@ -123,33 +123,19 @@ add_library(quorate_server STATIC
   backup/snapshot_parts.cpp
   backup/timeline_claim.cpp
   backup/timeline_fit.cpp
-  cli/account_commands.cpp
   cli/backup_commands.cpp
   cli/backup_difference.cpp
   cli/backup_history.cpp
   cli/backup_source.cpp
   cli/certs_command.cpp
-  cli/changes_command.cpp
   cli/cli.cpp
   cli/config_command.cpp
   cli/demo_command.cpp
   cli/health_command.cpp
   cli/help_files.cpp
-  cli/history_command.cpp
-  cli/migrate_command.cpp
-  cli/migrate_preview.cpp
   cli/recover_command.cpp
   cli/serve_command.cpp
-  cli/sql_command.cpp
   cli/undo_command.cpp
-  cli/undo_preview.cpp
-  cli/vacuum_command.cpp
-  client/api_client.cpp
-  client/change_reader.cpp
-  client/client_command.cpp
-  client/problem_particulars.cpp
-  client/result_lines.cpp
-  client/script_upload.cpp
   cluster/branch_choice.cpp
   cluster/cluster_copies.cpp
   cluster/cluster_files.cpp
@@ -295,23 +281,6 @@ add_library(quorate_server STATIC
   libsql/socket_login.cpp
   libsql/socket_stream.cpp
   libsql/stream_pragmas.cpp
-  migrations/flat_layout.cpp
-  migrations/flyway_layout.cpp
-  migrations/foreign_history.cpp
-  migrations/journal_layout.cpp
-  migrations/migration_directives.cpp
-  migrations/migration_files.cpp
-  migrations/migration_history.cpp
-  migrations/migration_layouts.cpp
-  migrations/migration_markers.cpp
-  migrations/migration_names.cpp
-  migrations/migration_plan.cpp
-  migrations/migration_script.cpp
-  migrations/migration_sections.cpp
-  migrations/migration_text.cpp
-  migrations/migration_versions.cpp
-  migrations/nested_layout.cpp
-  migrations/tool_history.cpp
   peer/peer_connection.cpp
   peer/peer_dialer.cpp
   peer/peer_endpoint.cpp
@@ -321,6 +290,61 @@ add_library(quorate_server STATIC
   peer/peer_probe.cpp
   peer/peer_send_queue.cpp
   peer/peer_table.cpp
+  remote/client/api_client.cpp
+  remote/client/change_reader.cpp
+  remote/client/client_command.cpp
+  remote/client/problem_particulars.cpp
+  remote/client/result_lines.cpp
+  remote/client/script_upload.cpp
+  remote/commands/account_commands.cpp
+  remote/commands/changes_command.cpp
+  remote/commands/history_command.cpp
+  remote/commands/migrate_command.cpp
+  remote/commands/migrate_preview.cpp
+  remote/commands/sql_command.cpp
+  remote/commands/undo_preview.cpp
+  remote/commands/vacuum_command.cpp
+  remote/migrations/flat_layout.cpp
+  remote/migrations/flyway_layout.cpp
+  remote/migrations/foreign_history.cpp
+  remote/migrations/journal_layout.cpp
+  remote/migrations/migration_directives.cpp
+  remote/migrations/migration_files.cpp
+  remote/migrations/migration_history.cpp
+  remote/migrations/migration_layouts.cpp
+  remote/migrations/migration_markers.cpp
+  remote/migrations/migration_names.cpp
+  remote/migrations/migration_plan.cpp
+  remote/migrations/migration_script.cpp
+  remote/migrations/migration_sections.cpp
+  remote/migrations/migration_text.cpp
+  remote/migrations/migration_versions.cpp
+  remote/migrations/nested_layout.cpp
+  remote/migrations/tool_history.cpp
+  remote/shell/cluster_table.cpp
+  remote/shell/csv_file.cpp
+  remote/shell/csv_import.cpp
+  remote/shell/database_dump.cpp
+  remote/shell/dump_input.cpp
+  remote/shell/import_command.cpp
+  remote/shell/import_journal.cpp
+  remote/shell/import_target.cpp
+  remote/shell/line_editor.cpp
+  remote/shell/pager.cpp
+  remote/shell/progress.cpp
+  remote/shell/query_printing.cpp
+  remote/shell/result_printer.cpp
+  remote/shell/schema_commands.cpp
+  remote/shell/shell_commands.cpp
+  remote/shell/shell_input.cpp
+  remote/shell/shell_output.cpp
+  remote/shell/sql_completion.cpp
+  remote/shell/sql_literal.cpp
+  remote/shell/sql_shell.cpp
+  remote/shell/statement_runner.cpp
+  remote/shell/terminal.cpp
+  remote/shell/text_table.cpp
+  remote/shell/unfit_rows.cpp
   rows/handle_row_batch.cpp
   rows/handle_row_changes.cpp
   rows/handle_row_versions.cpp
@@ -356,30 +380,6 @@ add_library(quorate_server STATIC
   scripts/script_load.cpp
   scripts/script_reader.cpp
   scripts/script_text.cpp
-  shell/cluster_table.cpp
-  shell/csv_file.cpp
-  shell/csv_import.cpp
-  shell/database_dump.cpp
-  shell/dump_input.cpp
-  shell/import_command.cpp
-  shell/import_journal.cpp
-  shell/import_target.cpp
-  shell/line_editor.cpp
-  shell/pager.cpp
-  shell/progress.cpp
-  shell/query_printing.cpp
-  shell/result_printer.cpp
-  shell/schema_commands.cpp
-  shell/shell_commands.cpp
-  shell/shell_input.cpp
-  shell/shell_output.cpp
-  shell/sql_completion.cpp
-  shell/sql_literal.cpp
-  shell/sql_shell.cpp
-  shell/statement_runner.cpp
-  shell/terminal.cpp
-  shell/text_table.cpp
-  shell/unfit_rows.cpp
   telemetry/logging.cpp
   telemetry/otlp_client.cpp
   telemetry/otlp_json.cpp
@@ -403,7 +403,8 @@ if(QUORATE_SANITIZE)
 endif()
 compile_by_directory(quorate_legacy)
 compile_by_directory(quorate_server
-  TOGETHER "api|app|health" "rows|libsql|json" "cli|migrations" "client|shell" "peer|tls" "cluster|legacy" "access|backup")
+  TOGETHER "api|app|health" "rows|libsql|json" "peer|tls" "cluster|legacy" "access|backup"
+           "cli|remote/commands|remote/migrations" "remote/client|remote/shell")
 
 add_executable(quorate main.cpp)
 target_link_libraries(quorate PRIVATE quorate_server quorate_allocator)

@@ -12,8 +12,8 @@
 #include "engines/sqlite/undo/row_difference.hpp"
 #include "server/cli/backup_history.hpp"
 #include "server/history/undo/block_frames.hpp"
-#include "server/shell/progress.hpp"
-#include "server/shell/text_table.hpp"
+#include "server/remote/shell/progress.hpp"
+#include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
 namespace {

@@ -7,7 +7,7 @@
 #include "core/util/ascii.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
-#include "server/shell/text_table.hpp"
+#include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
 namespace {

@@ -9,7 +9,7 @@
 #include <iostream>
 #include <sstream>
 
-#include "server/shell/progress.hpp"
+#include "server/remote/shell/progress.hpp"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,8 @@
 #include <iostream>
 
 #include "server/cli/backup_difference.hpp"
-#include "server/cli/undo_preview.hpp"
-#include "server/shell/text_table.hpp"
+#include "server/remote/commands/undo_preview.hpp"
+#include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
 namespace {

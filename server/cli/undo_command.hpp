@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "server/client/client_command.hpp"
+#include "server/remote/client/client_command.hpp"
 
 namespace quorate {
 

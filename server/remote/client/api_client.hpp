@@ -1,0 +1,97 @@
+// A client of the HTTP API, for commands.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "core/util/error.hpp"
+#include "server/json/json_tree.hpp"
+#include "server/remote/client/result_lines.hpp"
+
+namespace quorate {
+
+struct ClientOptions {
+  // A server, or several nodes of a cluster with commas between them.
+  std::string url = "http://127.0.0.1:8080";
+  // Value of the Authorization header. Empty: without logging in.
+  std::string authorization = {};
+  // The authority that certifies the server. Empty: those that the system trusts.
+  std::string authorities = {};
+  // How long a response may take.
+  std::chrono::seconds time{60};
+};
+
+// Returns the text as a segment of a path, or as the value of a query parameter.
+std::string url_encoded(std::string_view text);
+
+// Sends one request at a time, and blocks. If a node does not answer, it goes on with another one,
+// and repeats the request if that is safe.
+class ApiClient {
+ public:
+  // To be set before the first request.
+  ClientOptions options;
+
+  // Sends a request with JSON, unless `body` is null, and returns the JSON of the response. Errors:
+  // that of the response, or io_error if there is none.
+  Result<JsonTree> send(const std::string& method, const std::string& path,
+                        const JsonTree& body = nullptr);
+  // The same for a change that must take effect once, however often it is sent. If its outcome is
+  // unknown, the message says so.
+  Result<JsonTree> send_once(const std::string& path, const JsonTree& body);
+  Result<JsonTree> send_script(const std::string& path, const std::string& sql);
+  // The same for the bytes of a file, in constant memory.
+  Result<JsonTree> send_file(const std::string& path, const std::string& file);
+  // Sends the JSON of a transaction with the caller's idempotency key.
+  Result<JsonTree> send_transaction(std::string json, const std::string& key);
+  // Runs a query of any size, and passes on its result as it arrives. Once that has begun, no other
+  // node is tried.
+  Result<void> stream_query(const std::string& sql, ResultLines::Take take);
+
+  // Returns what GET /v1/cluster does, and remembers the nodes for later. From then on, it asks for
+  // them now and then.
+  Result<JsonTree> learn_nodes();
+  // The node that answered last.
+  const std::string& url() const { return urls_.front(); }
+  // For a node that has failed in another way than send() can see.
+  void prefer_next_node();
+  // The problem with which the last request has failed, or null.
+  const JsonTree& last_problem() const { return last_problem_; }
+
+  // Once this is true, a request that is running is given up.
+  std::atomic<bool> is_cancelled = false;
+
+ private:
+  struct Request {
+    std::string method = "POST";
+    std::string path;
+    std::string body;
+    std::string content_type = "application/json";
+    // Empty, or that of a change that can be repeated.
+    std::string idempotency_key = {};
+    // Takes a streamed result.
+    ResultLines* lines = nullptr;
+    // Replaces `body` unless it is empty.
+    std::string file = {};
+  };
+  struct Answer {
+    Result<JsonTree> json;
+    // Another node, or the same one later, may answer better.
+    bool may_repeat = false;
+    // The request got as far as its idempotency key, so the answer holds for earlier attempts too.
+    bool is_decided = false;
+    JsonTree problem = {};
+  };
+
+  Result<JsonTree> send(const Request& request);
+  Answer try_once(const Request& request) const;
+
+  // The one in use first.
+  std::vector<std::string> urls_;
+  JsonTree last_problem_;
+  // When to ask for the nodes again.
+  std::chrono::steady_clock::time_point ask_again_ = std::chrono::steady_clock::time_point::max();
+};
+
+}  // namespace quorate

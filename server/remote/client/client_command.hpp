@@ -1,0 +1,34 @@
+// What all commands have in common that talk to a running server.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "server/remote/client/api_client.hpp"
+
+namespace CLI {
+class App;
+}
+
+namespace quorate {
+
+struct ServerFlags {
+  ApiClient server;
+  // The user whose password is asked for.
+  std::string login = {};
+};
+
+// Asks for it, or reads one line from a pipe. Error: the line is not text.
+Result<std::string> read_password(const std::string& user);
+
+// Prints what went wrong, and returns the exit code.
+int report_failure(const std::string& message);
+
+// Adds a command with the options for reaching the server. It sets `chosen` to `run`, after logging
+// in. `flags` must be the ones that `run` uses.
+CLI::App& add_client_command(CLI::App& parent, const std::string& name,
+                             const std::string& description, std::function<int()>& chosen,
+                             std::function<int()> run, std::shared_ptr<ServerFlags> flags);
+
+}  // namespace quorate

@@ -1,0 +1,14 @@
+// .tables, .schema and .indexes. An empty name of a table stands for all tables.
+#pragma once
+
+#include <string>
+
+#include "server/remote/shell/shell_session.hpp"
+
+namespace quorate {
+
+Result<void> show_tables(ShellSession& session);
+Result<void> show_schema(ShellSession& session, const std::string& table);
+Result<void> show_indexes(ShellSession& session, const std::string& table);
+
+}  // namespace quorate

@@ -1,0 +1,16 @@
+// The shell's commands, which begin with a dot.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "server/remote/shell/sql_shell.hpp"
+
+namespace quorate {
+
+// Returns false if the command has failed, which it has then reported.
+bool run_shell_command(SqlShell& shell, const std::string& line);
+
+std::vector<std::string> shell_command_names();
+
+}  // namespace quorate

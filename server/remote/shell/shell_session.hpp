@@ -1,0 +1,31 @@
+// What the parts of a shell share, also with the shells that read its files.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "core/sql/sql_lexer.hpp"
+#include "server/csv/csv_compat.hpp"
+#include "server/remote/client/api_client.hpp"
+#include "server/remote/shell/result_printer.hpp"
+#include "server/remote/shell/shell_output.hpp"
+
+namespace quorate {
+
+struct ShellSession {
+  ApiClient& server;
+  SqlDialect dialect = SqlDialect::sqlite;
+  // Tells this cluster from others, whichever node answers.
+  std::string cluster_id = {};
+  // Of files and standard input, as the user has named it. Empty: it is detected.
+  std::string encoding = {};
+  ShellOutput output = {};
+  PrintOptions print = {};
+  bool has_timer = false;
+  // The release whose defaults .import has.
+  CompatRelease compat = CompatRelease::none;
+  // Asks the user at a terminal, and returns true for yes.
+  std::function<bool(const std::string& question)> confirm = {};
+};
+
+}  // namespace quorate

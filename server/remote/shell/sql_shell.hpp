@@ -1,0 +1,61 @@
+// Takes lines as they are typed or read from a file, and runs the SQL and the commands in them.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "server/remote/shell/shell_session.hpp"
+#include "server/remote/shell/statement_runner.hpp"
+
+namespace quorate {
+
+class SqlShell {
+ public:
+  // With `is_interactive`, somebody reads each result before going on. `depth` is the number of
+  // .read commands that it runs inside. The session must outlive it.
+  SqlShell(ShellSession& session, bool is_interactive, int depth = 0)
+      : session_(session),
+        runner_(session, is_interactive),
+        is_interactive_(is_interactive),
+        depth_(depth) {}
+
+  // Takes the next line and runs what it completes. Returns false if something has failed, which it
+  // has then reported; what follows it on the line is dropped.
+  bool take_line(std::string_view line, std::string_view end = "\n");
+  // Runs what is left without a semicolon.
+  bool finish();
+  // Forgets a statement that is not complete.
+  void cancel();
+  // Prints an error, in a script with the number of the last line. Returns true if there is none.
+  bool report(const Result<void>& result) const;
+
+  std::string prompt() const;
+  bool is_in_statement() const { return !text_.empty(); }
+  bool is_in_transaction() const { return runner_.is_in_transaction(); }
+  ShellSession& session() const { return session_; }
+  int depth() const { return depth_; }
+
+  void end() { has_ended_ = true; }
+  bool has_ended() const { return has_ended_; }
+
+ private:
+  bool has_new_semicolon();
+  void append_carriage_return();
+
+  ShellSession& session_;
+  StatementRunner runner_;
+  const bool is_interactive_;
+  const int depth_;
+  // Lines that do not form a whole statement yet, and the start of a token in them.
+  std::string text_;
+  std::size_t token_begin_ = 0;
+  // Whether the first line has ended so. Then CR LF is no data, not even in quotes.
+  std::optional<bool> has_cr_lf_;
+  // Number of the last line that was taken.
+  std::size_t line_ = 0;
+  bool has_ended_ = false;
+};
+
+}  // namespace quorate
