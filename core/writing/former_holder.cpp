@@ -25,7 +25,7 @@ void FormerHolder::note_term(Term term, std::int64_t now_us) {
 }
 
 bool FormerHolder::may_have_sent(const Transaction& step) const {
-  return turn_ == 0 ? is_continuation(step) : step.lock.id == turn_;
+  return turn_ == 0 ? is_step(step) && is_continuation(step) : step.lock.id == turn_;
 }
 
 void FormerHolder::note(const Transaction& step, std::int64_t now_us) {
