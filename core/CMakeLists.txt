@@ -1,5 +1,8 @@
 add_library(quorate_core STATIC
+  catalog/catalog.cpp
+  catalog/catalog_file.cpp
   cluster/accounts.cpp
+  cluster/database_info.cpp
   cluster/membership.cpp
   consensus/message_bounds.cpp
   consensus/raft.cpp
@@ -137,5 +140,5 @@ set_source_files_properties(util/version.cpp PROPERTIES COMPILE_DEFINITIONS QUOR
 target_link_libraries(quorate_core PUBLIC Threads::Threads PRIVATE PkgConfig::XXHASH PkgConfig::ZSTD)
 # tests/cluster/next_release.cpp replaces these two when it is linked.
 compile_by_directory(quorate_core ALONE util/version.cpp wire/wire_codec.cpp
-  TOGETHER "cluster|consensus|coordinator|data|runtime|telemetry|util" "sql|storage|wire"
+  TOGETHER "cluster|consensus|coordinator|data|runtime|telemetry|util" "catalog|sql|storage|wire"
   "host|legacy|node|replica|writing")

@@ -5,12 +5,14 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "core/cluster/database_id.hpp"
 #include "core/data/consistency_mode.hpp"
 #include "core/data/parameter_rows.hpp"
 #include "core/runtime/usable_cores.hpp"
@@ -35,6 +37,8 @@ struct NodeConfig {
   bool witness = false;
   // See EngineOptions::activity. Set by the composition root.
   std::shared_ptr<DatabaseActivity> activity = {};
+  // The same for another database, asked whenever that is opened. May be null.
+  std::function<std::shared_ptr<DatabaseActivity>(DatabaseId)> activity_of = {};
 };
 
 // Limits on what a client may request, and on what it can make the server hold. Exceeding one fails
@@ -69,6 +73,8 @@ struct CoreLimits {
   std::size_t flush_entries = 10'000;
   // Bytes applied before the database is flushed.
   std::size_t flush_bytes = 32UL * 1024 * 1024;
+  // Databases besides `main` that a node keeps open, not counting those that clients hold open.
+  std::size_t open_databases = 72;
   // Log kept for members that are away. A member that misses more needs a snapshot.
   std::uint64_t log_retain_bytes = 1024UL * 1024 * 1024;
   // Log kept by a witness for members that are away.
@@ -114,6 +120,8 @@ struct Timing {
   std::chrono::milliseconds hand_back_after{2'000};
   // Interval at which all copies of the data are compared.
   std::chrono::milliseconds compare_every{24 * 3600 * 1000};
+  // How long a database other than `main` stays open without being used.
+  std::chrono::milliseconds close_after{10'000};
   // Delay before a failed embedded node is reopened. Doubles with each failure.
   std::chrono::milliseconds restart_delay{1'000};
   std::chrono::milliseconds max_restart_delay{30'000};

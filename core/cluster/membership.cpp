@@ -46,6 +46,8 @@ std::string to_text(Instance instance) {
   return digits.data();
 }
 
+constexpr std::string_view kDatabasesLine = "databases\n";
+
 std::string to_text(const Membership& membership) {
   std::string text;
   for (const Member& member : membership.members) {
@@ -55,6 +57,7 @@ std::string to_text(const Membership& membership) {
     if (member.out) text += ",out";
     text += ' ' + (member.peer.empty() ? "-" : member.peer) + '\n';
   }
+  if (membership.has_databases) text += kDatabasesLine;
   return text;
 }
 
@@ -95,6 +98,10 @@ bool parse_flags(std::string flags, Member& member) {
 Result<Membership> parse_membership(std::string_view text) {
   Membership membership;
   while (!text.empty()) {
+    if (text == kDatabasesLine) {
+      membership.has_databases = true;
+      break;
+    }
     std::string_view id;
     std::string_view instance;
     std::string_view flags;

@@ -104,7 +104,7 @@ void Raft::on(const Received& event) {
 void Raft::on(const Proposal& event) {
   const Refusal refusal = refusal_of(event);
   if (refusal == Refusal::none) {
-    append(event.kind, event.payload);
+    append(event.kind, event.payload, event.database);
     if (event.is_awaited || event.kind != EntryKind::batch) awaited_ = log_.last_index();
     // This entry carries the commit index to those who get it now.
     if (commit_ + 1 == log_.last_index()) notice_deadline_ = 0;
@@ -142,11 +142,12 @@ void Raft::set_hard_state(HardState hard) {
   effects_.log.hard_state = hard_;
 }
 
-void Raft::append(EntryKind kind, std::shared_ptr<const std::string> payload) {
+void Raft::append(EntryKind kind, std::shared_ptr<const std::string> payload, DatabaseId database) {
   append({.index = log_.last_index() + 1,
           .term = hard_.term,
           .kind = kind,
-          .payload = std::move(payload)});
+          .payload = std::move(payload),
+          .database = database});
 }
 
 void Raft::append(Entry entry) {

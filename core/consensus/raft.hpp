@@ -66,6 +66,7 @@ struct Proposal {
   // The proposer waits for the followers to apply the entry, so they are told at once that it is
   // committed.
   bool is_awaited = false;
+  DatabaseId database = kMainDatabase;
 };
 // The log write of an earlier step is durable.
 struct Persisted {
@@ -245,7 +246,8 @@ class Raft {
   void on(const Resign& event);
   void become_follower(Term term, NodeId leader);
   void set_hard_state(HardState hard);
-  void append(EntryKind kind, std::shared_ptr<const std::string> payload);
+  void append(EntryKind kind, std::shared_ptr<const std::string> payload,
+              DatabaseId database = kMainDatabase);
   void append(Entry entry);
   void truncate_from(Index index);
   void advance_commit(Index index);

@@ -154,6 +154,24 @@ enum class Rule {
   refuse_culprits,
   // A request is not sent to a third leader after two were lost without answering it.
   give_up_after_two_leaders,
+  // The first further database is created only once every member can store it.
+  databases_need_all_members,
+  // A database that is opened again runs no write before it has applied what it had proposed.
+  wait_for_own_proposals,
+  // The outcomes of a database's transactions are remembered after it is closed.
+  keep_outcomes_when_closed,
+  // The catalog is stored, and the log cut, only once all databases are durable up to there.
+  flush_databases_first,
+  // A database that is older than the stored catalog says is fetched from another node.
+  notice_older_database,
+  // A database gets the entries that were committed while it was being repaired.
+  catch_up_from_log,
+  // A catalog that is older than the start of the log is fetched from another node.
+  notice_older_catalog,
+  // A read waits for the entries of its own database.
+  read_after_own_entries,
+  // Other databases wait until `main` has applied a change of the mode, members or accounts.
+  follow_cluster_entries,
 };
 
 inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>({
@@ -231,6 +249,15 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::vote_for_what_is_committed, "vote_for_what_is_committed"},
     {Rule::refuse_culprits, "refuse_culprits"},
     {Rule::give_up_after_two_leaders, "give_up_after_two_leaders"},
+    {Rule::databases_need_all_members, "databases_need_all_members"},
+    {Rule::wait_for_own_proposals, "wait_for_own_proposals"},
+    {Rule::keep_outcomes_when_closed, "keep_outcomes_when_closed"},
+    {Rule::flush_databases_first, "flush_databases_first"},
+    {Rule::notice_older_database, "notice_older_database"},
+    {Rule::catch_up_from_log, "catch_up_from_log"},
+    {Rule::notice_older_catalog, "notice_older_catalog"},
+    {Rule::read_after_own_entries, "read_after_own_entries"},
+    {Rule::follow_cluster_entries, "follow_cluster_entries"},
 });
 
 }  // namespace quorate

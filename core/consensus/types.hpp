@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/cluster/database_id.hpp"
 #include "core/cluster/membership.hpp"
 #include "core/cluster/position.hpp"
 
@@ -38,7 +39,16 @@ enum class EntryKind : std::uint8_t {
   restore = 5,
   // A change of users and tokens, see core/cluster/accounts.hpp.
   accounts = 6,
+  // Creates, changes or drops Entry::database, see core/catalog/catalog.hpp.
+  catalog = 7,
 };
+
+// Whether an entry of this database can have this kind.
+inline bool is_kind_for(EntryKind kind, DatabaseId database) {
+  if (database == kMainDatabase) return kind < EntryKind::catalog;
+  return kind <= EntryKind::catalog && kind != EntryKind::mode && kind != EntryKind::membership &&
+         kind != EntryKind::accounts;
+}
 
 struct Entry {
   Index index = 0;
@@ -46,6 +56,8 @@ struct Entry {
   EntryKind kind = EntryKind::noop;
   // Never null; shared by the log, messages and the applying thread.
   std::shared_ptr<const std::string> payload;
+  // Other databases have the kinds noop, batch, barrier, restore and catalog.
+  DatabaseId database = kMainDatabase;
 
   std::size_t bytes() const { return payload->size() + 64; }
   Position position() const { return {.index = index, .term = term}; }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "core/cluster/database_id.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/request_context.hpp"
 
@@ -18,6 +19,8 @@ struct ReadOptions {
   std::string node = {};
   // Passed on to other processes that take part. Its rights apply to the query.
   RequestContext context = {};
+  // Set by the Database that is called.
+  DatabaseId database = kMainDatabase;
 };
 
 // For everything that the leader commits or responds to.
@@ -28,6 +31,8 @@ struct WriteOptions {
   // Transactions with the same random number run in the order of their calls of write(), if the
   // database keeps_sequences(). 0 for none.
   std::uint64_t sequence = 0;
+  // Set by the Database that is called.
+  DatabaseId database = kMainDatabase;
 };
 
 }  // namespace quorate

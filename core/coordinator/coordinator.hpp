@@ -10,6 +10,7 @@
 #include "core/consensus/rules.hpp"
 #include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
+#include "core/coordinator/database_directory.hpp"
 
 namespace quorate {
 
@@ -19,7 +20,7 @@ struct ServedCall;
 class SnapshotPipe;
 class WitnessNode;
 
-class MultiDbCoordinator final : public Database, public Cluster {
+class MultiDbCoordinator final : public Database, public Cluster, public DatabaseDirectory {
  public:
   using Database::Callback;
 
@@ -62,6 +63,18 @@ class MultiDbCoordinator final : public Database, public Cluster {
   void transfer_leadership(NodeId to, WriteOptions options, Callback<std::uint64_t> done) override;
   void change_member(MemberCall change, WriteOptions options,
                      Callback<std::uint64_t> done) override;
+  void change_catalog(CatalogChange change, WriteOptions options,
+                      Callback<DatabaseInfo> done) override;
+  void list_databases(DatabaseFilter filter, WriteOptions options,
+                      Callback<DatabasePage> done) override;
+  std::shared_ptr<Database> database(const DatabaseInfo& info) override;
+  void verify(DatabaseId id, WriteOptions options, Callback<VerifyReport> done) override;
+  void stream_snapshot(DatabaseId id, const std::shared_ptr<SnapshotPipe>& pipe,
+                       bool yields) override;
+  std::optional<DatabaseInfo> known_database(std::string_view name) const override;
+  std::optional<DatabaseInfo> known_database(DatabaseId id) const override;
+  std::shared_ptr<const Catalog> known_catalog() const override;
+
   ClusterStatus known_status() const override;
   std::string known_cluster_id() const override;
   ConsistencyMode known_mode() const override;

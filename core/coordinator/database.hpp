@@ -70,7 +70,8 @@ class Database {
   virtual void restore(RestoreRecord record, WriteOptions options,
                        Callback<std::uint64_t> done) = 0;
 
-  // The highest index applied on any node of this process. Cheap.
+  // The index of the last entry of this database that a node of this process has applied, or for a
+  // closed database, committed. Entries of other databases do not move it. Cheap.
   virtual std::uint64_t applied_index() const = 0;
 };
 

@@ -36,6 +36,8 @@ struct Login {
   std::string password = {};
   // The version of the accounts by which they were let in.
   std::uint64_t accounts_version = 0;
+  // The DatabaseId of the database that they ask for. 0 for `main`, and for the cluster itself.
+  std::uint64_t database = 0;
   bool operator==(const Login&) const = default;
 };
 

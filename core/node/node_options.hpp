@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/node/node.hpp"
+#include "core/storage/database_store.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"
 #include "core/storage/space_reserve.hpp"
@@ -42,9 +43,15 @@ struct NodeOptions {
   std::unique_ptr<SnapshotStore> snapshots;
   // Null: free disk space is not checked.
   std::shared_ptr<SpaceReserve> space = {};
+  // The files of the other databases.
+  std::shared_ptr<DatabaseStore> databases;
   Executor& consensus;
   Executor& writer;
   Executor& readers;
+  // Runs the writers of the other databases. Long tasks must not keep others waiting.
+  Executor& lanes;
+  // Runs their timers. Its tasks do not block.
+  Executor& lane_timers;
   Transport& transport;
   NodeObserver& observer;
   // Size of the changes that one log entry holds, approximately.

@@ -10,47 +10,52 @@ namespace {
 
 constexpr std::size_t kReadBytes = 4UL * 1024 * 1024;
 
-Result<void> replay(const Entry& entry, EngineReplica& engine, std::optional<HeldBatch>& held) {
+}  // namespace
+
+Result<void> LogReplay::add(const Entry& entry) {
+  if (entry.database != database_ || entry.kind == EntryKind::catalog) return {};
+  auto done = write(entry);
+  return done ? done : fail(failure_to_apply(std::move(done.error()), entry.index));
+}
+
+Result<void> LogReplay::write(const Entry& entry) {
   if (entry.kind != EntryKind::batch) {
-    held.reset();
+    held_.reset();
     const auto change = meta_change_of(entry);
-    return change ? engine.commit_at(entry.position(), *change) : fail(change);
+    return change ? engine_.commit_at(entry.position(), *change) : fail(change);
   }
   auto record = decode_batch(*entry.payload);
   if (!record) return fail(record);
-  if (record->part == 0) held.emplace(engine, *record);
+  if (record->part == 0) held_.emplace(engine_, *record);
   const bool is_last = record->is_last;
-  if (!held || !held->continues_with(*record)) {
+  if (!held_ || !held_->continues_with(*record)) {
     if (!is_last) return {};
     return fail(ErrorCode::corrupt, "The first parts of its batch are missing.");
   }
-  if (auto added = held->add(std::move(*record)); !added || !is_last) return added;
-  auto committed = held->commit(entry.position());
-  held.reset();
+  if (auto added = held_->add(std::move(*record)); !added || !is_last) return added;
+  auto committed = held_->commit(entry.position());
+  held_.reset();
   return committed;
 }
 
-}  // namespace
-
 Result<void> replay_entries(EntryRange range, LogStore& log, EngineReplica& engine) {
-  std::optional<HeldBatch> held;
+  LogReplay replay(engine, kMainDatabase);
   while (!range.empty()) {
     const auto entries = log.read(range.after + 1, range.last, kReadBytes);
     if (!entries) return fail(entries);
     for (const Entry& entry : *entries) {
-      if (auto done = replay(entry, engine, held); !done)
-        return fail(failure_to_apply(std::move(done.error()), entry.index));
+      if (auto done = replay.add(entry); !done) return done;
     }
     range.after = entries->back().index;
   }
   return {};
 }
 
-Result<void> replay_entries(std::span<const Entry> entries, EngineReplica& engine) {
-  std::optional<HeldBatch> held;
+Result<void> replay_entries(std::span<const Entry> entries, EngineReplica& engine,
+                            DatabaseId database) {
+  LogReplay replay(engine, database);
   for (const Entry& entry : entries) {
-    if (auto done = replay(entry, engine, held); !done)
-      return fail(failure_to_apply(std::move(done.error()), entry.index));
+    if (auto done = replay.add(entry); !done) return done;
   }
   return {};
 }

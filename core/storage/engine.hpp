@@ -120,6 +120,9 @@ struct EngineOptions {
   std::string uri;
   // Where the engine may report its work. Null if nobody looks at it.
   std::shared_ptr<DatabaseActivity> activity = {};
+  // Applications may see the file itself, so it must have no table of Quorate's own. True for every
+  // database but `main`. There may be thousands of these, most of them closed.
+  bool is_plain = false;
 };
 
 class StorageEngine {

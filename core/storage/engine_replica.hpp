@@ -65,6 +65,9 @@ class EngineReplica {
   // Returns the digest chained over all changes up to get_version(). Cheap, from memory.
   virtual Digest get_digest() const = 0;
 
+  // Returns the size of the data as of the last commit; 0 if it is unknown. Cheap, from memory.
+  virtual std::uint64_t size_bytes() const { return 0; }
+
   // Returns the value stored under the key, or nullopt if there is none or it has expired.
   virtual Result<std::optional<std::string>> find_outcome(const std::string& key) = 0;
 

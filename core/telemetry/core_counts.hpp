@@ -26,6 +26,11 @@ struct NodeCounts {
   std::uint64_t queued_writes = 0;
   // Results being streamed.
   std::uint64_t streams = 0;
+  // Databases besides `main`: all, those that are open, and those that are being fetched or
+  // repaired.
+  std::uint64_t databases = 0;
+  std::uint64_t open_databases = 0;
+  std::uint64_t lacking_databases = 0;
 };
 
 struct CoreCounts {

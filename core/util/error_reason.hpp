@@ -32,6 +32,12 @@ enum class ErrorReason : std::uint8_t {
   lock_lost,
   // The transaction that a continuation names has ended, or is at another progress.
   transaction_not_open,
+  // There is no such database, or not any more.
+  unknown_database,
+  // Another database has that name.
+  database_exists,
+  // The write would make a database larger than its limit.
+  database_full,
 };
 
 // Returns the snake_case name that clients see. Empty for `none`, and for the reasons of a failed

@@ -68,6 +68,13 @@ bool is_outdated(const Entry& entry) {
          static_cast<std::uint8_t>(entry.payload->front()) < kVersion;
 }
 
+bool is_unfinished_part(const Entry& entry) {
+  // After the version, the id, the mode and the number of the part.
+  constexpr std::size_t kEndOffset = 22;
+  return entry.kind == EntryKind::batch && entry.payload->size() > kEndOffset &&
+         (*entry.payload)[kEndOffset] != 1;
+}
+
 std::string encode(const BatchRecord& record) {
   Encoder out;
   out.put(record.has_rows ? kVersion : kPagesVersion);

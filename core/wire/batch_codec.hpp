@@ -21,8 +21,8 @@ struct KnownTransaction {
 };
 
 // The payload of EntryKind::batch: what transactions have changed, or a part of it. The parts of a
-// batch are consecutive entries, and the last one commits it. If any other entry comes before the
-// last part, the batch has no effect.
+// batch are consecutive among the entries of their database, and the last one commits it. If
+// another entry of that database or a new term comes before the last part, the batch has no effect.
 struct BatchRecord {
   BatchId id;
   // Mode under which it is committed.
@@ -44,6 +44,9 @@ struct BatchRecord {
 // Returns true if the entry was written by an earlier version of Quorate, whose log contained SQL
 // for every node to run.
 bool is_outdated(const Entry& entry);
+
+// Whether the entry is a part of a batch, but not the last one.
+bool is_unfinished_part(const Entry& entry);
 
 std::string encode(const BatchRecord& record);
 // Errors: corrupt, also for an entry of a later release.

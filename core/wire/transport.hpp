@@ -5,6 +5,7 @@
 
 #include <limits>
 
+#include "core/cluster/database_info.hpp"
 #include "core/consensus/types.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/request_context.hpp"
@@ -85,6 +86,10 @@ struct AppliedReport {
   bool is_stopping = false;
   // It stays behind, because its disk has no room for further entries.
   bool refuses_entries = false;
+  // Its release can store further databases. Earlier ones do not say so.
+  bool knows_databases = true;
+  // It lacks the catalog, or databases that it has never had.
+  bool fetches_databases = false;
 };
 
 // From the leader to a data node whose copy differs from the majority's: re-sync from a snapshot.
@@ -154,6 +159,16 @@ struct SnapshotChunk {
   std::vector<std::uint32_t> omitted = {};
 };
 
+// Asks a data node for the catalog, as of this index or a later one. It may not respond.
+struct CatalogRequest {
+  Index at_least = 0;
+};
+
+struct CatalogCopy {
+  // See Catalog::encode().
+  std::string catalog;
+};
+
 // --- calls: requests from one node to another, with a reply ---
 
 // May be retried under the same transaction id, even with another leader: it is committed only
@@ -190,6 +205,8 @@ struct TransferCall {
 struct MemberCall {
   Member member;
   bool remove = false;
+  // Sets Membership::has_databases instead. Only a leader makes such a call, for itself.
+  bool allows_databases = false;
 };
 struct RestoreEnd {
   // Unique. A restore that is retried with the same token happens only once.
@@ -228,9 +245,17 @@ struct KnownAccountsCall {
   // The version that the sender has, if any.
   std::optional<std::uint64_t> version = {};
 };
+struct CatalogCall {
+  CatalogChange change;
+};
+
+struct DatabasesCall {
+  DatabaseFilter filter;
+};
+
 using CallBody = std::variant<WriteCall, ModeCall, ReadIndexCall, QueryCall, VerifyCall, StatusCall,
                               TransferCall, MemberCall, OutcomeCall, RestoreCall, AccountsCall,
-                              KnownAccountsCall>;
+                              KnownAccountsCall, CatalogCall, DatabasesCall>;
 
 struct Call {
   // Unique for its sender; echoed in the reply.
@@ -242,6 +267,8 @@ struct Call {
   CallBody body;
   // The client request that the call is made for; empty if there is none.
   RequestContext context = {};
+  // For a write, query, outcome, comparison or restore.
+  DatabaseId database = kMainDatabase;
 };
 
 // Reply to ReadIndexCall, ModeCall, MemberCall, TransferCall, RestoreCall and AccountsCall: the
@@ -253,8 +280,9 @@ struct KnownAccounts {
   // The change since KnownAccountsCall::version, see encode(AccountsChange).
   std::string accounts;
 };
+// A CatalogCall is answered with a DatabasePage that has its database.
 using CallResponse = std::variant<IndexAnswer, WriteReceipt, QueryResponse, VerifyReport,
-                                  ClusterStatus, KeyState, KnownAccounts>;
+                                  ClusterStatus, KeyState, KnownAccounts, DatabasePage>;
 
 struct CallReply {
   std::uint64_t id = 0;
@@ -266,7 +294,7 @@ struct CallReply {
 using MessageBody =
     std::variant<RaftBody, PrepareRequest, PrepareReply, ReleaseBatch, AppliedReport, RepairContent,
                  CompactBelow, ContentReport, ClusterAssignment, SnapshotRequest, SnapshotChunk,
-                 Call, CallReply>;
+                 Call, CallReply, CatalogRequest, CatalogCopy>;
 
 struct Message {
   NodeId from;
@@ -274,6 +302,8 @@ struct Message {
   MessageBody body;
   // Instance of the sender.
   Instance instance = 0;
+  // The database whose replica has sent it. Calls name theirs themselves.
+  DatabaseId database = kMainDatabase;
 };
 
 class MessageReceiver {

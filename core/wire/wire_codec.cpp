@@ -49,6 +49,7 @@ void fields(auto& visit, Like<Rights> auto& m) {
 }
 void fields(auto& visit, Like<Login> auto& m) {
   visit(m.user, m.token, m.password, m.accounts_version);
+  if (visit.version() >= 20) visit(m.database);
 }
 void fields(auto& visit, Like<Transaction> auto& m) {
   visit(m.id);
@@ -108,10 +109,13 @@ void fields(auto& visit, Like<ReleaseBatch> auto& m) {
 void fields(auto& visit, Like<AppliedReport> auto& m) {
   visit(m.applied, m.durable, m.digest, m.state, m.doubt, m.is_short_of_space, m.free_bytes,
         m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version);
-  if (visit.version() >= 20) return visit(m.is_stopping, m.refuses_entries);
+  if (visit.version() >= 20)
+    return visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases);
   // Earlier releases say it only in words.
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>)
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
     m.refuses_entries = m.detail.contains("Its disk has no room for the latest changes.");
+    m.knows_databases = false;
+  }
 }
 void fields(auto& visit, Like<RepairContent> auto& m) {
   visit(m.term, m.why);
@@ -133,6 +137,13 @@ void fields(auto& visit, Like<SnapshotChunk> auto& m) {
   visit(m.token, m.refusal, m.name, m.position, m.total_bytes, m.digest, m.offset, m.compressed,
         m.bytes);
   if (visit.version() >= 16) visit(m.omitted);
+}
+
+void fields(auto& visit, Like<CatalogRequest> auto& m) {
+  visit(m.at_least);
+}
+void fields(auto& visit, Like<CatalogCopy> auto& m) {
+  visit(m.catalog);
 }
 
 // --- calls ---
@@ -180,11 +191,18 @@ void fields(auto& visit, Like<TransferCall> auto& m) {
 void fields(auto& visit, Like<MemberCall> auto& m) {
   visit(m.member, m.remove);
 }
+void fields(auto& visit, Like<CatalogCall> auto& m) {
+  visit(m.change);
+}
+void fields(auto& visit, Like<DatabasesCall> auto& m) {
+  visit(m.filter.name, m.filter.after, m.filter.limit, m.filter.ids);
+}
 void fields(auto& visit, Like<RequestContext> auto& m) {
   visit(m.id, m.trace, m.login);
 }
 void fields(auto& visit, Like<Call> auto& m) {
   visit(m.id, m.term, m.timeout_us, m.body, m.context);
+  if (visit.version() >= 20) visit(m.database);
 }
 
 // --- answers ---
@@ -210,6 +228,9 @@ void fields(auto& visit, Like<KeyState> auto& m) {
 }
 void fields(auto& visit, Like<KnownAccounts> auto& m) {
   visit(m.accounts);
+}
+void fields(auto& visit, Like<DatabasePage> auto& m) {
+  visit(m.databases, m.has_more, m.main_bytes);
 }
 void fields(auto& visit, Like<QueryResult> auto& m) {
   visit(m.columns, m.types, m.rows, m.truncated, m.index, m.others);
@@ -251,6 +272,7 @@ void fields(auto& visit, Like<Message> auto& m) {
   visit.node(m.from);
   visit.node(m.to);
   visit(m.instance, m.body);
+  if (visit.version() >= 20) visit(m.database);
 }
 
 }  // namespace wire

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/cluster/database_info.hpp"
 #include "core/wire/transaction_codec.hpp"
 #include "core/wire/transport.hpp"
 
@@ -32,7 +33,9 @@ using Payload = std::shared_ptr<const std::string>;
 template <typename Enum>
 inline constexpr Enum kLast = Enum::undefined;
 template <>
-inline constexpr EntryKind kLast<EntryKind> = EntryKind::accounts;
+inline constexpr EntryKind kLast<EntryKind> = EntryKind::catalog;
+template <>
+inline constexpr CatalogChange::Kind kLast<CatalogChange::Kind> = CatalogChange::Kind::drop;
 template <>
 inline constexpr ConsistencyMode kLast<ConsistencyMode> = ConsistencyMode::dual_write;
 template <>
@@ -134,6 +137,7 @@ class Reader {
     }
   }
   void statements(Transaction& transaction) { transaction.statements = get_statements(in_); }
+  void refuse() { in_.refuse(); }
 
  private:
   template <typename T>
@@ -235,8 +239,30 @@ class Reader {
 void fields(auto& visit, Like<Position> auto& m) {
   visit(m.index, m.term);
 }
+// An entry of `main` has the bytes that release 0.3 reads. In any other, this bit of the kind is
+// set, and the database follows.
+inline constexpr std::uint8_t kOfOtherDatabase = 0x80;
+
 void fields(auto& visit, Like<Entry> auto& m) {
-  visit(m.index, m.term, m.kind, m.payload);
+  auto kind = static_cast<std::uint8_t>(m.kind);
+  if (m.database != kMainDatabase) kind |= kOfOtherDatabase;
+  visit(m.index, m.term, kind);
+  if ((kind & kOfOtherDatabase) != 0) visit(m.database);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
+    m.kind = static_cast<EntryKind>(kind % kOfOtherDatabase);
+    const bool is_of_other = kind >= kOfOtherDatabase;
+    if (is_of_other != (m.database != kMainDatabase) || !is_kind_for(m.kind, m.database))
+      visit.refuse();
+  }
+  visit(m.payload);
+}
+
+void fields(auto& visit, Like<DatabaseInfo> auto& m) {
+  visit(m.id, m.name, m.created_index, m.created_ms, m.max_bytes, m.has_webhooks, m.bytes);
+}
+
+void fields(auto& visit, Like<CatalogChange> auto& m) {
+  visit(m.kind, m.id, m.name, m.max_bytes, m.has_webhooks, m.clock_ms);
 }
 
 }  // namespace quorate::wire

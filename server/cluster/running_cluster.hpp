@@ -7,6 +7,7 @@
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
+#include "core/coordinator/database_directory.hpp"
 
 namespace quorate {
 
@@ -16,6 +17,8 @@ class RunningCluster {
   virtual Cluster& cluster() = 0;
   // The database `main`.
   virtual Database& database() = 0;
+  // Null if the engine has only one database.
+  virtual DatabaseDirectory* databases() { return nullptr; }
   virtual const ClusterConfig& config() const = 0;
   // Lets the node whose peer port is at `peer` (HOST:PORT) join; see
   // MultiDbCoordinator::change_member(). The node must have been started and belong to no cluster,

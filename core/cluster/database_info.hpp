@@ -1,0 +1,86 @@
+// What clients know of a cluster's databases, and how they change the catalog.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/cluster/database_id.hpp"
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+inline constexpr std::string_view kMainName = "main";
+inline constexpr std::size_t kMaxDatabases = 100'000;
+inline constexpr std::size_t kMaxDatabasesInPage = 1'000;
+
+struct DatabaseInfo {
+  DatabaseId id = kMainDatabase;
+  // Empty while the database is being filled. No client can reach it then.
+  std::string name = {};
+  // The index of the entry that has created it.
+  std::uint64_t created_index = 0;
+  // Unix time.
+  std::int64_t created_ms = 0;
+  // The size that writes must not exceed. 0: no limit.
+  std::uint64_t max_bytes = 0;
+  // Whether a new leader has to look for webhooks in it.
+  bool has_webhooks = false;
+  // Its size on the leader. Set only in a DatabasePage.
+  std::uint64_t bytes = 0;
+
+  bool operator==(const DatabaseInfo&) const = default;
+};
+
+// The payload of EntryKind::catalog. Repeating a change has no further effect, and succeeds.
+struct CatalogChange {
+  enum class Kind : std::uint8_t {
+    // Adds an empty database with a new id. Without a name, it can be filled by a restore first.
+    create,
+    // Gives a name to a database that has none, and changes the settings that are given.
+    update,
+    drop,
+  };
+
+  Kind kind = Kind::create;
+  DatabaseId id = kMainDatabase;
+  std::string name = {};
+  std::optional<std::uint64_t> max_bytes = {};
+  std::optional<bool> has_webhooks = {};
+  // Unix time, set by the leader.
+  std::int64_t clock_ms = 0;
+};
+
+// Selects databases other than `main`, in the order of their names.
+struct DatabaseFilter {
+  // Only the one with this name, unless this is empty.
+  std::string name = {};
+  // Only those whose names come after this one.
+  std::string after = {};
+  // At most kMaxDatabasesInPage are returned.
+  std::uint32_t limit = 1;
+  // Only these, unless this is nullopt.
+  std::optional<std::vector<DatabaseId>> ids = {};
+};
+
+struct DatabasePage {
+  std::vector<DatabaseInfo> databases = {};
+  bool has_more = false;
+  // The size of `main` on the leader.
+  std::uint64_t main_bytes = 0;
+};
+
+// Accepts 1 to 128 letters, digits, '.', '_' and '-' that can be the name of a database file in any
+// directory, `main` included. Error: malformed_request, which says what is wrong.
+Result<void> check_database_name(std::string_view name);
+
+// Returns 16 hexadecimal digits, and reads them back.
+std::string database_id_text(DatabaseId id);
+std::optional<DatabaseId> parse_database_id(std::string_view text);
+
+// The error for a request to a database that has been deleted.
+Error database_gone();
+
+}  // namespace quorate
