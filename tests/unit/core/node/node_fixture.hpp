@@ -1,6 +1,7 @@
 // Everything that a DbNode needs in a test that drives it by hand.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "core/node/db_node.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "engines/memory/memory_engine.hpp"
+#include "tests/sim/memory_databases.hpp"
 #include "tests/unit/core/node/manual_executor.hpp"
 #include "tests/unit/temporary_directory.hpp"
 
@@ -43,14 +45,25 @@ struct NodeFixture {
             .engine = std::move(engine),
             .log = std::move(log),
             .snapshots = open_snapshot_files(directory.path / id),
+            .databases = store_of(id),
             .consensus = executor,
             .writer = executor,
             .readers = executor,
+            .lanes = executor,
+            .lane_timers = executor,
             .transport = transport,
             .observer = observer};
   }
 
+  std::shared_ptr<DatabaseStore> store_of(const NodeId& id) {
+    const std::filesystem::path path = directory.path / (id + ".databases");
+    std::filesystem::create_directories(path);
+    return std::make_shared<sim::MemoryDatabaseStore>(databases[id], system_disk(), path);
+  }
+
   TemporaryDirectory directory;
+  // Besides `main`, by node.
+  std::map<NodeId, sim::MemoryDatabases> databases;
   ManualExecutor executor;
   SentMessages transport;
   NullObserver observer;

@@ -86,9 +86,12 @@ class NodePair : public NodeFixture {
                               .engine = std::move(engine),
                               .log = std::move(log),
                               .snapshots = open_snapshot_files(directory.path / id),
+                              .databases = store_of(id),
                               .consensus = consensus,
                               .writer = executor,
                               .readers = executor,
+                              .lanes = executor,
+                              .lane_timers = executor,
                               .transport = transport,
                               .observer = observer,
                               .broken = broken});

@@ -11,6 +11,7 @@
 #include "core/storage/snapshot_files.hpp"
 #include "core/wire/memory_transport.hpp"
 #include "engines/memory/memory_engine.hpp"
+#include "tests/sim/memory_databases.hpp"
 #include "tests/unit/temporary_directory.hpp"
 
 namespace quorate {
@@ -53,6 +54,9 @@ TEST_CASE("the consensus never waits for the writer's work on the database") {
   ThreadExecutor readers("a-reader");
   MemoryTransport transport;
   NullObserver observer;
+  sim::MemoryDatabases databases;
+  const auto store =
+      std::make_shared<sim::MemoryDatabaseStore>(databases, system_disk(), directory.path);
   auto node = DbNode::open({.node = {.id = "a", .database = {}, .log = {}},
                             .limits = limits,
                             .timing = {},
@@ -60,9 +64,12 @@ TEST_CASE("the consensus never waits for the writer's work on the database") {
                             .engine = std::move(engine),
                             .log = std::move(log),
                             .snapshots = open_snapshot_files(directory.path / "a"),
+                            .databases = store,
                             .consensus = consensus,
                             .writer = writer,
                             .readers = readers,
+                            .lanes = readers,
+                            .lane_timers = readers,
                             .transport = transport,
                             .observer = observer});
   REQUIRE(node.has_value());
