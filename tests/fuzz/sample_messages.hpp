@@ -72,8 +72,10 @@ inline std::vector<MessageBody> sample_raft_bodies() {
   const auto payload = std::make_shared<const std::string>("payload \0 bytes", 15);
   const auto nothing = std::make_shared<const std::string>();
   AppendRequest append{.term = 9, .previous = {.index = 8, .term = 7}, .commit = 6, .round = 5};
-  append.entries = {{.index = 9, .term = 9, .kind = EntryKind::batch, .payload = payload},
-                    {.index = 10, .term = 9, .kind = EntryKind::membership, .payload = nothing}};
+  append.entries = {
+      {.index = 9, .term = 9, .kind = EntryKind::batch, .payload = payload},
+      {.index = 10, .term = 9, .kind = EntryKind::membership, .payload = nothing},
+      {.index = 11, .term = 9, .kind = EntryKind::catalog, .payload = payload, .database = 7}};
   return {
       RaftBody(VoteRequest{
           .pre = true, .transfer = true, .term = 4, .last_log = {.index = 3, .term = 2}}),
@@ -138,6 +140,8 @@ inline std::vector<MessageBody> sample_node_bodies() {
                     .bytes = std::string("\0\1\2", 3)},
       SnapshotChunk{.token = 1, .refusal = sample_error(), .name = "s1", .omitted = {0, 2}},
       RepairContent{.term = 5, .why = "w"},
+      CatalogRequest{.at_least = 5},
+      CatalogCopy{.catalog = std::string("\0\1", 2)},
   };
 }
 
@@ -157,12 +161,21 @@ inline std::vector<MessageBody> sample_calls() {
            TransferCall{.to = "n2"}, MemberCall{.member = member, .remove = true},
            OutcomeCall{.key = "k"}, RestoreCall{{.offset = 1, .bytes = std::string("\0x", 2)}},
            RestoreCall{{.end = RestoreEnd{.token = {1, 2}, .total_bytes = 3, .digest = {4, 5}}}},
-           AccountsCall{.accounts = "a"}, KnownAccountsCall{.version = 3}}) {
+           AccountsCall{.accounts = "a"}, KnownAccountsCall{.version = 3},
+           CatalogCall{{.kind = CatalogChange::Kind::update,
+                        .id = 7,
+                        .name = "shop",
+                        .max_bytes = 8,
+                        .has_webhooks = true,
+                        .clock_ms = 9}},
+           DatabasesCall{
+               {.name = "a", .after = "b", .limit = 3, .ids = std::vector<DatabaseId>{7, 8}}}}) {
     bodies.push_back(Call{.id = 1,
                           .term = 2,
                           .timeout_us = -3,
                           .body = body,
-                          .context = {.id = "request-1", .trace = "00-1-2-01"}});
+                          .context = {.id = "request-1", .trace = "00-1-2-01"},
+                          .database = 7});
   }
   return bodies;
 }
@@ -192,6 +205,16 @@ inline ClusterStatus sample_status() {
       .source = "n2",
       .nodes = {node,
                 {.id = "n2", .role = "backup", .state = "running", .engine = "", .digest = ""}}};
+}
+
+inline DatabaseInfo sample_database() {
+  return {.id = 7,
+          .name = "shop",
+          .created_index = 2,
+          .created_ms = 3,
+          .max_bytes = 4,
+          .has_webhooks = true,
+          .bytes = 5};
 }
 
 inline std::vector<MessageBody> sample_replies() {
@@ -225,6 +248,10 @@ inline std::vector<MessageBody> sample_replies() {
                                    .receipt = receipt,
                                    .refusal = sample_error()}},
       CallReply{.id = 8, .answer = KnownAccounts{.accounts = "a"}},
+      CallReply{
+          .id = 9,
+          .answer =
+              DatabasePage{.databases = {sample_database()}, .has_more = true, .main_bytes = 6}},
   };
 }
 
@@ -234,7 +261,8 @@ inline std::vector<Message> sample_messages() {
   for (const auto& bodies :
        {sample_raft_bodies(), sample_node_bodies(), sample_calls(), sample_replies()}) {
     for (const MessageBody& body : bodies) {
-      messages.push_back({.from = "n1", .to = "n-2", .body = body, .instance = 0x0123456789ABCDEF});
+      messages.push_back(
+          {.from = "n1", .to = "n-2", .body = body, .instance = 0x0123456789ABCDEF, .database = 7});
     }
   }
   return messages;

@@ -76,7 +76,7 @@ TEST_CASE("consensus messages keep their fields") {
 
   const auto append = std::get<AppendRequest>(round_trip(std::get<RaftBody>(samples[2])));
   CHECK(append.previous == Position{.index = 8, .term = 7});
-  REQUIRE(append.entries.size() == 2);
+  REQUIRE(append.entries.size() == 3);
   CHECK(append.entries[0].position() == Position{.index = 9, .term = 9});
   CHECK(append.entries[0].kind == EntryKind::batch);
   CHECK(*append.entries[0].payload == std::string("payload \0 bytes", 15));
@@ -254,7 +254,7 @@ TEST_CASE("what is out of range does not pass") {
   CHECK(decode_message(encode({.from = "", .to = "", .body = CompactBelow{}})).has_value());
 
   const auto payload = std::make_shared<const std::string>();
-  const Entry entry{.index = 1, .term = 1, .kind = static_cast<EntryKind>(6), .payload = payload};
+  const Entry entry{.index = 1, .term = 1, .kind = static_cast<EntryKind>(8), .payload = payload};
   CHECK_FALSE(decode_message(bytes_of(RaftBody(AppendRequest{.entries = {entry}}))).has_value());
   CHECK_FALSE(decode_message(bytes_of(ClusterAssignment{.cluster_id = "c",
                                                         .mode = static_cast<ConsistencyMode>(2)}))
@@ -266,16 +266,18 @@ TEST_CASE("what is out of range does not pass") {
   CHECK_FALSE(decode_message(bytes_of(to_nobody)).has_value());
 
   std::string alternative = bytes_of(CompactBelow{.index = 1});
-  alternative[alternative.size() - 9] = static_cast<char>(std::variant_size_v<MessageBody>);
+  alternative[alternative.size() - 9 - sizeof(DatabaseId)] =
+      static_cast<char>(std::variant_size_v<MessageBody>);
   CHECK_FALSE(decode_message(alternative).has_value());
 }
 
 TEST_CASE("a count that nothing stands behind reserves nothing") {
-  // The message ends with the number of nodes and a time.
+  // The message ends with the number of nodes, a time and a database.
   std::string bytes = bytes_of(CallReply{.id = 1, .answer = VerifyReport{}});
   const std::uint32_t count = 0xFFFFFFFF;
-  std::memcpy(bytes.data() + bytes.size() - sizeof(std::int64_t) - sizeof(count), &count,
-              sizeof(count));
+  std::memcpy(
+      bytes.data() + bytes.size() - sizeof(DatabaseId) - sizeof(std::int64_t) - sizeof(count),
+      &count, sizeof(count));
   CHECK_FALSE(decode_message(bytes).has_value());
 }
 
