@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/cluster/database_info.hpp"
 #include "core/data/bytes.hpp"
 #include "core/util/ascii.hpp"
 
@@ -11,6 +12,9 @@ namespace {
 
 constexpr std::uint8_t kWholeFormat = 1;
 constexpr std::uint8_t kChangeFormat = 2;
+// Begins the record of a user who has had a grant, or of a token with a database. All other records
+// begin with the length of a text, which cannot be this.
+constexpr std::uint32_t kRecordMark = 0xFFFF'FFFF;
 constexpr std::size_t kMaxNameBytes = 64;
 // Every process has all of them in memory, and gets them in one message when it is far behind.
 constexpr std::size_t kMaxBytes = 16UL * 1024 * 1024;
@@ -36,37 +40,60 @@ Enum get_enum(Decoder& in, const std::array<std::string_view, Size>& names) {
   return {};
 }
 
+bool skip_record_mark(Decoder& in) {
+  Decoder ahead = in;
+  if (ahead.get<std::uint32_t>() != kRecordMark) return false;
+  in = ahead;
+  return true;
+}
+
+void put(Encoder& out, const TableAccess& tables) {
+  out.put(static_cast<std::uint32_t>(tables.size()));
+  for (const auto& [table, access] : tables) {
+    out.put(std::string_view(table));
+    out.put(static_cast<std::uint8_t>(access));
+  }
+}
+
+TableAccess get_table_access(Decoder& in) {
+  TableAccess tables;
+  const std::uint32_t count = in.get_count(5);
+  for (std::uint32_t i = 0; i < count && !in.failed(); ++i) {
+    std::string table = in.get_string();
+    tables[std::move(table)] = get_enum<Access>(in, kAccess);
+  }
+  return tables;
+}
+
 void put(Encoder& out, const User& user) {
+  if (user.has_had_grant) out.put(kRecordMark);
   out.put(std::string_view(user.name));
   out.put(static_cast<std::uint8_t>(user.role));
   out.put(std::string_view(user.password_hash));
   out.put(user.limits.requests_per_second);
   out.put(user.limits.concurrent_requests);
   out.put(user.limits.statement_time_ms);
-  out.put(static_cast<std::uint32_t>(user.tables.size()));
-  for (const auto& [table, access] : user.tables) {
-    out.put(std::string_view(table));
-    out.put(static_cast<std::uint8_t>(access));
-  }
+  put(out, user.tables);
 }
 
 User get_user(Decoder& in) {
-  User user{.name = in.get_string()};
+  const bool is_marked = skip_record_mark(in);
+  User user{.name = in.get_string(), .has_had_grant = is_marked};
   user.role = get_enum<UserRole>(in, kRoles);
   user.password_hash = in.get_string();
   user.limits.requests_per_second = in.get<std::uint32_t>();
   user.limits.concurrent_requests = in.get<std::uint32_t>();
   user.limits.statement_time_ms = in.get<std::uint32_t>();
-  const std::uint32_t tables = in.get_count(5);
-  for (std::uint32_t i = 0; i < tables && !in.failed(); ++i) {
-    std::string table = in.get_string();
-    user.tables[std::move(table)] = get_enum<Access>(in, kAccess);
-  }
+  user.tables = get_table_access(in);
   if (!is_user_name(user.name)) in.refuse();
   return user;
 }
 
 void put(Encoder& out, const Token& token) {
+  if (token.database) {
+    out.put(kRecordMark);
+    out.put(*token.database);
+  }
   for (const std::string* text : {&token.id, &token.user, &token.hash, &token.note})
     out.put(std::string_view(*text));
   out.put(token.created_ms);
@@ -75,6 +102,7 @@ void put(Encoder& out, const Token& token) {
 
 Token get_token(Decoder& in) {
   Token token;
+  if (skip_record_mark(in)) token.database = in.get<DatabaseId>();
   for (std::string* text : {&token.id, &token.user, &token.hash, &token.note})
     *text = in.get_string();
   token.created_ms = in.get<std::int64_t>();
@@ -82,10 +110,42 @@ Token get_token(Decoder& in) {
   return token;
 }
 
+void put_account_key(Encoder& out, const std::string& key) {
+  out.put(std::string_view(key));
+}
+
+void put_account_key(Encoder& out, const GrantKey& key) {
+  out.put(std::string_view(key.user));
+  out.put(key.database);
+}
+
+void get_account_key(Decoder& in, std::string& key) {
+  key = in.get_string();
+}
+
+void get_account_key(Decoder& in, GrantKey& key) {
+  key.user = in.get_string();
+  key.database = in.get<DatabaseId>();
+  if (!is_user_name(key.user) || key.database == kMainDatabase) in.refuse();
+}
+
+void put(Encoder& out, const Grant& grant) {
+  put_account_key(out, grant.key);
+  out.put(static_cast<std::uint8_t>(grant.role));
+  put(out, grant.tables);
+}
+
+Grant get_grant(Decoder& in) {
+  Grant grant;
+  get_account_key(in, grant.key);
+  grant.role = get_enum<UserRole>(in, kRoles);
+  grant.tables = get_table_access(in);
+  return grant;
+}
+
 // Writes those that are set, and then, unless the change is whole, the keys of the others.
-template <typename Account>
-void put_all(Encoder& out, const std::map<std::string, std::optional<Account>>& all,
-             bool is_whole) {
+template <typename Key, typename Account>
+void put_all(Encoder& out, const std::map<Key, std::optional<Account>>& all, bool is_whole) {
   const auto removed = static_cast<std::uint32_t>(
       std::ranges::count_if(all, [](const auto& each) { return !each.second; }));
   out.put(static_cast<std::uint32_t>(all.size()) - removed);
@@ -95,14 +155,14 @@ void put_all(Encoder& out, const std::map<std::string, std::optional<Account>>& 
   if (is_whole) return;
   out.put(removed);
   for (const auto& [key, account] : all) {
-    if (!account) out.put(std::string_view(key));
+    if (!account) put_account_key(out, key);
   }
 }
 
-template <typename Account>
-std::map<std::string, std::optional<Account>> get_all(Decoder& in, Account (*get)(Decoder&),
-                                                      std::string Account::* key, bool is_whole) {
-  std::map<std::string, std::optional<Account>> all;
+template <typename Key, typename Account>
+std::map<Key, std::optional<Account>> get_all(Decoder& in, Account (*get)(Decoder&),
+                                              Key Account::* key, bool is_whole) {
+  std::map<Key, std::optional<Account>> all;
   const std::uint32_t set = in.get_count(1);
   for (std::uint32_t i = 0; i < set && !in.failed(); ++i) {
     Account account = get(in);
@@ -110,8 +170,21 @@ std::map<std::string, std::optional<Account>> get_all(Decoder& in, Account (*get
     place = std::move(account);
   }
   const std::uint32_t removed = is_whole ? 0 : in.get_count(1);
-  for (std::uint32_t i = 0; i < removed && !in.failed(); ++i) all[in.get_string()].reset();
+  for (std::uint32_t i = 0; i < removed && !in.failed(); ++i) {
+    Key removed_key;
+    get_account_key(in, removed_key);
+    all[removed_key].reset();
+  }
   return all;
+}
+
+SharedValue<Rights> rights_by_role(UserRole role, const TableAccess& tables,
+                                   const UserLimits& limits) {
+  if (role == UserRole::admin) return std::nullopt;
+  constexpr std::array kOthers{Access::none, Access::read, Access::write};
+  return Rights{.others = kOthers.at(static_cast<std::size_t>(role)),
+                .tables = tables,
+                .statement_time_ms = limits.statement_time_ms};
 }
 
 std::unexpected<Error> too_large(const std::string& what, std::size_t most_bytes) {
@@ -134,12 +207,33 @@ std::optional<Access> parse_access(std::string_view text) {
   return parse<Access>(kAccess, text);
 }
 
-Result<SharedValue<Rights>> Accounts::rights_of(const Login& login) const {
+const UserGrants& Accounts::grants_of(const std::string& user) const {
+  static const UserGrants none;
+  const UserGrants* found = grants_.find(user);
+  return found == nullptr ? none : *found;
+}
+
+std::optional<DatabaseRole> Accounts::role_of(const Login& login) const {
   const User* user = users_.find(login.user);
   const Token* token = tokens_.find(login.token);
   const bool is_valid = user != nullptr && user->password_hash.ends_with(login.password) &&
                         (login.token.empty() || (token != nullptr && token->user == login.user));
-  if (is_valid) return user->rights();
+  if (!is_valid) return std::nullopt;
+  if (token != nullptr && token->database && *token->database != login.database)
+    return std::nullopt;
+  const bool is_main = login.database == kMainDatabase;
+  if (user->role == UserRole::admin || (is_main && !user->has_had_grant))
+    return DatabaseRole{.role = user->role, .rights = user->rights()};
+  const Grant* grant = grants_of(login.user).find(login.database);
+  if (grant == nullptr && !is_main && !login.is_claimed) return std::nullopt;
+  const UserRole role = grant == nullptr ? user->role : grant->role;
+  const TableAccess& tables = grant == nullptr ? user->tables : grant->tables;
+  if (!allows_anything(role, tables)) return std::nullopt;
+  return DatabaseRole{.role = role, .rights = rights_by_role(role, tables, user->limits)};
+}
+
+Result<SharedValue<Rights>> Accounts::rights_of(const Login& login) const {
+  if (std::optional<DatabaseRole> found = role_of(login)) return std::move(found->rights);
   return fail(ErrorCode::not_permitted, "You may not do this any more: log in again.");
 }
 
@@ -155,6 +249,7 @@ void Accounts::apply(const AccountsChange& change) {
   version_ = change.version;
   for (const auto& [name, user] : change.users) set_user(name, user);
   for (const auto& [id, token] : change.tokens) set_token(id, token);
+  for (const auto& [key, grant] : change.grants) set_grant(key, grant);
 }
 
 AccountsChange Accounts::change_since(std::optional<std::uint64_t> version) const {
@@ -165,12 +260,17 @@ AccountsChange Accounts::change_since(std::optional<std::uint64_t> version) cons
       const AccountsChange& step = *recent_.find(each);
       change.users.insert(step.users.begin(), step.users.end());
       change.tokens.insert(step.tokens.begin(), step.tokens.end());
+      change.grants.insert(step.grants.begin(), step.grants.end());
     }
     return change;
   }
   change.is_whole = true;
   users_.for_each([&](auto& name, auto& user) { return change.users.emplace(name, user).second; });
   tokens_.for_each([&](auto& id, auto& token) { return change.tokens.emplace(id, token).second; });
+  grants_.for_each([&](const std::string&, const UserGrants& all) {
+    all.for_each([&](auto, auto& grant) { return change.grants.emplace(grant.key, grant).second; });
+    return true;
+  });
   return change;
 }
 
@@ -199,8 +299,17 @@ void Accounts::set_token(const std::string& id, const std::optional<Token>& toke
   tokens_.set(id, *token);
 }
 
+void Accounts::set_grant(const GrantKey& key, const std::optional<Grant>& grant) {
+  UserGrants all = grants_of(key.user);
+  if (const Grant* former = all.find(key.database)) bytes_ -= encode(*former).size();
+  if (grant) bytes_ += encode(*grant).size();
+  grant ? all.set(key.database, *grant) : all.erase(key.database);
+  all.empty() ? grants_.erase(key.user) : grants_.set(key.user, all);
+}
+
+// A token with a database cannot manage the cluster.
 void Accounts::count_lasting(const Token& token, int step) {
-  if (token.expires_ms != 0) return;
+  if (token.expires_ms != 0 || token.database) return;
   if (is_lasting_admin(token.user)) --lasting_admins_;
   const int* former = lasting_tokens_.find(token.user);
   const int count = (former == nullptr ? 0 : *former) + step;
@@ -209,11 +318,12 @@ void Accounts::count_lasting(const Token& token, int step) {
 }
 
 SharedValue<Rights> User::rights() const {
-  if (role == UserRole::admin) return std::nullopt;
-  constexpr std::array kOthers{Access::none, Access::read, Access::write};
-  return Rights{.others = kOthers.at(static_cast<std::size_t>(role)),
-                .tables = tables,
-                .statement_time_ms = limits.statement_time_ms};
+  return rights_by_role(role, tables, limits);
+}
+
+bool allows_anything(UserRole role, const TableAccess& tables) {
+  const auto allows = [](const auto& table) { return table.second != Access::none; };
+  return role != UserRole::none || std::ranges::any_of(tables, allows);
 }
 
 bool is_user_name(std::string_view text) {
@@ -229,6 +339,7 @@ std::string encode(const AccountsChange& change) {
   out.put(change.version);
   put_all(out, change.users, change.is_whole);
   put_all(out, change.tokens, change.is_whole);
+  if (!change.grants.empty()) put_all(out, change.grants, change.is_whole);
   return out.take();
 }
 
@@ -240,6 +351,10 @@ Result<AccountsChange> decode_accounts_change(std::string_view bytes) {
   AccountsChange change{.version = in.get<std::uint64_t>(), .is_whole = format == kWholeFormat};
   change.users = get_all(in, get_user, &User::name, change.is_whole);
   change.tokens = get_all(in, get_token, &Token::id, change.is_whole);
+  if (!in.at_end()) {
+    change.grants = get_all(in, get_grant, &Grant::key, change.is_whole);
+    if (change.grants.empty()) in.refuse();
+  }
   if (in.failed() || !in.at_end())
     return fail(ErrorCode::corrupt, "The users and tokens of the cluster cannot be read.");
   return change;
@@ -268,13 +383,25 @@ std::string encode(const Token& token) {
   return out.take();
 }
 
+std::string encode(const Grant& grant) {
+  Encoder out;
+  put(out, grant);
+  return out.take();
+}
+
+std::string to_string(const GrantKey& key) {
+  return key.user + ' ' + database_id_text(key.database);
+}
+
 std::string join_accounts(std::uint64_t version, const std::vector<std::string>& users,
-                          const std::vector<std::string>& tokens) {
+                          const std::vector<std::string>& tokens,
+                          const std::vector<std::string>& grants) {
   Encoder out;
   out.put(kWholeFormat);
   out.put(version);
   std::string bytes;
-  for (const std::vector<std::string>* records : {&users, &tokens}) {
+  for (const std::vector<std::string>* records : {&users, &tokens, &grants}) {
+    if (records == &grants && grants.empty()) break;
     out.put(static_cast<std::uint32_t>(records->size()));
     bytes += std::exchange(out, {}).take();
     for (const std::string& record : *records) bytes += record;
@@ -292,6 +419,10 @@ Result<std::string> accounts_entry(const Accounts& current, std::string_view cha
   }
   for (const auto& [name, user] : decoded->users) {
     if (user && encode(*user).size() > kMaxEntryBytes) return too_large("A user", kMaxEntryBytes);
+  }
+  for (const auto& [key, grant] : decoded->grants) {
+    if (grant && encode(*grant).size() > kMaxEntryBytes)
+      return too_large("A user's permissions in one database", kMaxEntryBytes);
   }
   Accounts next = current;
   next.apply(*decoded);

@@ -1,7 +1,12 @@
-// Who may use a cluster: users, and tokens that act for them. The log carries each change, and
-// every data node stores the result. Plain values; nothing here checks a password.
+// Who may use a cluster: users, their grants in databases, and tokens that act for them. The log
+// carries each change, and every data node stores the result. Plain values; nothing here checks a
+// password.
+//
+// Release 0.3 cannot decode a grant, a user who has had one, or a token with a database. So these
+// must not be added before Membership::has_databases is set.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -9,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/cluster/database_id.hpp"
 #include "core/data/rights.hpp"
 #include "core/util/error.hpp"
 #include "core/util/persistent_map.hpp"
@@ -16,8 +22,8 @@
 
 namespace quorate {
 
-// `read` and `write` apply to all tables that User::tables does not name. An admin may do
-// everything.
+// `read` and `write` apply to all tables of a database that have no exception. An admin may do
+// everything in it. An admin of `main` is an admin of the cluster, and of all its databases.
 enum class UserRole : std::uint8_t { none, read, write, admin };
 
 std::string_view to_string(UserRole role);
@@ -36,15 +42,43 @@ struct UserLimits {
 struct User {
   // See is_user_name().
   std::string name;
+  // These two are for `main`.
   UserRole role = UserRole::none;
   TableAccess tables = {};
   UserLimits limits = {};
   // As libsodium writes it. Empty: the user has no password.
   std::string password_hash = {};
+  // Set with their first grant, and for good. Such a user reaches `main` only with a permission
+  // there, so losing the last grant opens nothing.
+  bool has_had_grant = false;
   bool operator==(const User&) const = default;
 
   // Returns nullopt for an admin, who may do everything.
   SharedValue<Rights> rights() const;
+};
+
+struct GrantKey {
+  std::string user;
+  DatabaseId database = kMainDatabase;
+  auto operator<=>(const GrantKey&) const = default;
+};
+
+// What a user may do in one database other than `main`. It is a record of its own, so that changing
+// one costs the same however many the user has.
+struct Grant {
+  GrantKey key;
+  UserRole role = UserRole::none;
+  TableAccess tables = {};
+  bool operator==(const Grant&) const = default;
+};
+
+using UserGrants = PersistentMap<DatabaseId, Grant>;
+
+// What a login may do in its database.
+struct DatabaseRole {
+  UserRole role = UserRole::none;
+  // nullopt for an admin.
+  SharedValue<Rights> rights = {};
 };
 
 struct Token {
@@ -57,10 +91,12 @@ struct Token {
   // Unix time in milliseconds. 0: never.
   std::int64_t created_ms = 0;
   std::int64_t expires_ms = 0;
+  // The only database that it is good for. nullopt: it has all of its user's permissions.
+  std::optional<DatabaseId> database = {};
   bool operator==(const Token&) const = default;
 };
 
-// Users by name and tokens by id that are added or replaced, or, with nullopt, removed.
+// Users by name, tokens by id, and grants that are added or replaced, or, with nullopt, removed.
 struct AccountsChange {
   // Of the accounts that result from it.
   std::uint64_t version = 0;
@@ -68,6 +104,7 @@ struct AccountsChange {
   bool is_whole = false;
   std::map<std::string, std::optional<User>> users = {};
   std::map<std::string, std::optional<Token>> tokens = {};
+  std::map<GrantKey, std::optional<Grant>> grants = {};
   bool operator==(const AccountsChange&) const = default;
 };
 
@@ -79,13 +116,18 @@ class Accounts {
   std::uint64_t version() const { return version_; }
   const PersistentMap<std::string, User>& users() const { return users_; }
   const PersistentMap<std::string, Token>& tokens() const { return tokens_; }
-  // The size of all users and tokens when they are encoded.
+  // By user; only those who have any.
+  const PersistentMap<std::string, UserGrants>& grants() const { return grants_; }
+  const UserGrants& grants_of(const std::string& user) const;
+  // The size of all records when they are encoded.
   std::size_t bytes() const { return bytes_; }
   // Whether an admin has a password, or a token that does not expire.
   bool has_lasting_admin() const { return lasting_admins_ != 0; }
 
-  // Returns what the user who has logged in like this may do now; nullopt for an admin. Error:
-  // not_permitted, if they could not log in any more.
+  // Returns what the user who has logged in like this may do now in the login's database; nullopt
+  // if they have no role there, or could not log in any more.
+  std::optional<DatabaseRole> role_of(const Login& login) const;
+  // The same for the rights alone; nullopt for an admin of that database. Error: not_permitted.
   Result<SharedValue<Rights>> rights_of(const Login& login) const;
 
   void apply(const AccountsChange& change);
@@ -97,11 +139,13 @@ class Accounts {
   bool is_lasting_admin(const std::string& name) const;
   void set_user(const std::string& name, const std::optional<User>& user);
   void set_token(const std::string& id, const std::optional<Token>& token);
+  void set_grant(const GrantKey& key, const std::optional<Grant>& grant);
   void count_lasting(const Token& token, int step);
 
   std::uint64_t version_ = 0;
   PersistentMap<std::string, User> users_;
   PersistentMap<std::string, Token> tokens_;
+  PersistentMap<std::string, UserGrants> grants_;
   // The latest changes, by version.
   PersistentMap<std::uint64_t, AccountsChange> recent_;
   // For each user who has any, the number of tokens that do not expire.
@@ -109,6 +153,9 @@ class Accounts {
   int lasting_admins_ = 0;
   std::size_t bytes_ = 0;
 };
+
+// Whether the role, or an exception to it, allows anything.
+bool allows_anything(UserRole role, const TableAccess& tables);
 
 // Returns true for 1 to 64 letters, digits, '-', '_', '.' and '@'.
 bool is_user_name(std::string_view text);
@@ -122,12 +169,16 @@ std::string encode(const Accounts& accounts);
 // Returns the accounts after an encoded change. Error: corrupt.
 Result<Accounts> decode_accounts(std::string_view bytes, Accounts before = {});
 
-// For storage that keeps each user and token by itself.
+// For storage that keeps each record by itself.
 std::string encode(const User& user);
 std::string encode(const Token& token);
+std::string encode(const Grant& grant);
+// Such texts sort like the keys.
+std::string to_string(const GrantKey& key);
 // Joins such records to what encode(Accounts) returns.
 std::string join_accounts(std::uint64_t version, const std::vector<std::string>& users,
-                          const std::vector<std::string>& tokens);
+                          const std::vector<std::string>& tokens,
+                          const std::vector<std::string>& grants = {});
 
 // Checks an encoded change to the current accounts, and returns the payload of its log entry, which
 // is a whole change if `needs_whole`. Errors: precondition_failed (somebody else has changed the

@@ -38,6 +38,9 @@ struct Login {
   std::uint64_t accounts_version = 0;
   // The DatabaseId of the database that they ask for. 0 for `main`, and for the cluster itself.
   std::uint64_t database = 0;
+  // Whether their identity provider has named that database. Without a grant there, the user's
+  // permissions in `main` apply to it.
+  bool is_claimed = false;
   bool operator==(const Login&) const = default;
 };
 

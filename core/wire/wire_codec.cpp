@@ -49,7 +49,7 @@ void fields(auto& visit, Like<Rights> auto& m) {
 }
 void fields(auto& visit, Like<Login> auto& m) {
   visit(m.user, m.token, m.password, m.accounts_version);
-  if (visit.version() >= 20) visit(m.database);
+  if (visit.version() >= 20) visit(m.database, m.is_claimed);
 }
 void fields(auto& visit, Like<Transaction> auto& m) {
   visit(m.id);

@@ -38,6 +38,10 @@ CREATE TABLE checksums (
   sums BLOB NOT NULL            -- of 500 pages, 8 bytes each
 ))";
 
+// Created with the first grant, so that the file stays as release 0.3 knows it until then.
+constexpr const char* kCreateGrants =
+    "CREATE TABLE IF NOT EXISTS grants (key TEXT PRIMARY KEY, record BLOB NOT NULL) WITHOUT ROWID";
+
 // A commit removes more expired outcomes than it adds, so that they do not accumulate.
 constexpr std::size_t kRemovedAtLeast = 16;
 
@@ -123,12 +127,22 @@ void store_records(SQLite::Database& database, const std::string& table,
   }
 }
 
+void store_grant_rows(SQLite::Database& database, const AccountsChange& change) {
+  if (change.is_whole && database.tableExists("grants")) database.exec("DELETE FROM grants");
+  if (change.grants.empty()) return;
+  database.exec(kCreateGrants);
+  std::map<std::string, std::optional<Grant>> by_text;
+  for (const auto& [key, grant] : change.grants) by_text.emplace(to_string(key), grant);
+  store_records(database, "grants", by_text);
+}
+
 void store_account_rows(SQLite::Database& database, std::string_view encoded) {
   const auto change = decode_accounts_change(encoded);
   if (!change) throw_damage("a change of the users and tokens cannot be read");
   if (change->is_whole) database.exec("DELETE FROM users; DELETE FROM tokens");
   store_records(database, "users", change->users);
   store_records(database, "tokens", change->tokens);
+  store_grant_rows(database, *change);
   database.exec("UPDATE state SET accounts_version = " +
                 std::to_string(as_signed(change->version)));
 }
@@ -200,8 +214,10 @@ void StateDatabase::load(ClusterMeta& meta) {
   const std::uint64_t version = number_in(database_, "SELECT accounts_version FROM state");
   meta.accounts.clear();
   if (version == 0) return;
+  const bool has_grants = database_.tableExists("grants");
   meta.accounts =
-      join_accounts(version, records_in(database_, "users"), records_in(database_, "tokens"));
+      join_accounts(version, records_in(database_, "users"), records_in(database_, "tokens"),
+                    has_grants ? records_in(database_, "grants") : std::vector<std::string>());
   if (!decode_accounts_change(meta.accounts))
     throw_damage("the state database has damaged users or tokens");
 }

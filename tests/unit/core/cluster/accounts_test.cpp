@@ -124,6 +124,101 @@ TEST_CASE("nodes of release 0.2 get all accounts with each change") {
   CHECK(sent_in(16) == change);
 }
 
+constexpr DatabaseId kShop = 0xF000'0000'0000'0001;
+constexpr DatabaseId kBlog = 2;
+
+AccountsChange granting(const Accounts& accounts, const Grant& grant) {
+  return {.version = accounts.version() + 1, .grants = {{grant.key, grant}}};
+}
+
+// `bob` writes to the shop and has nothing else; `app` also administers the blog.
+Accounts sample_with_grants() {
+  Accounts all = sample();
+  all.apply({.version = 8, .users = {{"bob", User{.name = "bob", .has_had_grant = true}}}});
+  all.apply(granting(
+      all, {.key = {"bob", kShop}, .role = UserRole::write, .tables = {{"t", Access::none}}}));
+  all.apply(granting(all, {.key = {"app", kBlog}, .role = UserRole::admin}));
+  all.apply(adding(all, {.id = "t2", .user = "ada", .database = kShop}));
+  return all;
+}
+
+std::string role_text(const Accounts& accounts, const Login& login) {
+  const std::optional<DatabaseRole> found = accounts.role_of(login);
+  CHECK(accounts.rights_of(login).has_value() == found.has_value());
+  return found ? std::string(to_string(found->role)) : "nothing";
+}
+
+TEST_CASE("accounts without grants have the bytes of release 0.3") {
+  using std::string_literals::operator""s;
+  const AccountsChange change{.version = 1,
+                              .users = {{"a", User{.name = "a", .role = UserRole::read}}},
+                              .tokens = {{"t", Token{.id = "t", .user = "a"}}}};
+  const auto zeros = [](std::size_t count) { return std::string(count, '\0'); };
+  const std::string one = "\1\0\0\0"s;
+  CHECK(encode(change) == "\2\1" + zeros(7) + one + one + "a\1" + zeros(20) + zeros(4) + one + one +
+                              "t" + one + "a" + zeros(24) + zeros(4));
+}
+
+TEST_CASE("grants and limited tokens keep every field, also as single records") {
+  Accounts all = sample_with_grants();
+  CHECK(decode_accounts_change(encode(all)) == all.change_since(std::nullopt));
+  const auto records = [](const auto& map, std::vector<std::string> found = {}) {
+    map.for_each([&](auto&, auto& each) { return !found.emplace_back(encode(each)).empty(); });
+    return found;
+  };
+  CHECK(join_accounts(all.version(), records(all.users()), records(all.tokens()),
+                      records(all.grants_of("bob"), records(all.grants_of("app")))) == encode(all));
+  all.apply({.version = all.version() + 1, .grants = {{{"bob", kShop}, std::nullopt}}});
+  const Accounts followed = decode_accounts(encode(all.change_since(7)), sample()).value();
+  CHECK(encode(followed) == encode(all));
+  CHECK(followed.bytes() == decode_accounts(encode(all))->bytes());
+  CHECK(followed.grants().size() == 1);
+  CHECK_FALSE(decode_accounts_change(encode(granting(all, {.key = {"bob", kMainDatabase}}))));
+}
+
+TEST_CASE("a role holds in its own database only") {
+  Accounts all = sample_with_grants();
+  CHECK(role_text(all, {.user = "bob", .database = kShop}) == "write");
+  CHECK(all.rights_of({.user = "bob", .database = kShop}).value()->on("t") == Access::none);
+  CHECK(role_text(all, {.user = "bob", .database = kBlog}) == "nothing");
+  CHECK(role_text(all, {.user = "bob"}) == "nothing");
+  CHECK(role_text(all, {.user = "app"}) == "read");
+  CHECK(role_text(all, {.user = "app", .database = kShop}) == "nothing");
+  CHECK(all.rights_of({.user = "app", .database = kBlog}).value() == std::nullopt);
+  CHECK(role_text(all, {.user = "ada", .database = kBlog}) == "admin");
+  all.apply({.grants = {{{"bob", kShop}, std::nullopt}}});
+  CHECK(role_text(all, {.user = "bob", .database = kShop}) == "nothing");
+  CHECK(role_text(all, {.user = "bob"}) == "nothing");
+}
+
+TEST_CASE("a claim takes the permissions in main to a database without a grant") {
+  const Accounts all = sample_with_grants();
+  CHECK(role_text(all, {.user = "app", .database = kShop, .is_claimed = true}) == "read");
+  CHECK(role_text(all, {.user = "app", .database = kBlog, .is_claimed = true}) == "admin");
+  CHECK(role_text(all, {.user = "bob", .database = kBlog, .is_claimed = true}) == "nothing");
+}
+
+TEST_CASE("a token with a database is good for no other, and keeps no admin in") {
+  Accounts all = sample_with_grants();
+  CHECK(role_text(all, {.user = "ada", .token = "t2", .database = kShop}) == "admin");
+  CHECK(role_text(all, {.user = "ada", .token = "t2", .database = kBlog}) == "nothing");
+  CHECK(role_text(all, {.user = "ada", .token = "t2"}) == "nothing");
+  all.apply({.users = {{"ada", User{.name = "ada", .role = UserRole::admin}}}});
+  CHECK_FALSE(all.has_lasting_admin());
+}
+
+TEST_CASE("the entry of a user's ten thousandth grant is as small as that of the first") {
+  Accounts all = sample();
+  std::size_t first_bytes = 0;
+  for (DatabaseId id = 1; id <= 10'000; ++id) {
+    all.apply(granting(all, {.key = {"app", id}, .role = UserRole::read}));
+    if (id == 1) first_bytes = encode(all.change_since(all.version() - 1)).size();
+  }
+  CHECK(encode(all.change_since(all.version() - 1)).size() == first_bytes);
+  CHECK(all.bytes() < 250'000);
+  CHECK(role_text(all, {.user = "app", .database = 10'000}) == "read");
+}
+
 TEST_CASE("the right to a table counts before that of the role") {
   const Rights rights = *sample().users().find("app")->rights();
   CHECK(rights.on("ORDERS") == Access::write);
