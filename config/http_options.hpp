@@ -74,6 +74,8 @@ struct HttpOptions {
   bool log_requests = false;
   // IP addresses of proxies whose X-Forwarded-For is believed.
   std::vector<std::string> trusted_proxies;
+  // A request to the host NAME.DOMAIN is for the database NAME. In lower case; empty for none.
+  std::string database_domain;
 };
 
 }  // namespace quorate

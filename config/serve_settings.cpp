@@ -66,6 +66,14 @@ Applied apply_mode(ServeConfig& config, std::string_view given) {
 
 // Accepts one or more origins, separated by commas, in the form that browsers send:
 // SCHEME://HOST[:PORT].
+Applied apply_database_domain(ServeConfig& config, std::string_view given) {
+  const auto is_allowed = [](char c) { return is_letter_or_digit(c) || c == '-' || c == '.'; };
+  if (!std::ranges::all_of(given, is_allowed) || given.starts_with('.') || given.ends_with('.'))
+    return std::unexpected("must be a domain such as db.example.com, without a scheme or a port");
+  config.http.database_domain = to_lower(given);
+  return {};
+}
+
 Applied apply_cors_origins(ServeConfig& config, std::string_view given) {
   std::vector<std::string>& origins = config.http.cors_origins;
   while (!given.empty()) {
@@ -265,6 +273,14 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .is_list = true,
        .is_live = true,
        .apply = apply_cors_origins});
+  settings.push_back(
+      {.name = "database-domain",
+       .group = group,
+       .value_name = "DOMAIN",
+       .documentation = "Requests to the host NAME.DOMAIN are for the database NAME.",
+       .default_text = {},
+       .is_live = true,
+       .apply = apply_database_domain});
 }
 
 void add_http_settings(std::vector<Setting>& settings) {

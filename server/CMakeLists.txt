@@ -57,6 +57,7 @@ add_library(quorate_server STATIC
   api/admin/handle_metrics.cpp
   api/admin/handle_vacuum.cpp
   api/active_transactions.cpp
+  api/database_activities.cpp
   api/handler_tools.cpp
   api/http_metrics.cpp
   api/idempotency_header.cpp
@@ -79,6 +80,7 @@ add_library(quorate_server STATIC
   api/query/result_body.cpp
   api/query/result_format.cpp
   api/router.cpp
+  api/served_databases.cpp
   api/transactions/handle_interactive.cpp
   api/transactions/handle_transactions.cpp
   api/transactions/keyed_request.cpp
@@ -94,6 +96,7 @@ add_library(quorate_server STATIC
   api/write_lock_client.cpp
   app/access_options.cpp
   app/api.cpp
+  app/database_address.cpp
   app/page_origin.cpp
   app/request_log.cpp
   app/request_span.cpp

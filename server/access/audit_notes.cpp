@@ -25,14 +25,15 @@ void Authenticator::note_change(const HttpRequest& request, const HttpResponse& 
           ? events_.note("refused\n" + request.context.user + '\n' + request.client, kFailureTime)
           : 1;
   if (times == 0) return;
-  audit_.record(
-      {.what = std::string(to_string(request.method)) + " " + request.path.substr(0, kLongestPath),
-       .user = request.context.user,
-       .address = request.client,
-       .request_id = request.context.id,
-       .status = status,
-       .times = times,
-       .answer = is_told ? std::string_view(response.body) : std::string_view()});
+  audit_.record({.what = std::string(to_string(request.method)) + " " +
+                         request.path_prefix.substr(0, kLongestPath) +
+                         request.path.substr(0, kLongestPath),
+                 .user = request.context.user,
+                 .address = request.client,
+                 .request_id = request.context.id,
+                 .status = status,
+                 .times = times,
+                 .answer = is_told ? std::string_view(response.body) : std::string_view()});
 }
 
 void Authenticator::note_login(const HttpRequest& request, std::string_view user,

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "server/api/http_metrics.hpp"
-#include "server/api/served_database.hpp"
+#include "server/api/served_databases.hpp"
 #include "server/backup/backup_keeper.hpp"
 #include "server/cluster/running_cluster.hpp"
 
@@ -19,6 +19,7 @@ struct ClusterServices {
   ServerProcess& process;
   const ApiLimits& limits;
   HttpMetrics& metrics;
+  ServedDatabases& databases;
   // Health is judged by a read of it, and the metrics count its subscribers and webhooks.
   const ServedDatabase& main;
   // See ServeConfig.

@@ -15,6 +15,8 @@ struct DatabaseAccess {
   const CoreLimits& limits;
   // The cluster that stores the database: its id, mode and nodes, as this process knows them.
   const Cluster& cluster;
+  // What clients get to send back, such as a cursor, is bound to it.
+  DatabaseId id = kMainDatabase;
 };
 
 }  // namespace quorate

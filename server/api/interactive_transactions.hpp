@@ -1,5 +1,5 @@
-// Holds what a process remembers of one database's interactive transactions between their requests.
-// Thread-safe.
+// Holds what a process remembers of interactive transactions between their requests. All databases
+// share it, and so one limit of memory; its keys include the database's id. Thread-safe.
 #pragma once
 
 #include "core/cluster/cluster_config.hpp"

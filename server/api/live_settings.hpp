@@ -19,6 +19,8 @@ class LiveSettings {
     bool log_requests = false;
     // See HttpOptions::trusted_proxies.
     std::vector<std::string> trusted_proxies = {};
+    // See HttpOptions::database_domain.
+    std::string database_domain = {};
   };
 
   explicit LiveSettings(Values values) { replace(std::move(values)); }

@@ -33,11 +33,13 @@ using Handler = std::variant<DataHandler, ClusterHandler, PlainHandler>;
 
 // merge_patch also accepts plain JSON. file and ndjson are uploads, of bytes and of lines, which
 // the handler reads as they arrive (HttpRequest::upload).
-// With json_or_ndjson, only lines are an upload. With libsql, JSON that many clients call text.
+// With json_or_ndjson and json_or_file, only the latter is an upload. With libsql, JSON that many
+// clients call text.
 enum class RouteBody {
   none,
   json,
   json_or_ndjson,
+  json_or_file,
   optional_json,
   merge_patch,
   libsql,
@@ -56,6 +58,11 @@ struct Route {
   RouteBody body;
   Permission needs;
 };
+
+// Whether the route is served for each database.
+inline bool is_of_data(const Route& route) {
+  return std::holds_alternative<DataHandler>(route.handler);
+}
 
 struct RouteMatch {
   // nullptr if nothing matched; see `allow`.

@@ -2,16 +2,19 @@
 // its request names, and can reach no other from it. It passes on only the parts that a helper
 // uses.
 //
-// Thread-safe; outlives every request for it.
+// Thread-safe. HttpRequest::database keeps it alive until the response has been sent, or the
+// WebSocket has ended: see ServedDatabases.
 #pragma once
 
 #include <atomic>
 #include <cstddef>
 #include <memory>
+#include <stop_token>
 #include <string>
 
 #include "core/telemetry/database_activity.hpp"
 #include "server/api/api_limits.hpp"
+#include "server/api/catalog_entry.hpp"
 #include "server/api/database_access.hpp"
 #include "server/api/interactive_transactions.hpp"
 #include "server/api/server_process.hpp"
@@ -22,17 +25,32 @@ struct FeedServices;
 class WebhookSender;
 
 struct ServedDatabase {
+  // What `access` and `activity` refer to.
+  struct Owned {
+    std::shared_ptr<Database> database;
+    std::shared_ptr<DatabaseActivity> activity;
+  };
+
+  bool is_main() const { return access.id == kMainDatabase; }
+  bool is_deleted() const { return deletion.stop_requested(); }
+
+  const Owned owned;
+  const std::string name;
   const DatabaseAccess access;
-  // These two are shared with other databases.
+  const CatalogEntry entry;
+  // These three are shared with other databases.
   const ApiLimits& limits;
   ServerProcess& process;
-  // The database's file on the first node of this process. A backup is made beside it.
+  InteractiveTransactions& transactions;
+  // A backup is made in a file whose name starts with this path.
   const std::string file;
   DatabaseActivity& activity;
+  // A stop is requested soon after the database has been deleted, through whichever process. A
+  // std::stop_callback on it runs on any thread, and must not block.
+  std::stop_source deletion;
   // These two are null if the engine keeps no history.
   std::shared_ptr<FeedServices> feeds = {};
   std::shared_ptr<WebhookSender> webhooks = {};
-  mutable InteractiveTransactions transactions{limits.core};
   // Requests in progress; see RequestSlot.
   mutable std::atomic<std::size_t> backups = 0;
   mutable std::atomic<std::size_t> vacuums = 0;

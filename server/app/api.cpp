@@ -9,6 +9,8 @@
 #include <variant>
 
 #include "server/api/router.hpp"
+#include "server/api/web_socket_upgrade.hpp"
+#include "server/app/database_address.hpp"
 #include "server/app/page_origin.hpp"
 #include "server/app/request_log.hpp"
 #include "server/app/request_span.hpp"
@@ -70,8 +72,10 @@ std::string client_of(const HttpRequest& request, const std::vector<std::string>
 // fine.
 std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& request) {
   const std::string& request_id = request.context.id;
-  if (route.body == RouteBody::none ||
-      (route.body == RouteBody::optional_json && request.body.empty())) {
+  const bool may_be_file = route.body == RouteBody::json_or_file;
+  const bool is_optional =
+      route.body == RouteBody::optional_json || (may_be_file && request.upload == nullptr);
+  if (route.body == RouteBody::none || (is_optional && request.body.empty())) {
     if (request.body.empty()) return std::nullopt;
     return problem_response(
         Error{.code = ErrorCode::malformed_request, .message = "This request takes no body."},
@@ -85,10 +89,10 @@ std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& re
   // Many clients of libSQL do not name it, or call it text. Web pages of others could do the same,
   // to write without being asked for their origin first, but then the browser names that.
   const bool is_libsql = route.body == RouteBody::libsql;
-  if (request.upload != nullptr && route.body == RouteBody::json_or_ndjson) return std::nullopt;
+  if (request.upload != nullptr && (may_be_file || route.body == RouteBody::json_or_ndjson))
+    return std::nullopt;
   const bool is_json = is_libsql || route.body == RouteBody::json ||
-                       route.body == RouteBody::json_or_ndjson ||
-                       route.body == RouteBody::optional_json;
+                       route.body == RouteBody::json_or_ndjson || is_optional;
   const bool is_vague = request.headers.count("Content-Type") == 0 ||
                         (is_libsql && is_media_type("text/plain", content_type));
   if (is_json && is_vague && request.headers.count("Origin") == 0) return std::nullopt;
@@ -113,6 +117,12 @@ std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& re
   if (is_media_type(kJson, content_type) ||
       (takes_patch && is_media_type(kMergePatch, content_type)))
     return std::nullopt;
+  if (may_be_file) {
+    return problem_response(
+        HttpProblem::unsupported_media_type,
+        "The Content-Type must be application/json, or application/octet-stream for a file.",
+        request_id);
+  }
   return problem_response(
       HttpProblem::unsupported_media_type,
       takes_patch
@@ -122,7 +132,8 @@ std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& re
 }
 
 HttpResponse method_not_allowed(const HttpRequest& request) {
-  const std::string detail = request.path + " takes " + request.allowed_methods + ".";
+  const std::string detail =
+      request.path_prefix + request.path + " takes " + request.allowed_methods + ".";
   HttpResponse response =
       problem_response(HttpProblem::method_not_allowed, detail, request.context.id);
   response.headers.emplace_back("Allow", request.allowed_methods);
@@ -143,20 +154,12 @@ std::optional<HttpResponse> check_page(const HttpRequest& request, const CorsPol
 
 std::unexpected<Error> unexpected_error(const HttpRequest& request,
                                         const std::exception& exception) {
-  spdlog::error("request {} {} {}: {}", request.context.id, to_string(request.method), request.path,
-                exception.what());
+  spdlog::error("request {} {} {}: {}", request.context.id, to_string(request.method),
+                request.path_prefix + request.path, exception.what());
   return std::unexpected(
       Error{.code = ErrorCode::internal,
             .message = "Unexpected server error: " + std::string(exception.what()),
             .outcome = Outcome::unknown});
-}
-
-// Clients of libSQL look for one of these two members.
-void explain_to_libsql(HttpResponse& problem) {
-  problem.body.pop_back();
-  for (const char* name : {",\"message\":", ",\"error\":"})
-    append_json_string(problem.body += name, problem.problem->detail);
-  problem.body += '}';
 }
 
 // A page cannot give a WebSocket an Authorization header, but names of protocols.
@@ -193,13 +196,29 @@ bool is_long_poll(const HttpRequest& request) {
          wait_ms->find_first_not_of('0') != std::string::npos && !has("rows", "false");
 }
 
-}  // namespace
-
-// The only place that chooses a request's database. Routes and all later steps look at
-// request.path, so a prefix that names a database belongs in request.path_prefix instead.
-void Api::resolve_database(HttpRequest& request) const {
-  request.database = &services_.main;
+// Whether the response may be due to a former database of the same name. What is bound to the
+// present one, such as a baton, is malformed there.
+bool may_be_for_former(const HttpResponse& response) {
+  return response.problem && (response.problem->reason == ErrorReason::unknown_database ||
+                              response.status == kind_of(ErrorCode::malformed_request).status);
 }
+
+// For a response of a handler. Nothing of a database shows before its client has logged in, not
+// even whether it exists.
+void bind_to_database(HttpResponse& response, const HttpRequest& request) {
+  const ServedDatabase& served = *request.database;
+  if (served.is_deleted()) return;
+  if (!response.index && request.route->needs != Permission::none)
+    response.index = served.access.database.applied_index();
+  if (response.stream || response.web_socket || response.conversation)
+    response.ends = served.deletion.get_token();
+}
+
+boost::asio::awaitable<HttpResponse> ready_response(HttpResponse response) {
+  co_return response;
+}
+
+}  // namespace
 
 HandlerResult Api::call_handler(const HttpRequest& request) const {
   const Handler& handler = request.route->handler;
@@ -212,8 +231,11 @@ HandlerResult Api::call_handler(const HttpRequest& request) const {
 
 BodyPlan Api::route(HttpRequest& request) const {
   // The requests on a WebSocket keep the database of its handshake.
-  if (request.database == nullptr) resolve_database(request);
+  if (request.database == nullptr) request.database = services_.databases.main();
+  take_database_prefix(request);
   RouteMatch match = find_route(api_routes(), request.method, request.path);
+  if (!request.path_prefix.empty() && match.route != nullptr && !is_of_data(*match.route))
+    match = {};
   request.route = match.route;
   request.path_arguments = std::move(match.path_arguments);
   request.allowed_methods = std::move(match.allow);
@@ -224,13 +246,61 @@ BodyPlan Api::route(HttpRequest& request) const {
   const bool takes_lines = body == RouteBody::json_or_ndjson;
   return {.max_bytes = limits.body_bytes,
           .max_ndjson_bytes = takes_lines ? limits.ingest_bytes : 0,
+          .max_file_bytes = body == RouteBody::json_or_file ? limits.restore_bytes : 0,
           .max_long_bytes = body == RouteBody::sql ? limits.ingest_bytes : 0};
 }
 
 boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
   begin(request);
-  std::optional<HttpResponse> response = answer_without_route(request);
-  if (!response && request.route->needs != Permission::none) {
+  std::optional<HttpResponse> refused = answer_without_route(request);
+  if (!refused) refused = address(request);
+  if (!refused) return request.database_name.empty() ? respond(request) : respond_by_name(request);
+  complete(*refused, request);
+  return ready_response(std::move(*refused));
+}
+
+// Returns the response if the request names a database that cannot exist.
+std::optional<HttpResponse> Api::address(HttpRequest& request) const {
+  if (!is_of_data(*request.route)) return std::nullopt;
+  if (auto named = read_database_name(request, settings_.now().database_domain); !named)
+    return refusal(request, std::move(named.error()));
+  if (request.database_name.empty()) return std::nullopt;
+  if (auto directory = services_.databases.directory(); !directory)
+    return refusal(request, std::move(directory.error()));
+  return std::nullopt;
+}
+
+// The only place that chooses a database other than `main`. It trusts what this process knows until
+// the response casts doubt on that. Running a request again is safe then, because its first
+// database is gone. A name that is unknown and one that is hidden from the client take the same
+// steps.
+boost::asio::awaitable<HttpResponse> Api::respond_by_name(HttpRequest& request) const {
+  ServedDatabases& databases = services_.databases;
+  std::optional<HttpResponse> first;
+  // An upload can be read only once, and a WebSocket keeps its database.
+  if (request.upload == nullptr && !asks_for_web_socket(request)) {
+    request.database = databases.known(request.database_name);
+    first = co_await respond(request);
+    if (!may_be_for_former(*first)) co_return std::move(*first);
+  }
+  Result<ServedDatabases::Handle> present =
+      co_await databases.look_up(request.database_name, request.context);
+  const bool stands = first && (present ? *present == request.database
+                                        : first->problem->reason != ErrorReason::unknown_database);
+  if (stands) co_return std::move(*first);
+  if (!present) {
+    HttpResponse response = refusal(request, std::move(present.error()));
+    complete(response, request);
+    co_return response;
+  }
+  request.slot.reset();
+  request.database = std::move(*present);
+  co_return co_await respond(request);
+}
+
+boost::asio::awaitable<HttpResponse> Api::respond(HttpRequest& request) const {
+  std::optional<HttpResponse> response;
+  if (request.route->needs != Permission::none) {
     Authenticator& authenticator = services_.process.authenticator;
     const Permission needed = request.route->needs;
     std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);
@@ -247,6 +317,7 @@ boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
       result = unexpected_error(request, exception);
     }
     response = result ? std::move(*result) : refusal(request, std::move(result.error()));
+    if (!request.database->is_main()) bind_to_database(*response, request);
   }
   complete(*response, request);
   co_return std::move(*response);
@@ -264,11 +335,13 @@ std::optional<HttpResponse> Api::answer_without_route(const HttpRequest& request
     return CorsPolicy::answer_preflight(request.allowed_methods);
   if (request.route != nullptr) return std::nullopt;
   if (!request.allowed_methods.empty()) return method_not_allowed(request);
+  if (auto explained = explain_database_prefix(request)) return explained;
   if (auto refused = refuse_embedded_replica(request)) return refused;
   const std::string detail =
       request.path == kPeerPath
           ? "This port is for clients. Nodes reach one another at the port of --peer-listen."
-          : "There is nothing at " + request.path + ". /openapi.yaml lists all paths.";
+          : "There is nothing at " + request.path_prefix + request.path +
+                ". /openapi.yaml lists all paths.";
   return problem_response(Error{.code = ErrorCode::not_found, .message = detail},
                           request.context.id);
 }
@@ -278,6 +351,8 @@ std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Foun
   if (!identity) return std::move(identity.error());
   RequestContext& context = request.context;
   context.user = identity->user;
+  if (request.database->is_deleted())
+    return refusal(request, unknown_database(request.database_name));
   if (auto permitted = check_permission(*identity, request.route->needs); !permitted) {
     permitted.error().outcome = outcome_unseen(request);
     return problem_response(permitted.error(), context.id);
@@ -327,11 +402,7 @@ void Api::complete(HttpResponse& response, const HttpRequest& request) const {
   if (response.problem && request.route != nullptr && request.route->body == RouteBody::libsql)
     explain_to_libsql(response);
   if (services_.process.draining) response.close = true;
-  if (!response.index) {
-    // A request may be rejected before it is routed.
-    const ServedDatabase& served = request.database != nullptr ? *request.database : services_.main;
-    response.index = served.access.database.applied_index();
-  }
+  if (!response.index) response.index = services_.main.access.database.applied_index();
   // If the memory budget is exhausted, the response is sent anyway, because it may report a
   // committed write. Further results are rejected until memory is free again.
   response.memory.shrink_to(response.body.capacity());

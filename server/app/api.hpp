@@ -33,7 +33,9 @@ class Api final : public Application {
   std::atomic<std::int64_t>& connections() const override { return services_.metrics.connections; }
 
  private:
-  void resolve_database(HttpRequest& request) const;
+  std::optional<HttpResponse> address(HttpRequest& request) const;
+  boost::asio::awaitable<HttpResponse> respond_by_name(HttpRequest& request) const;
+  boost::asio::awaitable<HttpResponse> respond(HttpRequest& request) const;
   HandlerResult call_handler(const HttpRequest& request) const;
   std::optional<HttpResponse> answer_without_route(const HttpRequest& request) const;
   std::optional<HttpResponse> admit(HttpRequest& request, Authenticator::Found identity) const;

@@ -27,6 +27,8 @@ void log_request(const CompletedRequest& answered, bool all) {
         .append(to_string(response.problem->outcome));
   }
   if (stream_failed) what.append(" cut: ").append(to_string(failure->code));
+  if (const std::string& name = answered.request.database_name; !name.empty())
+    what.append(", database ").append(name);
   // The query string may contain sensitive data.
   const std::string_view path =
       std::string_view(answered.request.target).substr(0, answered.request.target.find('?'));

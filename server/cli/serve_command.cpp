@@ -18,7 +18,6 @@
 #include <thread>
 
 #include "core/replica/kept_moments.hpp"
-#include "core/telemetry/database_activity.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/access/first_admin.hpp"
 #include "server/app/access_options.hpp"
@@ -134,18 +133,20 @@ void announce(const RunningCluster& cluster, const HttpServer& server) {
 void shut_down(const ClusterServices& services, HttpServer& server, std::chrono::milliseconds delay,
                std::chrono::milliseconds time_to_finish) {
   const Deadline deadline = std::chrono::steady_clock::now() + delay + time_to_finish;
-  const ServedDatabase& main = services.main;
-  drain_process(services.process, services.running, main.transactions.active, delay,
+  drain_process(services.process, services.running, services.databases.transactions().active, delay,
                 deadline - time_to_finish / 2);
   services.process.stopping = true;
   server.begin_stop();
-  if (main.feeds) main.feeds->hub.stop();
-  if (main.webhooks) main.webhooks->stop();
+  for (const ServedDatabases::Handle& served : services.databases.all()) {
+    if (served->feeds) served->feeds->hub.stop();
+    if (served->webhooks) served->webhooks->stop();
+  }
   const auto time_left = deadline - std::chrono::steady_clock::now();
   if (!server.wait_for_connections(std::chrono::ceil<std::chrono::milliseconds>(time_left))) {
     spdlog::warn("some requests were not finished in time");
   }
   if (services.backup_keeper) services.backup_keeper->finish();
+  services.databases.stop();
   if (!services.running.stop(time_to_finish)) spdlog::warn("some accepted writes got no response");
   server.wait_for_connections(kLastAnswers);
   server.stop();
@@ -194,7 +195,8 @@ void announce_admin(const std::string& token) {
 LiveSettings::Values live_settings(const ServeConfig& config) {
   return {.cors = CorsPolicy(config.http.cors_origins),
           .log_requests = config.http.log_requests,
-          .trusted_proxies = config.http.trusted_proxies};
+          .trusted_proxies = config.http.trusted_proxies,
+          .database_domain = config.http.database_domain};
 }
 
 ApiLimits api_limits(const ServeConfig& config) {
@@ -203,30 +205,6 @@ ApiLimits api_limits(const ServeConfig& config) {
           .json = {.depth = http.json_depth, .values = http.json_values},
           .http = http,
           .history = config.history};
-}
-
-std::shared_ptr<DatabaseActivity> watch_activity(std::chrono::milliseconds log_slow) {
-  auto activity = std::make_shared<DatabaseActivity>();
-  activity->statements.set_slow(log_slow);
-  activity->statements.report_slow([](const auto& statement, std::chrono::microseconds took) {
-    spdlog::warn("slow statement: {} ms: {}", took.count() / 1'000, statement.form);
-  });
-  return activity;
-}
-
-ServedDatabase serve_main(RunningCluster& running, DatabaseActivity& activity,
-                          const ApiLimits& limits, ServerProcess& process) {
-  const ClusterConfig& config = running.config();
-  const SqlDialect dialect =
-      config.engine == "postgres" ? SqlDialect::postgres : SqlDialect::sqlite;
-  return {.access = {.database = running.database(),
-                     .dialect = dialect,
-                     .limits = limits.core,
-                     .cluster = running.cluster()},
-          .limits = limits,
-          .process = process,
-          .file = config.nodes.front().database,
-          .activity = activity};
 }
 
 // Does nothing if the engine keeps no history.
@@ -238,7 +216,7 @@ void start_feeds(ServedDatabase& served) {
 
 // Takes over what may change while the server runs, and names the rest.
 void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& settings,
-            StatementTimes& times) {
+            DatabaseActivities& activities) {
   auto loaded = read_config();
   if (!loaded) {
     for (const std::string& error : loaded.error()) spdlog::error("SIGHUP: {}", error);
@@ -257,7 +235,7 @@ void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& s
   }
   settings.replace(live_settings(loaded->config));
   set_log_level(loaded->config.log_level);
-  times.set_slow(loaded->config.log_slow);
+  activities.set_slow(loaded->config.log_slow);
 }
 
 }  // namespace
@@ -273,8 +251,11 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   config.http.limits.connections = fit_to_file_limit(config.http.limits.connections);
   result_memory().set_limit(config.cluster.limits.result_memory_bytes);
   const SpareMemory spare_memory;
-  const std::shared_ptr<DatabaseActivity> activity = watch_activity(config.log_slow);
-  for (NodeConfig& node : config.cluster.nodes) node.activity = activity;
+  DatabaseActivities activities(config.log_slow);
+  for (NodeConfig& node : config.cluster.nodes) {
+    node.activity = activities.of(kMainDatabase);
+    node.activity_of = [&activities](DatabaseId id) { return activities.of(id); };
+  }
   std::optional<TraceExporter> traces;
   if (!config.trace.to.empty()) {
     const NodeId& node = config.cluster.member.id;
@@ -315,12 +296,13 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   ServerProcess process{.cluster = (*cluster)->cluster(),
                         .authenticator = authenticator,
                         .uploads = UploadPlace::of((*cluster)->config())};
-  ServedDatabase main = serve_main(**cluster, *activity, limits, process);
+  ServedDatabases databases(**cluster, limits, process, activities, start_feeds);
   ClusterServices services{.running = **cluster,
                            .process = process,
                            .limits = limits,
                            .metrics = metrics,
-                           .main = main,
+                           .databases = databases,
+                           .main = *databases.main(),
                            .legacy_roles = config.legacy_roles};
   services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
   services.certificates.erase("");
@@ -330,7 +312,6 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
     services.backup_keeper =
         std::make_unique<BackupKeeper>(**cluster, std::move(*store), config.backup);
   }
-  start_feeds(main);
   const Api api(services, settings, quota, config.trace.sampling);
   Result<std::unique_ptr<HttpServer>> server = HttpServer::start(config.http, api);
   if (!server) return report(server.error());
@@ -342,8 +323,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
       create_first_admin(process.cluster, stop, announce_admin);
     });
   }
-  wait_for_ending_signal(
-      [&] { reload(read_config, loaded.given, settings, activity->statements); });
+  wait_for_ending_signal([&] { reload(read_config, loaded.given, settings, activities); });
   first_admin = {};
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
@@ -357,8 +337,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   process.restore_check = {};
   cluster->reset();
   // Likewise, late responses to webhooks still need their sender.
-  main.webhooks.reset();
-  main.feeds.reset();
+  databases.clear();
   spdlog::info("stopped");
   return EXIT_SUCCESS;
 }

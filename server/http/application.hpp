@@ -19,6 +19,8 @@ struct BodyPlan {
   std::size_t max_bytes = 0;
   // If not 0, the body may also be NDJSON. Then it may be this long, and is an upload.
   std::size_t max_ndjson_bytes = 0;
+  // The same for a file (application/octet-stream).
+  std::size_t max_file_bytes = 0;
   // If not 0, a longer body, or one of unknown length, may be this long, and is an upload.
   std::size_t max_long_bytes = 0;
   // The handler reads the body as it arrives (HttpRequest::upload).

@@ -7,7 +7,7 @@ namespace {
 
 constexpr const char* kRequestHeaders =
     "Accept, Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, traceparent, "
-    "tracestate, X-Request-Id, Last-Event-ID";
+    "tracestate, X-Request-Id, Last-Event-ID, x-namespace";
 constexpr const char* kResponseHeaders =
     "ETag, Location, Quorate-Index, X-Request-Id, Retry-After, Quorate-Rows, electric-cursor, "
     "electric-handle, electric-offset, electric-schema, electric-up-to-date";

@@ -49,6 +49,7 @@ void HttpRequest::clear() {
   target.clear();
   path.clear();
   path_prefix.clear();
+  database_name.clear();
   query.clear();
   path_arguments.clear();
   headers.clear();

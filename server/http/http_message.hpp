@@ -5,12 +5,14 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/data/request_context.hpp"
+#include "core/util/error_reason.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/http/body_source.hpp"
 #include "server/http/body_stream.hpp"
@@ -45,8 +47,10 @@ struct HttpRequest {
   std::string target;
   // Without the query string and `path_prefix`; percent-encoded.
   std::string path;
-  // The start of the target that names the database, for URLs in the response. Empty for `main`.
+  // The /db/NAME that URLs in the response start with. Empty if the request names no database.
   std::string path_prefix;
+  // The database that the request names, in whichever way. Empty for `main`.
+  std::string database_name;
   // Percent-decoded, in the order sent.
   std::vector<QueryParameter> query;
   // Values of the {names} in the route's path, percent-encoded.
@@ -55,8 +59,9 @@ struct HttpRequest {
   std::string body;
   // The route that handles the request; nullptr if there is none.
   const Route* route = nullptr;
-  // The database that the request is for; nullptr until it has been routed.
-  const ServedDatabase* database = nullptr;
+  // The database that the request is for; `main` for a route of the cluster. Null until it has been
+  // routed.
+  std::shared_ptr<const ServedDatabase> database = {};
   // If there is no route: the methods that the path supports, for the Allow header.
   std::string allowed_methods;
   // Set when the application begins to handle the request.
@@ -95,6 +100,7 @@ struct ProblemNote {
   std::string_view code;
   Outcome outcome;
   std::string detail;
+  ErrorReason reason = ErrorReason::none;
 };
 
 struct HttpResponse {
@@ -113,6 +119,8 @@ struct HttpResponse {
   // If set, the connection becomes a WebSocket, which this serves until it returns.
   std::function<boost::asio::awaitable<void>(MessageChannel&, const Application&)> conversation =
       {};
+  // Once a stop is requested, the stream or WebSocket is ended as if the server were stopping.
+  std::stop_token ends = {};
   // Set for problem responses.
   std::optional<ProblemNote> problem = {};
   // Closes the connection after the response.

@@ -29,10 +29,12 @@ void append_constraint(std::string& out, const FailedConstraint& failed) {
 
 HttpResponse make_response(const ProblemKind& kind, const Error& error, bool retryable,
                            std::string_view request_id, std::string_view members = {}) {
-  HttpResponse response{
-      .status = kind.status,
-      .content_type = "application/problem+json",
-      .problem = ProblemNote{.code = kind.code, .outcome = error.outcome, .detail = error.message}};
+  HttpResponse response{.status = kind.status,
+                        .content_type = "application/problem+json",
+                        .problem = ProblemNote{.code = kind.code,
+                                               .outcome = error.outcome,
+                                               .detail = error.message,
+                                               .reason = error.reason}};
   std::string& out = response.body;
   out += R"({"type":"/problems/)";
   out += kind.code;
@@ -75,7 +77,22 @@ HttpResponse make_response(const ProblemKind& kind, const Error& error, bool ret
 
 HttpResponse problem_response(const Error& error, std::string_view request_id,
                               std::string_view members) {
-  return make_response(kind_of(error.code), error, is_retryable(error.code), request_id, members);
+  return make_response(kind_of(error), error, is_retryable(error.code), request_id, members);
+}
+
+// Clients of libSQL look for one of these two members.
+void explain_to_libsql(HttpResponse& problem) {
+  problem.body.pop_back();
+  for (const char* name : {",\"message\":", ",\"error\":"})
+    append_json_string(problem.body += name, problem.problem->detail);
+  problem.body += '}';
+}
+
+Error unknown_database(std::string_view name) {
+  return {.code = ErrorCode::not_found,
+          .message = "There is no database " + std::string(name) +
+                     ". GET /v1/databases lists what there is.",
+          .reason = ErrorReason::unknown_database};
 }
 
 Outcome outcome_unseen(const HttpRequest& request) {

@@ -52,8 +52,11 @@ enum class HttpProblem {
 };
 
 std::span<const ProblemKind> problem_kinds();
+// Also finds those reasons, by their names.
 const ProblemKind* find_problem_kind(std::string_view code);
 const ProblemKind& kind_of(ErrorCode code);
+// That of its code; but a few reasons have a status and a title of their own.
+ProblemKind kind_of(const Error& error);
 const ProblemKind& kind_of(HttpProblem problem);
 
 // Responses with status 429 or 503 have a Retry-After header. `members` are additional members for
@@ -63,6 +66,12 @@ HttpResponse problem_response(const Error& error, std::string_view request_id,
 HttpResponse problem_response(HttpProblem problem, std::string_view detail,
                               std::string_view request_id, Outcome outcome = Outcome::not_applied,
                               std::string_view members = {});
+
+// Adds the members in which clients of libSQL look for a problem's detail.
+void explain_to_libsql(HttpResponse& problem);
+
+// The error for a name that no database has, or none that the client may know of.
+Error unknown_database(std::string_view name);
 
 // Returns what is known about the transaction of a request that is refused before anything is
 // looked up: with an Idempotency-Key, it may have been sent, and applied, before.

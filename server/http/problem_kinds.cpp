@@ -98,7 +98,8 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
     {"precondition_failed", 412, "Version changed",
      "The row has changed since you read it, or it exists although If-None-Match said that it must "
      "not. Nothing was changed. `current_version` and the ETag header have its present version. "
-     "Read the row again, decide what to do, and send the change with the new version."},
+     "Read the row again, decide what to do, and send the change with the new version. With "
+     "the status 409, see /problems/database_exists."},
     {"version_column_missing", 422, "No version column",
      "Only servers up to release 0.2 send this: they change a row only if its table has a column "
      "`version`. Upgrade the server, or change the rows with SQL: POST /v1/transactions."},
@@ -156,6 +157,27 @@ constexpr std::size_t kErrorCodes = static_cast<std::size_t>(ErrorCode::internal
 static_assert(kKinds.size() ==
               kErrorCodes + static_cast<std::size_t>(HttpProblem::undo_conflict) + 1);
 
+// A problem with one of these reasons keeps its code.
+const auto& reason_kinds() {
+  static const auto kinds = std::to_array<ProblemKind>({
+      {to_string(ErrorReason::unknown_database), 404, "Unknown database",
+       "No database has this name, it has been deleted, or you have no role in it. GET "
+       "/v1/databases lists those that you can use, and PUT /v1/databases/{name} creates one."},
+      {to_string(ErrorReason::database_exists), 409, "Database exists",
+       "Another database has this name. Nothing was changed. Choose another name, or delete that "
+       "database first. To make a retry succeed, send an Idempotency-Key with each attempt."},
+      {to_string(ErrorReason::database_full), 413, "Database is full",
+       "The write would make the database larger than its max_bytes. Nothing was applied. Delete "
+       "rows, or ask an admin to raise the limit: PATCH /v1/databases/{name}."},
+  });
+  return kinds;
+}
+
+const ProblemKind* find_reason_kind(std::string_view reason) {
+  const auto found = std::ranges::find(reason_kinds(), reason, &ProblemKind::code);
+  return found == reason_kinds().end() ? nullptr : &*found;
+}
+
 }  // namespace
 
 std::span<const ProblemKind> problem_kinds() {
@@ -164,11 +186,18 @@ std::span<const ProblemKind> problem_kinds() {
 
 const ProblemKind* find_problem_kind(std::string_view code) {
   const auto found = std::ranges::find(kKinds, code, &ProblemKind::code);
-  return found == kKinds.end() ? nullptr : &*found;
+  return found == kKinds.end() ? find_reason_kind(code) : &*found;
 }
 
 const ProblemKind& kind_of(ErrorCode code) {
   return kKinds[static_cast<std::size_t>(code)];
+}
+
+ProblemKind kind_of(const Error& error) {
+  const ProblemKind* const of_reason = find_reason_kind(to_string(error.reason));
+  ProblemKind kind = of_reason == nullptr ? kind_of(error.code) : *of_reason;
+  kind.code = kind_of(error.code).code;
+  return kind;
 }
 
 const ProblemKind& kind_of(HttpProblem problem) {

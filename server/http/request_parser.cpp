@@ -99,6 +99,8 @@ void RequestParser::on_field_impl(http::field field, Text name, Text value, Erro
 void RequestParser::check_field(http::field field, std::string_view value, ErrorCodeRef code) {
   switch (field) {
     case http::field::content_type:
+      if (plan_.max_file_bytes != 0 && is_media_type("application/octet-stream", value))
+        return take_as_upload(plan_.max_file_bytes);
       if (plan_.max_ndjson_bytes == 0 || !is_media_type("application/x-ndjson", value)) return;
       return take_as_upload(plan_.max_ndjson_bytes);
     case http::field::transfer_encoding:

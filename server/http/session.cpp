@@ -125,6 +125,8 @@ asio::awaitable<void> Session::serve_requests() {
     const bool is_at_end = parser_->is_done() || (request_.upload && response.stream);
     keep_alive =
         request_.keep_alive && has_end && !response.close && !context_.stopping && is_at_end;
+    ends_ = std::move(response.ends);
+    const std::stop_callback on_end(ends_, [this] { finish_soon(); });
     Sent sent = Sent::failed;
     if (response.web_socket || response.conversation) {
       keep_alive = false;
@@ -146,6 +148,7 @@ asio::awaitable<void> Session::serve_requests() {
     if (sent == Sent::failed) co_return;
     // The body may hold what others need, and the client may take long to close the connection.
     response.stream.reset();
+    keep_alive = keep_alive && !ends_.stop_requested();
     if (sent == Sent::cut || (keep_alive && !parser_->is_done())) co_return co_await linger();
     // A client that sends its requests ahead must not keep the thread from other connections.
     if (input_.size() != 0) co_await asio::post(asio::use_awaitable);
@@ -157,6 +160,7 @@ asio::awaitable<void> Session::serve_requests() {
 asio::awaitable<Session::Received> Session::receive() {
   request_.clear();
   rejection_.reset();
+  ends_ = {};
   continue_sent_ = false;
   is_upload_stopped_ = false;
   ends_on_stop_ = false;
@@ -205,7 +209,7 @@ asio::awaitable<Result<std::string>> Session::next() {
     if (!sent) co_return ended();
   }
   while (request_.body.empty() && !parser_->is_done()) {
-    if (ends_on_stop_ && context_.stopping) co_return ended();
+    if (ends_on_stop_ && must_end()) co_return ended();
     if (is_upload_stopped_) {
       co_return fail(
           ErrorCode::limit_exceeded,

@@ -115,6 +115,7 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   std::optional<Received> parse_buffered();
   Received reject(RequestParser::Failure failure);
   void enter(Phase phase);
+  bool must_end() const { return context_.stopping || ends_.stop_requested(); }
   bool is_quiet();
   bool has_input();
 
@@ -150,6 +151,8 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   bool is_upload_stopped_ = false;
   // See BodySource::end_on_stop().
   bool ends_on_stop_ = false;
+  // HttpResponse::ends of the response that is being sent.
+  std::stop_token ends_;
   // Set while the connection serves an HttpResponse::conversation.
   Channel* channel_ = nullptr;
   // Set while the connection sends such a body.

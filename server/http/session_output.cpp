@@ -132,7 +132,7 @@ asio::awaitable<bool> Session::write(std::array<asio::const_buffer, 3> parts,
   TimePoint taken_at = std::chrono::steady_clock::now();
   while (left != 0) {
     if (code && code != asio::error::would_block) co_return false;
-    if (subscriber_ != nullptr && context_.stopping) co_return false;
+    if (subscriber_ != nullptr && must_end()) co_return false;
     timed_out_ = false;
     idle_since_ = taken_at + kMidRequest;
     expire_at(std::min(taken_at + patience, std::chrono::steady_clock::now() +

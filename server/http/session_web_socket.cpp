@@ -223,7 +223,7 @@ class Session::Channel final : public MessageChannel {
   }
 
   void look() {
-    if (session_.context_.stopping && stop_) std::exchange(stop_, nullptr)();
+    if (session_.must_end() && stop_) std::exchange(stop_, nullptr)();
     const std::uint64_t writes = socket_.next_layer().writes();
     if (std::exchange(writes_, writes) != writes || senders_.empty()) taken_at_ = now();
     const auto stalled = now() - taken_at_;

@@ -192,7 +192,8 @@ SqliteCode sqlite_code(const Error& error) {
     case ErrorCode::not_permitted: return {"SQLITE_AUTH", {}};
     case ErrorCode::parameter_mismatch: return {"ARGS_INVALID", {}};
     case ErrorCode::result_too_large: return {"RESPONSE_TOO_LARGE", {}};
-    case ErrorCode::limit_exceeded: return {"SQLITE_TOOBIG", {}};
+    case ErrorCode::limit_exceeded:
+      return {error.reason == ErrorReason::database_full ? "SQLITE_FULL" : "SQLITE_TOOBIG", {}};
     case ErrorCode::disk_full: return {"SQLITE_FULL", {}};
     default: return {"SQLITE_ERROR", {}};
   }

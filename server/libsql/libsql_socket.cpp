@@ -41,7 +41,9 @@ awaitable<void> LibsqlSocket::serve() {
   });
   spawn(read_messages(), readers_);
   while (!end_) {
-    if (stop_by_ && (is_at_rest() || std::chrono::steady_clock::now() >= *stop_by_))
+    if (stop_by_ && served_.is_deleted())
+      end({CloseCode::going_away, database_gone().message});
+    else if (stop_by_ && (is_at_rest() || std::chrono::steady_clock::now() >= *stop_by_))
       end({CloseCode::going_away, "The server is stopping."});
     else
       co_await changed_.wait(stop_by_.value_or(Deadline::max()));

@@ -2,12 +2,16 @@
 
 #include <utility>
 
+#include "server/api/served_database.hpp"
+
 namespace quorate {
 namespace {
 
 using boost::asio::awaitable;
 
 std::unexpected<Error> error_of_refusal(const HttpResponse& refusal) {
+  if (refusal.problem->reason == ErrorReason::unknown_database)
+    return fail(ErrorCode::not_found, ErrorReason::unknown_database, refusal.problem->detail);
   const bool is_final = refusal.status == 401 || refusal.status == 403;
   return fail(is_final ? ErrorCode::not_permitted : ErrorCode::overloaded, refusal.problem->detail);
 }
@@ -31,6 +35,7 @@ awaitable<Result<void>> SocketLogin::hello(const std::string* token) {
   }
   const auto identity = co_await authenticator_.identify(model, model.route->needs);
   if (!identity) co_return error_of_refusal(identity.error());
+  if (model.database->is_deleted()) co_return fail(unknown_database(model.database_name));
   // The open streams belong to the first one.
   if (model_ && identity->user != user_)
     co_return fail(ErrorCode::not_permitted, "Another user needs a connection of their own.");

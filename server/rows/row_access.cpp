@@ -67,7 +67,8 @@ RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& opt
   Result<RowLayout> layout = layout_of(table);
   if (!layout) co_return fail(layout);
   layout->dialect = access.dialect;
-  co_return RowTable{.description = std::move(table), .layout = std::move(*layout)};
+  co_return RowTable{
+      .description = std::move(table), .layout = std::move(*layout), .database = access.id};
 }
 
 RowAnswer<Row> stored_row(const DatabaseAccess& access, const RowOptions& options,

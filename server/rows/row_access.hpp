@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "core/cluster/database_info.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/table_description.hpp"
 #include "server/api/database_access.hpp"
@@ -35,6 +36,7 @@ RowAnswer<SchemaDescription> read_schema(const DatabaseAccess& access, RowOption
 struct RowTable {
   TableDescription description;
   RowLayout layout;
+  DatabaseId database = kMainDatabase;
 };
 // Returns the table named in the path. Errors: those of read_schema(); not_a_table.
 RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& options,

@@ -18,7 +18,7 @@ HandlerResult delete_token(const ClusterServices& services, const HttpRequest& r
 // handle_cluster.cpp
 HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request);
 HandlerResult put_cluster_mode(const ClusterServices& services, const HttpRequest& request);
-HandlerResult post_cluster_verify(const ClusterServices& services, const HttpRequest& request);
+HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult post_cluster_leader(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequest& request);
 HandlerResult delete_cluster_node(const ClusterServices& services, const HttpRequest& request);

@@ -110,13 +110,12 @@ HandlerResult put_cluster_mode(const ClusterServices& services, const HttpReques
   co_return changed(*index, {{"mode", to_string(mode)}, {"index", *index}});
 }
 
-HandlerResult post_cluster_verify(const ClusterServices& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, {});
+HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(served.limits, request, {});
   if (!decoded) co_return fail(decoded);
   const Deadline deadline = deadline_after(decoded->timeout);
-  auto start = [&services, &request, deadline](Cluster::Callback<VerifyReport> done) {
-    services.process.cluster.verify({.deadline = deadline, .context = request.context},
-                                    std::move(done));
+  auto start = [&served, &request, deadline](Cluster::Callback<VerifyReport> done) {
+    served.entry.verify({.deadline = deadline, .context = request.context}, std::move(done));
   };
   const Result<VerifyReport> report =
       co_await await_result<VerifyReport>(deadline, std::move(start));

@@ -25,6 +25,7 @@ Result<KeyedRequest> KeyedRequest::of(const HttpRequest& request) {
   const Result<std::optional<std::string>> sent = idempotency_key_of(request);
   if (!sent) return fail(sent);
   KeyedRequest keyed;
+  keyed.is_of_http_ = true;
   if (const std::optional<std::string>& key = *sent)
     keyed.key_ = request.context.user + '\n' + *key;
   return keyed;
@@ -41,7 +42,10 @@ std::optional<std::string> KeyedRequest::transaction_id() const {
 }
 
 void KeyedRequest::note(const Error& error) {
-  if (has_key() && !interruption_ && is_failure_of_node(error.code)) interruption_ = error;
+  if (interruption_) return;
+  // Another database may have the name by now, and then the whole request is for that one.
+  const bool is_gone = is_of_http_ && error.reason == ErrorReason::unknown_database;
+  if (is_gone || (has_key() && is_failure_of_node(error.code))) interruption_ = error;
 }
 
 }  // namespace quorate

@@ -2,7 +2,7 @@
 // retry on any node. Each transaction gets its id from the key and from its place in the request.
 // So a retry continues in the first attempt's turn, and commits nothing twice.
 //
-// Without a key, it does nothing. Runs on the connection's strand.
+// Without a key, it notices only that the database is gone. Runs on the connection's strand.
 #pragma once
 
 #include <cstddef>
@@ -39,6 +39,8 @@ class KeyedRequest {
   std::string key_;
   std::size_t request_ = 0;
   std::size_t step_ = 0;
+  // False for the messages of a WebSocket.
+  bool is_of_http_ = false;
   std::optional<Error> interruption_;
 };
 

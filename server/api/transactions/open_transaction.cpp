@@ -104,7 +104,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> mo
   }
   const bool commits = purpose == Purpose::commit;
   if (began_ms_ == 0) began_ms_ = unix_ms();
-  transactions_.active.note(turn());
+  transactions_.active.note(active_id());
   for (std::size_t i = 0; !commits && i < more.size(); ++i) more[i].repetition = new_repetition();
   const bool reads = !commits && is_reading() && more.size() == 1 &&
                      (kind_ == TransactionKind::read_only || may_be_read(more.front()));
@@ -120,8 +120,8 @@ awaitable<Result<WriteReceipt>> OpenTransaction::go_on(std::vector<Statement> mo
     if (sent) receipt = co_await step(more, commits);
   }
   keep(std::move(more), receipt, purpose);
-  transactions_.active.note(turn());
-  if (commits && receipt) transactions_.active.end(turn());
+  transactions_.active.note(active_id());
+  if (commits && receipt) transactions_.active.end(active_id());
   if (receipt) co_return receipt;
   if (!commits) receipt.error().outcome = Outcome::not_applied;
   co_return fail(co_await explain(std::move(receipt.error())));
@@ -239,7 +239,7 @@ void OpenTransaction::keep(std::vector<Statement> more, const Result<WriteReceip
   if (commits) lock_.reopen();
   if (commits && receipt) {
     lock_.forget();
-    return transactions_.statements.forget(log_.id());
+    return log_.forget();
   }
   // Another connection may answer a PRAGMA differently.
   if (is_reading() && !std::ranges::all_of(more, is_selection)) return;
@@ -335,13 +335,13 @@ awaitable<Result<void>> OpenTransaction::roll_back() {
     co_return fail(already_committed());
   if (!taken) co_return fail(taken);
   lock_.forget();
-  transactions_.active.end(turn());
-  transactions_.statements.forget(log_.id());
+  transactions_.active.end(active_id());
+  log_.forget();
   co_return Result<void>();
 }
 
 void OpenTransaction::give_up_turn() {
-  if (began_ms_ != 0) transactions_.active.end(turn());
+  if (began_ms_ != 0) transactions_.active.end(active_id());
   end_moment();
   lock_.release();
 }

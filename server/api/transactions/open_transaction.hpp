@@ -41,7 +41,7 @@ class OpenTransaction {
         transactions_(transactions),
         request_(request),
         deadline_(deadline),
-        log_(transactions.statements),
+        log_(transactions.statements, access.id),
         lock_(access.database, access.limits, request.context) {}
 
   // Gives up its turn, forgets all statements, and becomes another transaction.
@@ -110,6 +110,8 @@ class OpenTransaction {
   WriteOptions options() const { return {.deadline = deadline_, .context = request_.context}; }
   std::string key() const;
   std::uint64_t turn() const;
+  // Among the active transactions of all databases.
+  std::uint64_t active_id() const { return turn() ^ access_.id; }
 
   const DatabaseAccess& access_;
   InteractiveTransactions& transactions_;

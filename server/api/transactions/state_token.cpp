@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "core/cluster/database_info.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "server/json/base64.hpp"
 
@@ -14,6 +15,12 @@ constexpr std::size_t kCompressedStateBytes = 2UL * 1024;
 
 std::string seal_of(std::string_view text) {
   return to_string(digest_of(text)).substr(0, kSealBytes);
+}
+
+// A user's name cannot contain the separator that sets other databases apart from `main`.
+std::string owner_of(const DatabaseAccess& access, const HttpRequest& request) {
+  if (access.id == kMainDatabase) return request.context.user + '\n';
+  return request.context.user + '\0' + database_id_text(access.id) + '\n';
 }
 
 // A process that has just started does not know its cluster yet.
@@ -35,7 +42,7 @@ Result<std::string> to_token(const DatabaseAccess& access, const HttpRequest& re
   const std::string sealed =
       seal_of(access.cluster.known_cluster_id()) + (smaller ? 'z' : 'p') + smaller.value_or(state);
   std::string text;
-  append_base64(text, seal_of(request.context.user + '\n' + sealed) + sealed);
+  append_base64(text, seal_of(owner_of(access, request) + sealed) + sealed);
   return text;
 }
 
@@ -43,7 +50,7 @@ Result<std::string> from_token(const DatabaseAccess& access, const HttpRequest& 
                                std::string_view token) {
   const std::string bytes = decode_base64(token).value_or("");
   const std::string sealed = bytes.size() > 2 * kSealBytes ? bytes.substr(kSealBytes) : "";
-  if (!sealed.empty() && bytes.starts_with(seal_of(request.context.user + '\n' + sealed)) &&
+  if (!sealed.empty() && bytes.starts_with(seal_of(owner_of(access, request) + sealed)) &&
       may_be_own(access, std::string_view(sealed).substr(0, kSealBytes))) {
     const std::string body = sealed.substr(kSealBytes);
     if (body.starts_with('p')) return body.substr(1);
@@ -53,7 +60,7 @@ Result<std::string> from_token(const DatabaseAccess& access, const HttpRequest& 
   }
   return fail(ErrorCode::malformed_request,
               "The transaction's state must be sent back exactly as the last response had it, by "
-              "the same user and to the same cluster.");
+              "the same user and to the same cluster and database.");
 }
 
 }  // namespace quorate

@@ -1,8 +1,9 @@
 // Turns the state of a transaction or a stream into text that its client sends back.
 //
-// A token is sealed with a digest that includes the cluster and the user, so that one which is
-// damaged, or comes from elsewhere, is refused. The seal has no secret: a token holds nothing that
-// its user could not send as statements, and each statement is checked against their rights.
+// A token is sealed with a digest that includes the cluster, the database and the user, so that one
+// which is damaged, or comes from elsewhere, is refused. The seal has no secret: a token holds
+// nothing that its user could not send as statements, and each statement is checked against their
+// rights.
 #pragma once
 
 #include <cstddef>

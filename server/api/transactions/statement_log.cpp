@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "core/cluster/database_info.hpp"
 #include "core/data/turn_step.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/transactions/state_token.hpp"
@@ -20,8 +21,13 @@ constexpr std::size_t kFirstStatements = 2;
 
 }  // namespace
 
+// Clients choose the id, so it may be the same in two databases.
+std::string StatementLog::key() const {
+  return database_id_text(database_) + id_;
+}
+
 void StatementLog::begin(std::string id) {
-  if (before_.count != 0) kept_.forget(id_);
+  if (before_.count != 0) forget();
   id_ = std::move(id);
   is_carried_ = false;
   before_ = {};
@@ -35,7 +41,7 @@ void StatementLog::add(Statement statement) {
 }
 
 std::optional<std::vector<Statement>> StatementLog::all() const {
-  std::optional<std::vector<Statement>> statements = kept_.find(id_, before_);
+  std::optional<std::vector<Statement>> statements = kept_.find(key(), before_);
   if (statements) std::ranges::copy(latest_, std::back_inserter(*statements));
   return statements;
 }
@@ -59,7 +65,7 @@ void StatementLog::put(Encoder& out) const {
                                      : size() <= kFewStatements && bytes <= kFewStatementBytes;
   const bool carries = before_.count == 0 && bytes <= kMaxStateBytes / 2 &&
                        (is_carried_ || are_few || size() <= kFirstStatements);
-  if (!carries && !latest_.empty()) kept_.append(id_, before_, latest_);
+  if (!carries && !latest_.empty()) kept_.append(key(), before_, latest_);
   const KeptStatements::Prefix left =
       carries ? before_ : KeptStatements::Prefix{static_cast<std::uint32_t>(size()), progress_};
   out.put(std::string_view(id_));

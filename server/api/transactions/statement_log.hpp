@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/cluster/database_id.hpp"
 #include "core/wire/transaction_codec.hpp"
 #include "server/api/kept_statements.hpp"
 
@@ -15,7 +16,7 @@ namespace quorate {
 class StatementLog {
  public:
   // `kept` must outlive it.
-  explicit StatementLog(KeptStatements& kept) : kept_(kept) {}
+  StatementLog(KeptStatements& kept, DatabaseId database) : kept_(kept), database_(database) {}
 
   // Forgets all statements, and belongs to this transaction from now on.
   void begin(std::string id);
@@ -29,6 +30,8 @@ class StatementLog {
   std::optional<std::vector<Statement>> all() const;
   // Returns false, and changes nothing, in the same case.
   bool shorten(std::size_t size);
+  // Frees what this process keeps of a transaction that has ended.
+  void forget() { kept_.forget(key()); }
 
   // The client carries all statements, as far as its state has room.
   void carry_all() { is_carried_ = true; }
@@ -40,7 +43,10 @@ class StatementLog {
   bool get(Decoder& in);
 
  private:
+  std::string key() const;
+
   KeptStatements& kept_;
+  DatabaseId database_;
   std::string id_;
   // Those that are in `kept_`, here or in another process.
   KeptStatements::Prefix before_;

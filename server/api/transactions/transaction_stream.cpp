@@ -95,6 +95,7 @@ boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string
     append_outcomes(out);
     if (out.size() >= kChunkBytes) co_return Progress::more;
     if (served_.process.stopping && !lines_.is_over()) failure_ = stopping();
+    if (served_.is_deleted() && !lines_.is_over()) failure_ = database_gone();
     const bool may_read = has_room() && !lines_.is_over() && failure_.message.empty();
     if (may_read && begin_lines()) continue;
     const bool is_idle = pending_.empty() && out.empty();

@@ -1,0 +1,50 @@
+// Reads and changes what the cluster knows about one database. It leads to no other database.
+//
+// Threads and callbacks: as for Database.
+#pragma once
+
+#include <utility>
+
+#include "core/coordinator/cluster.hpp"
+#include "core/coordinator/database_directory.hpp"
+
+namespace quorate {
+
+class CatalogEntry {
+ public:
+  // `directory` may be null for `main`. Both must outlive it.
+  CatalogEntry(Cluster& cluster, DatabaseDirectory* directory, DatabaseId id)
+      : cluster_(cluster), directory_(directory), id_(id) {}
+
+  // See Cluster::verify().
+  void verify(WriteOptions options, Database::Callback<VerifyReport> done) const {
+    if (id_ == kMainDatabase) return cluster_.verify(std::move(options), std::move(done));
+    directory_->verify(id_, std::move(options), std::move(done));
+  }
+
+  // The next two are not for `main`. Error: database_gone().
+
+  // Linearizable.
+  void describe(WriteOptions options, Database::Callback<DatabaseInfo> done) const {
+    directory_->list_databases({.ids = std::vector{id_}}, std::move(options),
+                               [done = std::move(done)](Result<DatabasePage> page) mutable {
+                                 if (!page) return done(fail(page));
+                                 if (page->databases.empty()) return done(fail(database_gone()));
+                                 done(std::move(page->databases.front()));
+                               });
+  }
+  // Changes the settings that `change` has.
+  void update(CatalogChange change, WriteOptions options,
+              Database::Callback<DatabaseInfo> done) const {
+    change.kind = CatalogChange::Kind::update;
+    change.id = id_;
+    directory_->change_catalog(std::move(change), std::move(options), std::move(done));
+  }
+
+ private:
+  Cluster& cluster_;
+  DatabaseDirectory* directory_;
+  DatabaseId id_;
+};
+
+}  // namespace quorate
