@@ -296,14 +296,20 @@ add_library(quorate_server STATIC
   remote/client/api_client.cpp
   remote/client/change_reader.cpp
   remote/client/client_command.cpp
+  remote/client/database_choice.cpp
+  remote/client/database_export.cpp
+  remote/client/database_list.cpp
   remote/client/problem_particulars.cpp
   remote/client/result_lines.cpp
   remote/client/script_upload.cpp
   remote/commands/account_commands.cpp
   remote/commands/changes_command.cpp
+  remote/commands/database_commands.cpp
   remote/commands/history_command.cpp
+  remote/commands/migrate_all.cpp
   remote/commands/migrate_command.cpp
   remote/commands/migrate_preview.cpp
+  remote/commands/migration_run.cpp
   remote/commands/sql_command.cpp
   remote/commands/undo_preview.cpp
   remote/commands/vacuum_command.cpp

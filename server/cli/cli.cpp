@@ -27,6 +27,7 @@
 #include "server/cli/undo_command.hpp"
 #include "server/remote/commands/account_commands.hpp"
 #include "server/remote/commands/changes_command.hpp"
+#include "server/remote/commands/database_commands.hpp"
 #include "server/remote/commands/history_command.hpp"
 #include "server/remote/commands/migrate_command.hpp"
 #include "server/remote/commands/sql_command.hpp"
@@ -329,6 +330,7 @@ int run_command_line(int argc, char** argv) {
   const CLI::App& certs = add_certs(app, certs_flags);
   std::function<int()> client_command;
   add_account_commands(app, client_command);
+  add_database_commands(app, client_command);
   add_migrate_command(app, client_command);
   add_sql_command(app, client_command);
   add_status_command(app, client_command);

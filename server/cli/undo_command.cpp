@@ -147,7 +147,7 @@ void add_undo_backup_options(CLI::App& command, UndoFlags& flags) {
 
 void add_undo_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<UndoFlags>();
-  CLI::App& command = add_client_command(
+  CLI::App& command = add_data_command(
       app, "undo", "Reverse one transaction, and keep all that has happened since", chosen,
       [flags] { return run_undo_command(*flags); }, flags);
   command

@@ -12,6 +12,7 @@
 #include <thread>
 #include <utility>
 
+#include "core/cluster/database_info.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
@@ -59,6 +60,11 @@ bool is_response_to(std::string_view path, const JsonTree& json) {
     if (path.starts_with(start)) return json.contains(list) && json[list].is_array();
   }
   return json.is_object();
+}
+
+bool is_route_of_cluster(std::string_view path) {
+  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/tokens", "/v1/users"};
+  return std::ranges::any_of(kRoots, [path](const char* root) { return path.starts_with(root); });
 }
 
 std::string new_key() {
@@ -119,6 +125,21 @@ Result<JsonTree> ApiClient::send_file(const std::string& path, const std::string
                .content_type = "application/octet-stream",
                .idempotency_key = new_key(),
                .file = file});
+}
+
+Result<JsonTree> ApiClient::put_file(const std::string& path, const std::string& file) {
+  return send({.method = "PUT",
+               .path = path,
+               .body = {},
+               .content_type = "application/octet-stream",
+               .file = file});
+}
+
+std::string ApiClient::url_of(std::string_view path) const {
+  // Servers of release 0.3 serve `main` only without a prefix.
+  const bool is_plain =
+      options.database.empty() || options.database == kMainName || is_route_of_cluster(path);
+  return url() + (is_plain ? "" : "/db/" + url_encoded(options.database)) + std::string(path);
 }
 
 void ApiClient::prefer_next_node() {
@@ -190,7 +211,7 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
   const bool is_safe = request.method == "GET" || request.path == "/v1/query" ||
                        request.path == "/v1/transactions/interactive" ||
                        !request.idempotency_key.empty();
-  FetchRequest sent{.url = url() + request.path,
+  FetchRequest sent{.url = url_of(request.path),
                     .method = request.method,
                     .body = request.body,
                     .authorities = options.authorities,
@@ -227,6 +248,7 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
                          is_unsent ? Outcome::not_applied : Outcome::unknown),
             .may_repeat = is_safe || is_unsent};
   }
+  if (response->status == 204 && request.method == "DELETE") return {.json = JsonTree::object()};
   JsonTree json = JsonTree::parse(response->body, nullptr, false);
   if (response->status / 100 == 2 && is_response_to(request.path, json))
     return {.json = std::move(json)};

@@ -21,6 +21,8 @@ struct ClientOptions {
   std::string authorities = {};
   // How long a response may take.
   std::chrono::seconds time{60};
+  // The database that requests for data go to. Empty: `main`. It may change between requests.
+  std::string database = {};
 };
 
 // Returns the text as a segment of a path, or as the value of a query parameter.
@@ -43,6 +45,8 @@ class ApiClient {
   Result<JsonTree> send_script(const std::string& path, const std::string& sql);
   // The same for the bytes of a file, in constant memory.
   Result<JsonTree> send_file(const std::string& path, const std::string& file);
+  // Sends the bytes of a file with PUT and without a key, so only once.
+  Result<JsonTree> put_file(const std::string& path, const std::string& file);
   // Sends the JSON of a transaction with the caller's idempotency key.
   Result<JsonTree> send_transaction(std::string json, const std::string& key);
   // Runs a query of any size, and passes on its result as it arrives. Once that has begun, no other
@@ -54,6 +58,8 @@ class ApiClient {
   Result<JsonTree> learn_nodes();
   // The node that answered last.
   const std::string& url() const { return urls_.front(); }
+  // Returns the URL of a route on that node, and in the chosen database if it is a route of data.
+  std::string url_of(std::string_view path) const;
   // For a node that has failed in another way than send() can see.
   void prefer_next_node();
   // The problem with which the last request has failed, or null.

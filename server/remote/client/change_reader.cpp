@@ -54,7 +54,7 @@ class ChangeReader {
     const std::string start = !position_.empty()    ? "after=" + url_encoded(position_)
                               : request_.wants_rows ? "rows=true"
                                                     : "rows=false";
-    FetchRequest request{.url = server_.url() + "/v1/changes?" + start + request_.parameters,
+    FetchRequest request{.url = server_.url_of("/v1/changes?" + start + request_.parameters),
                          .headers = {"Accept: text/event-stream"},
                          .authorities = server_.options.authorities,
                          .time = {},

@@ -9,6 +9,7 @@
 #include "core/text/line_ends.hpp"
 #include "core/text/text_decoder.hpp"
 #include "server/json/base64.hpp"
+#include "server/remote/client/database_choice.hpp"
 
 namespace quorate {
 namespace {
@@ -78,6 +79,13 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
       "QUORATE_URL and QUORATE_CA can take the place of --url and --ca.");
   command.callback([&chosen, run = std::move(run), flags = std::move(flags)] {
     chosen = [run, flags] {
+      if (flags->has_database) {
+        ClientOptions& options = flags->server.options;
+        const Result<DatabaseChoice> database = choose_database(options.database, options.url);
+        if (!database) return report_failure(database.error().message);
+        options.database = database->name;
+        flags->is_database_explicit = database->is_explicit;
+      }
       if (const char* token = std::getenv("QUORATE_TOKEN"); token != nullptr)
         flags->server.options.authorization = "Bearer " + std::string(token_in(token));
       if (!flags->login.empty()) {
@@ -89,6 +97,20 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
       return run();
     };
   });
+  return command;
+}
+
+CLI::App& add_data_command(CLI::App& parent, const std::string& name,
+                           const std::string& description, std::function<int()>& chosen,
+                           std::function<int()> run, std::shared_ptr<ServerFlags> flags) {
+  CLI::App& command = add_client_command(parent, name, description, chosen, std::move(run), flags);
+  flags->has_database = true;
+  command
+      .add_option("--database", flags->server.options.database,
+                  "The database. By default, the one in a URL that ends in /db/NAME, or "
+                  "QUORATE_DATABASE, or else main.")
+      ->type_name("NAME")
+      ->check(database_name_problem);
   return command;
 }
 

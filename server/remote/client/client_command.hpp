@@ -17,6 +17,10 @@ struct ServerFlags {
   ApiClient server;
   // The user whose password is asked for.
   std::string login = {};
+  // Whether the command works on the data of one database, which is then in `server.options`.
+  bool has_database = false;
+  // Whether the command line has named that database.
+  bool is_database_explicit = false;
 };
 
 // Asks for it, or reads one line from a pipe. Error: the line is not text.
@@ -30,5 +34,10 @@ int report_failure(const std::string& message);
 CLI::App& add_client_command(CLI::App& parent, const std::string& name,
                              const std::string& description, std::function<int()>& chosen,
                              std::function<int()> run, std::shared_ptr<ServerFlags> flags);
+
+// The same for a command that works on the data of one database. It also has --database.
+CLI::App& add_data_command(CLI::App& parent, const std::string& name,
+                           const std::string& description, std::function<int()>& chosen,
+                           std::function<int()> run, std::shared_ptr<ServerFlags> flags);
 
 }  // namespace quorate

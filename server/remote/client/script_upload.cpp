@@ -62,7 +62,7 @@ Result<void> upload_script(ApiClient& server, const ScriptUpload& upload) {
   ProgressLines lines(upload);
   Result<void> reading;
   bool is_sent = false;
-  FetchRequest request{.url = server.url() + "/v1/scripts?progress=true",
+  FetchRequest request{.url = server.url_of("/v1/scripts?progress=true"),
                        .method = "POST",
                        .headers = {"Content-Type: application/sql"},
                        .authorities = server.options.authorities,

@@ -40,7 +40,7 @@ int run_changes(ChangesFlags& flags) {
 
 void add_changes_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<ChangesFlags>();
-  CLI::App& command = add_client_command(
+  CLI::App& command = add_data_command(
       app, "changes", "Print the changes to rows, as one JSON event on each line", chosen,
       [flags] { return run_changes(*flags); }, flags);
   command.add_flag("--follow", flags->request.follows,

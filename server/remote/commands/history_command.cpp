@@ -148,7 +148,7 @@ CLI::App& add_history_action(CLI::App& history, const std::string& name,
                              int (*action)(HistoryFlags&)) {
   CLI::App& command = *history.add_subcommand(name, description);
   command.fallthrough();
-  command.footer("It also takes --url, --ca and --login, as `quorate history` does.");
+  command.footer("It also takes --url, --database, --ca and --login, as `quorate history` does.");
   command.callback([&flags, action] { flags.action = action; });
   return command;
 }
@@ -164,7 +164,7 @@ void add_history_tables(CLI::App& command, HistoryFlags& flags, const std::strin
 void add_history_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<HistoryFlags>();
   flags->action = show_history_settings;
-  CLI::App& history = add_client_command(
+  CLI::App& history = add_data_command(
       app, "history", "Show which tables have a history of their rows, change that, or list it",
       chosen, [flags] { return flags->action(*flags); }, flags);
   history.require_subcommand(0, 1);

@@ -1,7 +1,5 @@
 #include "server/remote/commands/migrate_command.hpp"
 
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdlib>
@@ -10,7 +8,7 @@
 
 #include "core/text/text_decoder.hpp"
 #include "server/remote/client/client_command.hpp"
-#include "server/remote/commands/migrate_preview.hpp"
+#include "server/remote/commands/migrate_all.hpp"
 #include "server/remote/migrations/migration_layouts.hpp"
 #include "server/remote/migrations/migration_plan.hpp"
 #include "server/remote/shell/text_table.hpp"
@@ -18,7 +16,7 @@
 namespace quorate {
 namespace {
 
-constexpr const char* kScriptPath = "/v1/scripts?timeout_ms=60000";
+constexpr std::size_t kMostMigrationJobs = 64;
 
 struct MigrateFlags : ServerFlags {
   std::string folder;
@@ -27,6 +25,8 @@ struct MigrateFlags : ServerFlags {
   std::vector<std::string> left_out;
   std::vector<std::string> placeholders;
   bool is_dry_run = false;
+  bool is_for_all = false;
+  std::size_t jobs = 4;
 };
 
 Result<SqlDialect> find_dialect(MigrateFlags& flags) {
@@ -55,89 +55,32 @@ Result<MigrationOptions> read_options(MigrateFlags& flags) {
   return options;
 }
 
-void print_notes(const MigrateFlags& flags, const MigrationDirectory& directory,
-                 const MigrationPlan& plan) {
-  for (const auto& [name, reason] : plan.skipped) {
-    // Scripts compare the output for plain files with 1.down.sql beside 1.sql, which was silent in
-    // release 0.2.
-    constexpr std::string_view kDown = ".down.sql";
-    const bool is_expected = directory.layout == MigrationLayout::plain && name.ends_with(kDown) &&
-                             std::ranges::count(directory.migrations,
-                                                name.substr(0, name.size() - kDown.size()) + ".sql",
-                                                &Migration::name) != 0;
-    if (is_expected && !flags.is_dry_run && ::isatty(STDERR_FILENO) == 0) continue;
-    std::cerr << "quorate: " << on_one_line(name) << " " << reason << ", and is skipped\n";
-  }
-  for (const std::string& note : plan.notes) std::cerr << "quorate: " << on_one_line(note) << "\n";
-}
-
-// Records all of them in one transaction.
-Result<void> adopt(MigrateFlags& flags, const MigrationHistory& history,
-                   const std::vector<MigrationStep>& steps) {
-  std::string script;
-  for (const MigrationStep& step : steps) script += sql_to_adopt(history, step.name, step.digest);
-  if (!script.empty() && !flags.is_dry_run) {
-    if (auto done = flags.server.send_script(kScriptPath, script); !done) return fail(done);
-  }
-  for (const MigrationStep& step : steps) {
-    std::cout << (flags.is_dry_run ? "would adopt " : "adopted ") << step.name << " from "
-              << history.tool->table << "\n";
-  }
-  return {};
-}
-
-// The history's row is written with the migration.
-int apply(MigrateFlags& flags, const MigrationHistory& history, const MigrationStep& step) {
-  const std::string record = sql_to_record(history, step.name, step.digest);
-  Result<JsonTree> done = flags.server.send_script(kScriptPath, record + step.sql);
-  if (!done && is_reference_failure(done.error())) {
-    auto again = flags.server.send_script(kScriptPath, record + kCheckReferencesAtEnd + step.sql);
-    // Only the first attempt's error names the line.
-    if (again || !is_reference_failure(again.error())) done = std::move(again);
-  }
-  const char* what = "applied ";
-  if (!done) {
-    // Another runner may have been faster, or the connection too short.
-    const auto now = read_applied(flags.server, history.table);
-    const auto former = history.applied.find(step.name);
-    if (!now || !now->contains(step.name) ||
-        (former != history.applied.end() && former->second == now->at(step.name)))
-      return report_failure(step.name + ": " + done.error().message);
-    what = "was applied meanwhile: ";
-  }
-  std::cout << what << step.name << std::endl;
-  return EXIT_SUCCESS;
-}
-
 int migrate(MigrateFlags& flags) {
-  const auto directory = read_migration_directory(flags.folder, flags.left_out);
+  if (flags.is_for_all && flags.is_database_explicit)
+    return report_failure("Give either --all or one database, in --database or in --url.");
+  auto directory = read_migration_directory(flags.folder, flags.left_out);
   if (!directory) return report_failure(directory.error().message);
   const Result<MigrationOptions> options = read_options(flags);
   if (!options) return report_failure(options.error().message);
-  const auto history =
-      read_migration_history(flags.server, options->dialect, flags.history, *directory);
-  if (!history) return report_failure(history.error().message);
-  const Result<MigrationPlan> plan = plan_migrations(*directory, *history, *options);
-  if (!plan) return report_failure(plan.error().message);
-  print_notes(flags, *directory, *plan);
-  if (auto adopted = adopt(flags, *history, plan->adopted); !adopted)
-    return report_failure(adopted.error().message);
-  if (plan->pending.empty()) {
-    std::cout << "nothing to apply\n";
-    return EXIT_SUCCESS;
-  }
-  if (flags.is_dry_run) return preview_migrations(flags.server, plan->pending);
-  for (const MigrationStep& step : plan->pending) {
-    if (const int status = apply(flags, *history, step); status != EXIT_SUCCESS) return status;
-  }
-  return EXIT_SUCCESS;
+  const MigrationRun run{.directory = std::move(*directory),
+                         .options = *options,
+                         .history = flags.history,
+                         .is_dry_run = flags.is_dry_run};
+  if (flags.is_for_all) return migrate_all_databases(flags.server, run, flags.jobs);
+  const Result<bool> done =
+      migrate_database(flags.server, run, std::cout, [&run](const MigrationPlan& plan) {
+        print_skipped_files(run, plan.skipped);
+        for (const std::string& note : plan.notes)
+          std::cerr << "quorate: " << on_one_line(note) << "\n";
+      });
+  return done ? EXIT_SUCCESS : report_failure(done.error().message);
 }
 
 }  // namespace
 
 void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<MigrateFlags>();
-  CLI::App& command = add_client_command(
+  CLI::App& command = add_data_command(
       app, "migrate", "Bring the schema up to date with a directory of SQL files", chosen,
       [flags] { return migrate(*flags); }, flags);
   command
@@ -148,6 +91,15 @@ void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
           "transaction. Down sections and undo files never run.")
       ->type_name("DIR")
       ->required();
+  CLI::Option* const all = command.add_flag(
+      "--all", flags->is_for_all,
+      "Migrate every database except main. A failure in one does not stop the others, and the "
+      "next run continues where each one is.");
+  command.add_option("--jobs", flags->jobs, "With --all: how many databases at a time.")
+      ->type_name("N")
+      ->default_str(std::to_string(flags->jobs))
+      ->check(CLI::Range(std::size_t{1}, kMostMigrationJobs))
+      ->needs(all);
   command.add_flag("--dry-run", flags->is_dry_run,
                    "Only show what would be applied, and how the schema would change.");
   command

@@ -1,13 +1,10 @@
 #include "server/remote/commands/migrate_preview.hpp"
 
 #include <algorithm>
-#include <cstdlib>
-#include <iostream>
 #include <optional>
 #include <set>
 
 #include "core/util/error_reason.hpp"
-#include "server/remote/client/client_command.hpp"
 #include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
@@ -69,27 +66,28 @@ Result<JsonTree> run_and_undo(ApiClient& server, std::vector<MigrationStep> migr
 
 }  // namespace
 
-int preview_migrations(ApiClient& server, const std::vector<MigrationStep>& pending) {
+Result<void> preview_migrations(ApiClient& server, const std::vector<MigrationStep>& pending,
+                                std::ostream& out) {
   const Result<JsonTree> before = server.send("POST", "/v1/query", {{"sql", kSchema}});
-  if (!before) return report_failure(before.error().message);
-  for (const MigrationStep& migration : pending)
-    std::cout << "would apply " << migration.name << "\n";
+  if (!before) return fail(before);
+  for (const MigrationStep& migration : pending) out << "would apply " << migration.name << "\n";
   const Result<JsonTree> after = run_and_undo(server, pending);
-  if (!after) return report_failure(after.error().message);
+  if (!after) return fail(after);
   const JsonTree& results = (*after)["results"];
   const std::set<std::string> former = statements_in((*before)["rows"]);
   const std::set<std::string> now = statements_in(results.back()["rows"]);
   for (const std::string& sql : former) {
-    if (!now.contains(sql)) std::cout << "- " << on_lines(sql) << "\n";
+    if (!now.contains(sql)) out << "- " << on_lines(sql) << "\n";
   }
   for (const std::string& sql : now) {
-    if (!former.contains(sql)) std::cout << "+ " << on_lines(sql) << "\n";
+    if (!former.contains(sql)) out << "+ " << on_lines(sql) << "\n";
   }
   const JsonTree& violations = results[results.size() - 2];
-  if (!violations.contains("rows") || violations["rows"].empty()) return EXIT_SUCCESS;
-  return report_failure("A row of " + violations["rows"][0][0].get<std::string>() +
-                        " would refer to a missing one of " +
-                        violations["rows"][0][2].get<std::string>() + ".");
+  if (!violations.contains("rows") || violations["rows"].empty()) return {};
+  return fail(ErrorCode::constraint_failed, "A row of " +
+                                                violations["rows"][0][0].get<std::string>() +
+                                                " would refer to a missing one of " +
+                                                violations["rows"][0][2].get<std::string>() + ".");
 }
 
 }  // namespace quorate

@@ -1,6 +1,7 @@
 // `quorate migrate --dry-run`.
 #pragma once
 
+#include <ostream>
 #include <vector>
 
 #include "server/remote/client/api_client.hpp"
@@ -9,7 +10,8 @@
 namespace quorate {
 
 // Runs everything as one transaction that is undone, and prints how the schema would differ.
-// Returns the exit code.
-int preview_migrations(ApiClient& server, const std::vector<MigrationStep>& pending);
+// Errors: those that a real run would have.
+Result<void> preview_migrations(ApiClient& server, const std::vector<MigrationStep>& pending,
+                                std::ostream& out);
 
 }  // namespace quorate

@@ -10,7 +10,9 @@
 #include <iostream>
 #include <memory>
 
+#include "core/cluster/database_info.hpp"
 #include "server/remote/client/client_command.hpp"
+#include "server/remote/client/database_list.hpp"
 #include "server/remote/shell/line_editor.hpp"
 #include "server/remote/shell/shell_input.hpp"
 #include "server/remote/shell/sql_completion.hpp"
@@ -50,8 +52,8 @@ std::string history_file() {
 }
 
 int talk(ApiClient& server, SqlShell& shell) {
-  std::cout << "Connected to " << server.url() << ". SQL ends with a semicolon; .help shows more."
-            << std::endl;
+  std::cout << "Connected to " << server.url_of("")
+            << ". SQL ends with a semicolon; .help shows more." << std::endl;
   SqlCompletion completion(shell);
   LineEditor editor(history_file(),
                     [&completion](std::string_view text) { return completion.complete(text); });
@@ -82,6 +84,16 @@ int run_script(SqlShell& shell, const std::string& sql) {
   return report_failure("The result cannot be written.");
 }
 
+// Tells the database from all others, also from an earlier one of the same name.
+Result<std::string> identity_of_data(ApiClient& server, const JsonTree& cluster) {
+  const std::string cluster_id = to_text(cluster.value("cluster_id", JsonTree(server.url())));
+  const std::string& name = server.options.database;
+  if (name.empty() || name == kMainName) return cluster_id;
+  const auto database = described_database(server.send("GET", path_of_database(name)));
+  if (!database) return fail(database);
+  return cluster_id + "/" + database->id;
+}
+
 int run_sql(SqlFlags& flags) {
   const Result<CompatRelease> compat = compat_release();
   if (!compat) return report_failure(compat.error().message);
@@ -91,18 +103,19 @@ int run_sql(SqlFlags& flags) {
   std::setlocale(LC_CTYPE, "C.UTF-8");
   const Result<JsonTree> cluster = flags.server.learn_nodes();
   if (!cluster) return report_failure(cluster.error().message);
+  const Result<std::string> identity = identity_of_data(flags.server, *cluster);
+  if (!identity) return report_failure(identity.error().message);
   const JsonTree& nodes = (*cluster)["nodes"];
   const bool is_postgres = !nodes.empty() && nodes[0].value("engine", "") == "postgres";
   const bool is_interactive = flags.sql.empty() && ::isatty(STDIN_FILENO) != 0;
-  ShellSession session{
-      .server = flags.server,
-      .dialect = is_postgres ? SqlDialect::postgres : SqlDialect::sqlite,
-      .cluster_id = to_text(cluster->value("cluster_id", JsonTree(flags.server.url()))),
-      .encoding = flags.encoding,
-      .print = {.format = *parse_print_format(flags.format),
-                .escapes_formulas = flags.formulas == "escape",
-                .quotes_least = is_plain},
-      .compat = *compat};
+  ShellSession session{.server = flags.server,
+                       .dialect = is_postgres ? SqlDialect::postgres : SqlDialect::sqlite,
+                       .identity = *identity,
+                       .encoding = flags.encoding,
+                       .print = {.format = *parse_print_format(flags.format),
+                                 .escapes_formulas = flags.formulas == "escape",
+                                 .quotes_least = is_plain},
+                       .compat = *compat};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
@@ -121,7 +134,7 @@ int run_sql(SqlFlags& flags) {
 
 void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<SqlFlags>();
-  CLI::App& command = add_client_command(
+  CLI::App& command = add_data_command(
       app, "sql", "Run SQL: a shell, one statement, or a script from a pipe", chosen,
       [flags] { return run_sql(*flags); }, flags);
   command.add_option("sql", flags->sql, "What to run. Without it, the shell starts.")

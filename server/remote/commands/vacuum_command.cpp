@@ -72,7 +72,7 @@ int run_vacuum(VacuumFlags& flags) {
 
 void add_vacuum_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<VacuumFlags>();
-  CLI::App& command = add_client_command(
+  CLI::App& command = add_data_command(
       app, "vacuum", "Rebuild the database without its free pages; writes wait, reads continue",
       chosen, [flags] { return run_vacuum(*flags); }, flags);
   command.add_option("--auto-vacuum", flags->auto_vacuum, "Also set PRAGMA auto_vacuum.")

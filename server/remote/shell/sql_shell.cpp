@@ -19,7 +19,8 @@ std::string_view trimmed(std::string_view text) {
 
 std::string SqlShell::prompt() const {
   if (is_in_statement()) return "     ...> ";
-  return is_in_transaction() ? "quorate*> " : "quorate> ";
+  const std::string& database = session_.server.options.database;
+  return (database.empty() ? "quorate" : database) + (is_in_transaction() ? "*> " : "> ");
 }
 
 bool SqlShell::take_line(std::string_view line, std::string_view end) {
