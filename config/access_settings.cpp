@@ -60,6 +60,11 @@ void add_jwt_settings(std::vector<Setting>& settings, const std::string& group) 
       "The claim that says who has logged in. Without --jwt-role, it must name a user.");
   claim.default_text = defaults().jwt.user_claim;
   settings.push_back(std::move(claim));
+  settings.push_back(text(
+      "jwt-database-claim", group, "NAME",
+      [](ServeConfig& c) -> auto& { return c.jwt.database_claim; },
+      "The claim that names the database, or lists the databases, that a token is good for. A "
+      "token without it reaches only main, unless it is an admin's."));
   settings.push_back({.name = "jwt-role",
                       .group = group,
                       .value_name = "USER:CLAIM=VALUE",

@@ -32,6 +32,8 @@ struct JwtOptions {
   std::string audience;
   // The claim that says who has sent the token.
   std::string user_claim = "sub";
+  // The claim that names the only databases that a token is good for. Empty: there is none.
+  std::string database_claim;
   // The first that matches counts. If there are none, `user_claim` names a user.
   std::vector<JwtRole> roles;
 };

@@ -90,6 +90,10 @@ void check_jwt(const JwtOptions& jwt, std::vector<std::string>& errors) {
       errors.push_back("--jwt-keys needs --jwt-issuer and --jwt-audience.");
     return;
   }
+  if (!jwt.database_claim.empty()) {
+    errors.emplace_back(
+        "--jwt-format libsql accepts no --jwt-database-claim: the claims p and id name databases.");
+  }
   // With a rule for another claim, a token that may only read could get the right to write.
   const auto is_by_access = [](const JwtRole& role) {
     return role.claim == "a" && (role.value == "ro" || role.value == "rw");
@@ -256,7 +260,7 @@ std::vector<std::string> find_ignored(const ServeConfig& config, const GivenSett
   };
   check(!config.databases.empty(), "because --db is given", {"data-dir"});
   check(config.jwt.keys.empty(), "without --jwt-keys",
-        {"jwt-issuer", "jwt-audience", "jwt-user-claim", "jwt-role", "jwt-format"});
+        {"jwt-issuer", "jwt-audience", "jwt-user-claim", "jwt-database-claim", "jwt-role", "jwt-format"});
   check(config.trace.to.empty(), "without --trace-to", {"trace-one-in"});
   check(config.insecure, "with --insecure: nobody has to log in",
         {"admin-token-file", "jwt-keys", "tls-client-ca"});

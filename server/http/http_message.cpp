@@ -53,6 +53,8 @@ void HttpRequest::clear() {
   query.clear();
   path_arguments.clear();
   headers.clear();
+  database_id = 0;
+  is_of_tenant = false;
   context = {};
   client_span.clear();
   route = nullptr;

@@ -79,6 +79,11 @@ struct HttpRequest {
   std::string certificate;
   // Unix time. A connection may outlive the certificate, and so may a resumed TLS session.
   std::int64_t certificate_expires_s = 0;
+  // The DatabaseId of `database`, by which logins are checked.
+  std::uint64_t database_id = 0;
+  // Whether the client has a role in some databases only, and none in the cluster. Set with
+  // `context.user`.
+  bool is_of_tenant = false;
   // Held by the application until the response has been sent.
   std::shared_ptr<void> slot = {};
   // For the application, to recognize the client of the next request on the connection. clear()
