@@ -126,6 +126,18 @@ void add_core_limits(std::vector<Setting>& settings) {
       "grows with what is written."));
 }
 
+void add_database_settings(std::vector<Setting>& settings) {
+  const std::string group = "Databases";
+  settings.push_back(count(
+      "open-databases", group, 100'000,
+      [](ServeConfig& c) -> auto& { return c.cluster.limits.open_databases; },
+      "How many databases besides main a node keeps open. The limit on open files may lower it."));
+  settings.push_back(milliseconds(
+      "database-idle-ms", group,
+      [](ServeConfig& c) -> auto& { return c.cluster.timing.close_after; },
+      "How long a database other than main stays open without being used."));
+}
+
 void add_catch_up(std::vector<Setting>& settings) {
   const auto add = [&settings](Setting setting) { settings.push_back(std::move(setting)); };
   const std::string catch_up = "Catch-up";

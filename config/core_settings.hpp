@@ -8,6 +8,7 @@
 namespace quorate {
 
 void add_core_limits(std::vector<Setting>& settings);
+void add_database_settings(std::vector<Setting>& settings);
 void add_catch_up(std::vector<Setting>& settings);
 void add_timing(std::vector<Setting>& settings);
 

@@ -403,6 +403,7 @@ const std::vector<Setting>& serve_settings() {
     add_subscriber_settings(all);
     add_http_settings(all);
     add_core_limits(all);
+    add_database_settings(all);
     add_catch_up(all);
     add_timing(all);
     return all;

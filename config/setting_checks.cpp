@@ -65,6 +65,7 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
       for (const char* suffix :
            {"-wal", "-shm", "-journal", "-state", "-state-wal", "-state-shm", ".closed"})
         files.push_back(resolve(node.database) + suffix);
+      files.insert(files.end(), {node.database + "-catalog", node.database + "-databases"});
     }
     files.insert(files.end(), {node.log, node.log + ".reserve"});
     const auto shared = std::ranges::find_if_not(files, is_new);
@@ -273,6 +274,7 @@ std::vector<std::string> find_ignored(const ServeConfig& config, const GivenSett
     constexpr std::array<std::string_view, 3> kOwn{"cluster-id", "dual-write-degrade",
                                                    "reader-threads"};
     const bool is_own = setting.group == "Cluster timing" || setting.group == "Catch-up" ||
+                        setting.group == "Databases" ||
                         std::ranges::find(kOwn, setting.name) != kOwn.end();
     check(is_on_server(config) && is_own, "because the database replicates itself", {setting.name});
   }

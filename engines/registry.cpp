@@ -50,6 +50,10 @@ Result<std::unique_ptr<ReplicatedEngine>> open_engine(const std::string& name,
               "There is no engine \"" + name + "\". Known engines: " + known + ".");
 }
 
+void forget_database(const std::string& name, const std::string& uri) {
+  if (name == "memory") forget_memory_disk(uri);
+}
+
 std::optional<SharedEngine> find_shared_engine(const std::string& name) {
   const auto found = shared_engines().find(name);
   return found == shared_engines().end() ? std::nullopt : std::optional(found->second);

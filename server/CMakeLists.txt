@@ -134,6 +134,7 @@ add_library(quorate_server STATIC
   cli/cli.cpp
   cli/config_command.cpp
   cli/demo_command.cpp
+  cli/file_limit.cpp
   cli/health_command.cpp
   cli/help_files.cpp
   cli/recover_command.cpp
@@ -152,6 +153,7 @@ add_library(quorate_server STATIC
   cluster/local_copy.cpp
   cluster/local_nodes.cpp
   cluster/member_endpoint.cpp
+  cluster/node_databases.cpp
   cluster/peer_record.cpp
   cluster/recovery.cpp
   cluster/restarted_nodes.cpp

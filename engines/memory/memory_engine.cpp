@@ -413,11 +413,28 @@ Result<std::unique_ptr<Cursor>> MemoryEngine::open_cursor(Query query) {
   return std::make_unique<MemoryCursor>(std::move(*selection), query.max_rows, query.max_bytes);
 }
 
+namespace {
+
+struct MemoryDisks {
+  std::mutex mutex;
+  std::map<std::string, std::shared_ptr<MemoryDisk>> by_uri;
+};
+
+MemoryDisks& memory_disks() {
+  static MemoryDisks disks;
+  return disks;
+}
+
+}  // namespace
+
+void forget_memory_disk(const std::string& uri) {
+  const std::lock_guard lock(memory_disks().mutex);
+  memory_disks().by_uri.erase(uri);
+}
+
 Result<std::unique_ptr<ReplicatedEngine>> open_memory_engine(const EngineOptions& options) {
-  static std::mutex mutex;
-  static std::map<std::string, std::shared_ptr<MemoryDisk>> disks;
-  const std::lock_guard lock(mutex);
-  std::shared_ptr<MemoryDisk>& disk = disks[options.uri];
+  const std::lock_guard lock(memory_disks().mutex);
+  std::shared_ptr<MemoryDisk>& disk = memory_disks().by_uri[options.uri];
   if (!disk) disk = std::make_shared<MemoryDisk>();
   return std::make_unique<MemoryEngine>(disk);
 }

@@ -2,7 +2,6 @@
 
 #include <pthread.h>
 #include <spdlog/spdlog.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -17,7 +16,6 @@
 #include <stop_token>
 #include <thread>
 
-#include "core/replica/kept_moments.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/access/first_admin.hpp"
 #include "server/app/access_options.hpp"
@@ -25,6 +23,7 @@
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
 #include "server/cli/cli.hpp"
+#include "server/cli/file_limit.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
@@ -51,27 +50,6 @@ int report(const Error& error) {
                                 error.code == ErrorCode::not_found ||
                                 error.code == ErrorCode::malformed_request;
   return is_configuration ? kConfigurationMistake : EXIT_FAILURE;
-}
-
-// Raises the limit on open files and returns how many connections to accept. Every connection is a
-// file descriptor, and the usual limit of 1024 is meant for programs that use select(). Clients
-// must leave some descriptors for databases, logs and peer connections, because nodes go down
-// without them.
-std::size_t fit_to_file_limit(std::size_t connections) {
-  // Enough for 100 streams and 64 long queries on each of three nodes.
-  constexpr rlim_t kOwnFiles = 1'200;
-  rlimit limit{};
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return connections;
-  limit.rlim_cur = limit.rlim_max;
-  setrlimit(RLIMIT_NOFILE, &limit);
-  const rlim_t most = limit.rlim_max - std::min(kOwnFiles, limit.rlim_max / 2);
-  KeptMoments::fit_to_files(most - std::min<rlim_t>(connections, most));
-  if (connections <= most) return connections;
-  spdlog::warn(
-      "at most {} connections are accepted, not {}: this process may open only {} files (see "
-      "ulimit -Hn)",
-      most, connections, limit.rlim_max);
-  return most;
 }
 
 sigset_t awaited_signals() {
@@ -248,7 +226,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   block_awaited_signals();
   // Databases and logs hold everything, and the hashes of passwords.
   umask(0077);
-  config.http.limits.connections = fit_to_file_limit(config.http.limits.connections);
+  fit_to_file_limit(config);
   result_memory().set_limit(config.cluster.limits.result_memory_bytes);
   const SpareMemory spare_memory;
   DatabaseActivities activities(config.log_slow);

@@ -19,6 +19,7 @@
 #include "engines/registry.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"
+#include "server/cluster/node_databases.hpp"
 #include "server/cluster/recovery.hpp"
 
 namespace quorate {
@@ -286,6 +287,7 @@ Result<void> initialize_node_files(const NodeConfig& node, NodeFiles& files,
       if (auto usable = check_no_foreign_data(node, files, cluster.cluster_id); !usable)
         return usable;
     }
+    if (auto moved = set_node_databases_aside(node, files.stored.instance); !moved) return moved;
     // Content written under a log that is now gone is replaced, no matter how recent it is.
     if (files.meta && files.meta->applied.index != 0 && base.index == 0) {
       if (auto marked = write_quarantine_marker(node, "The log is new."); !marked) return marked;

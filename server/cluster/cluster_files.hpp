@@ -63,7 +63,8 @@ Result<void> check_no_foreign_data(const NodeConfig& node, const NodeFiles& file
 
 // Durably makes new files (database metadata and log) those of a member of this cluster. `base` is
 // the position of the database's content. Existing content of this cluster is replaced later. A
-// database that belongs to no cluster must be empty, unless `base` is set.
+// database that belongs to no cluster must be empty, unless `base` is set. Further databases are
+// set aside.
 Result<void> initialize_node_files(const NodeConfig& node, NodeFiles& files,
                                    const ClusterAssignment& cluster, Position base);
 

@@ -29,6 +29,7 @@ class ClusterMember final : public RunningCluster {
   MultiDbCoordinator& coordinator();
   Cluster& cluster() override { return coordinator(); }
   Database& database() override { return coordinator(); }
+  DatabaseDirectory* databases() override { return &coordinator(); }
   const ClusterConfig& config() const override;
   void add_node(NodeId node, std::string peer, Deadline deadline,
                 Cluster::Callback<std::uint64_t> done) override;

@@ -9,6 +9,7 @@
 
 #include "core/storage/file.hpp"
 #include "server/cluster/database_files.hpp"
+#include "server/cluster/node_databases.hpp"
 
 namespace quorate {
 namespace {
@@ -56,6 +57,7 @@ Result<void> check_writable(const NodeConfig& node) {
   std::vector<fs::path> paths{node.log};
   if (!node.witness) {
     paths.push_back(directory_of(node.database));
+    paths.insert(paths.end(), {catalog_file_of(node), databases_directory_of(node)});
     for (const char* suffix : kDatabaseSuffixes)
       paths.push_back(database_file(node.database, suffix));
   }

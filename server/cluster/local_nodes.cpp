@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "server/cluster/local_nodes_impl.hpp"
+#include "server/cluster/node_databases.hpp"
 
 namespace quorate {
 namespace {
@@ -17,6 +18,18 @@ constexpr std::chrono::minutes kFailureTime{1};
 // How long a stop waits for databases that lack committed entries. The log keeps them anyway.
 constexpr std::chrono::seconds kApplyTime{2};
 constexpr std::chrono::milliseconds kApplyPause{2};
+// Lanes wait for the disk, so there are several threads even on one core.
+constexpr std::size_t kFewestLaneThreads = 4;
+
+// Each open database may be busy with a long task. None is asked to end, as a query would be: it
+// may be applying the log.
+GrowingPool::Options lane_pool(const NodeId& node, const CoreLimits& limits) {
+  GrowingPool::Options options{.name = node + "-lane",
+                               .threads = std::max(kFewestLaneThreads, usual_threads()),
+                               .ended_at_once = 0};
+  options.most_replaced = std::max(options.most_replaced, limits.open_databases);
+  return options;
+}
 
 // Logs a call served for another process: as a debug line, or as a warning if this side failed. A
 // stream of transactions may fail thousands of times for the same reason.
@@ -63,6 +76,8 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
   runtime.writer = std::make_unique<ThreadExecutor>(node.id + "-writer");
   runtime.readers = std::make_unique<GrowingPool>(
       GrowingPool::Options{.name = node.id + "-reader", .threads = config.reader_threads});
+  runtime.lanes = std::make_unique<GrowingPool>(lane_pool(node.id, config.limits));
+  runtime.lane_timers = std::make_unique<ThreadExecutor>(node.id + "-timers");
   const bool installs = files.snapshots->completed().has_value();
   if (!files.meta) {
     if (auto done = replace_lost_database(node, files, config.mode); !done) return fail(done);
@@ -89,9 +104,12 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
                               .log = std::move(files.log),
                               .snapshots = std::move(files.snapshots),
                               .space = std::move(files.space),
+                              .databases = open_node_databases(config.engine, node),
                               .consensus = *runtime.consensus,
                               .writer = *runtime.writer,
                               .readers = *runtime.readers,
+                              .lanes = *runtime.lanes,
+                              .lane_timers = *runtime.lane_timers,
                               .transport = transport,
                               .observer = coordinator->observer()});
   if (!opened) {

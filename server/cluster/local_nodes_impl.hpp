@@ -31,6 +31,8 @@ struct Runtime {
   std::unique_ptr<ThreadExecutor> consensus;
   std::unique_ptr<ThreadExecutor> writer;
   std::unique_ptr<GrowingPool> readers;
+  std::unique_ptr<GrowingPool> lanes;
+  std::unique_ptr<ThreadExecutor> lane_timers;
 
   void start() {
     if (node) node->start();
@@ -43,6 +45,8 @@ struct Runtime {
   void stop_threads() {
     if (consensus) consensus->stop();
     if (writer) writer->stop();
+    if (lane_timers) lane_timers->stop();
+    if (lanes) lanes->stop();
     if (readers) readers->stop();
   }
 };
