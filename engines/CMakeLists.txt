@@ -69,6 +69,7 @@ add_library(quorate_engines STATIC
   sqlite/import/database_copy.cpp
   sqlite/import/foreign_database.cpp
   sqlite/import/node_database.cpp
+  sqlite/import/plain_database.cpp
   sqlite/import/snapshot_file.cpp
   sqlite/import/utf16_database.cpp
   sqlite/legacy/change_applier.cpp
@@ -84,6 +85,7 @@ add_library(quorate_engines STATIC
   sqlite/pages/draft_vfs.cpp
   sqlite/pages/file_watch.cpp
   sqlite/pages/gathered_frames.cpp
+  sqlite/pages/header_stamp.cpp
   sqlite/pages/history_indexer.cpp
   sqlite/pages/history_keeper.cpp
   sqlite/pages/history_keys.cpp

@@ -5,6 +5,8 @@
 
 #include "core/util/ascii.hpp"
 
+#include "engines/common/result_budget.hpp"
+
 namespace quorate {
 
 bool is_cluster_name(std::string_view name) {
@@ -126,6 +128,7 @@ void TableWriter::put(std::int64_t id, Row row) {
       table_.unique[i].set(row[i], id);
     }
   }
+  table_.bytes += stored_bytes(row);
   table_.rows.set(id, std::make_shared<const Row>(std::move(row)));
 }
 
@@ -137,7 +140,21 @@ void TableWriter::drop(std::int64_t id) {
       table_.unique[i].erase((*row)[i]);
     }
   }
+  table_.bytes -= stored_bytes(*row);
   table_.rows.erase(id);
+}
+
+std::uint64_t stored_bytes(const Row& row) {
+  return sizeof(std::int64_t) + payload_bytes(row);
+}
+
+std::uint64_t content_bytes(const MemoryContent& content) {
+  std::uint64_t bytes = 0;
+  content.tables.for_each([&](const std::string&, const MemoryTable& table) {
+    bytes += table.definition->sql.size() + table.bytes;
+    return true;
+  });
+  return bytes;
 }
 
 void feed_schema(const MemoryContent& content, ValueDigest& digest) {

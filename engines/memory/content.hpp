@@ -50,7 +50,12 @@ struct MemoryTable {
   PersistentMap<std::int64_t, SharedRow> rows;
   // For each column, the rowids by value; empty if the column is not unique.
   std::vector<PersistentMap<Value, std::int64_t, ValueLess>> unique;
+  // The sum of stored_bytes() over the rows.
+  std::uint64_t bytes = 0;
 };
+
+// Returns what a row counts for in the size of a database.
+std::uint64_t stored_bytes(const Row& row);
 
 // An outcome that is stored under a key until ClusterMeta::elapsed_us reaches `expires_us`.
 struct MemoryOutcome {
@@ -112,6 +117,9 @@ class TableWriter {
 
 // Adds the definitions of all tables to a digest, in name order.
 void feed_schema(const MemoryContent& content, ValueDigest& digest);
+
+// Returns the size of the definitions and rows.
+std::uint64_t content_bytes(const MemoryContent& content);
 
 ContentDigest digest_content(const MemoryContent& content);
 

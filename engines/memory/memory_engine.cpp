@@ -206,6 +206,7 @@ Result<BatchOutcome> MemoryEngine::prepare_step(const Transaction& step,
   if (done) open_->content = std::move(attempt);
   if (stays_open) turn_insert_id_ = insert_id;
   if (!done && !stays_open) discard_batch();
+  if (auto fits = check_growth(limits); !fits) return fail(fits);
   BatchOutcome outcome;
   outcome.transactions.push_back(std::move(done));
   return outcome;
@@ -221,7 +222,17 @@ Result<std::optional<BatchOutcome>> MemoryEngine::extend(const Batch& more,
   return run_in_open_batch(more, limits);
 }
 
-BatchOutcome MemoryEngine::run_in_open_batch(const Batch& batch, const PrepareLimits& limits) {
+Result<void> MemoryEngine::check_growth(const PrepareLimits& limits) {
+  if (!is_plain_ || !open_) return {};
+  const std::uint64_t size = content_bytes(open_->content);
+  const std::uint64_t growth = size - std::min(size, size_bytes());
+  if (growth <= limits.growth_bytes || size <= content_bytes(before_open_)) return {};
+  discard_batch();
+  return fail(ErrorCode::disk_full, "The database has no room left.");
+}
+
+Result<BatchOutcome> MemoryEngine::run_in_open_batch(const Batch& batch,
+                                                     const PrepareLimits& limits) {
   BatchOutcome outcome;
   for (const Transaction& transaction : batch) {
     const std::size_t place = outcome.transactions.size();
@@ -235,6 +246,7 @@ BatchOutcome MemoryEngine::run_in_open_batch(const Batch& batch, const PrepareLi
     if (outcome.transactions.back() && !is_only_tried(transaction))
       open_->content = std::move(attempt);
   }
+  if (auto fits = check_growth(limits); !fits) return fail(fits);
   return outcome;
 }
 
@@ -436,7 +448,7 @@ Result<std::unique_ptr<ReplicatedEngine>> open_memory_engine(const EngineOptions
   const std::lock_guard lock(memory_disks().mutex);
   std::shared_ptr<MemoryDisk>& disk = memory_disks().by_uri[options.uri];
   if (!disk) disk = std::make_shared<MemoryDisk>();
-  return std::make_unique<MemoryEngine>(disk);
+  return std::make_unique<MemoryEngine>(disk, options.is_plain);
 }
 
 }  // namespace quorate

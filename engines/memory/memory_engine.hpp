@@ -17,8 +17,10 @@ namespace quorate {
 
 class MemoryEngine : public ReplicatedEngine {
  public:
-  // Opens the content of the disk. Only one engine at a time may use a disk.
-  explicit MemoryEngine(std::shared_ptr<MemoryDisk> disk) : disk_(std::move(disk)) {}
+  // Opens the content of the disk. Only one engine at a time may use a disk. Only a plain database
+  // keeps to PrepareLimits::growth_bytes, because only it can have a size limit.
+  explicit MemoryEngine(std::shared_ptr<MemoryDisk> disk, bool is_plain = false)
+      : disk_(std::move(disk)), is_plain_(is_plain) {}
 
   std::string version() const override { return "1"; }
   Result<void> execute(const std::string& sql) override;
@@ -41,6 +43,7 @@ class MemoryEngine : public ReplicatedEngine {
   Result<std::optional<std::string>> find_outcome(const std::string& key) override;
   Position get_version() const override;
   Digest get_digest() const override;
+  std::uint64_t size_bytes() const override { return content_bytes(*disk_->current()); }
   Result<void> check_health() override { return {}; }
   Result<std::uint64_t> flush() override;
   Result<Position> snapshot(const std::filesystem::path& target) override;
@@ -64,7 +67,9 @@ class MemoryEngine : public ReplicatedEngine {
 
  private:
   Result<void> check_fault(std::string_view operation) const;
-  BatchOutcome run_in_open_batch(const Batch& batch, const PrepareLimits& limits);
+  // Discards the open batch if it is too large.
+  Result<void> check_growth(const PrepareLimits& limits);
+  Result<BatchOutcome> run_in_open_batch(const Batch& batch, const PrepareLimits& limits);
   Result<TransactionResult> run(MemoryContent& content, const Transaction& transaction,
                                 const PrepareLimits& limits);
   // Runs the statements from `begin` to `end`. Those before get empty results.
@@ -73,6 +78,7 @@ class MemoryEngine : public ReplicatedEngine {
                                      const PrepareLimits& limits, std::int64_t& last_insert_id);
 
   std::shared_ptr<MemoryDisk> disk_;
+  const bool is_plain_;
   ParsedStatementCache statements_;
   std::mt19937_64 random_;
   // The content before the open batch, and with it. Nullopt if no batch is open.

@@ -137,6 +137,7 @@ Result<MemoryTable> read_table(FieldReader& in) {
           create->definition.columns[i].unique && !std::holds_alternative<Null>(row.back());
       if (indexed) table.unique[i].set(row.back(), id);
     }
+    table.bytes += stored_bytes(row);
     table.rows.set(id, std::make_shared<const Row>(std::move(row)));
   }
   return table;

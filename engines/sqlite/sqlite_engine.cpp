@@ -21,11 +21,10 @@
 
 namespace quorate {
 
-SqliteEngine::SqliteEngine(const std::filesystem::path& path,
-                           std::shared_ptr<DatabaseActivity> activity)
-    : file_(std::make_shared<DatabaseFile>()) {
-  file_->activity = activity ? std::move(activity) : std::make_shared<DatabaseActivity>();
-  file_->path = std::filesystem::absolute(path);
+SqliteEngine::SqliteEngine(const EngineOptions& options) : file_(std::make_shared<DatabaseFile>()) {
+  file_->activity = options.activity ? options.activity : std::make_shared<DatabaseActivity>();
+  file_->path = std::filesystem::absolute(options.uri);
+  file_->is_plain = options.is_plain;
   file_->vfs = CheckedVfs::of(file_->path, CheckedVfs::Check::ledger);
   if (!std::filesystem::exists(file_->path)) create_database(file_->path);
   open();
@@ -34,10 +33,11 @@ SqliteEngine::SqliteEngine(const std::filesystem::path& path,
 SqliteEngine::~SqliteEngine() = default;
 
 void SqliteEngine::open() {
-  replica_ = open_replica(file_->path);
+  replica_ = open_replica(file_->path, file_->is_plain);
   copy_ = dynamic_cast<PageCopy*>(replica_.get());
   file_->note_inode();
   file_->stored_index = get_version().index;
+  file_->terms.note(get_version());
   is_open_ = true;
 }
 
@@ -97,7 +97,7 @@ Result<void> SqliteEngine::write_meta(const ClusterMeta& meta) {
   drop_draft();
   if (replica_ || !is_open_) return change_copy([&] { return replica().write_meta(meta); });
   return guarded([&] {
-    Result<void> added = add_meta(file_->path, meta);
+    Result<void> added = add_meta(file_->path, meta, file_->is_plain);
     ++file_->generation;
     if (added) open();
     return added;
@@ -178,6 +178,7 @@ Result<void> SqliteEngine::change_copy(Change change) {
   Result<void> done = guarded(change);
   if (!done) release();
   file_->stored_index = get_version().index;
+  file_->terms.note(get_version());
   if (writer_ && !writer_->draft().follow_copy()) drop_draft();
   return done;
 }
@@ -187,6 +188,7 @@ Result<void> SqliteEngine::apply(std::string_view changes) {
 }
 
 Result<void> SqliteEngine::commit_at(Position position, const MetaChange& change) {
+  file_->terms.note(position);
   return change_copy([&] { return replica().commit_at(position, change); });
 }
 
@@ -210,6 +212,11 @@ Position SqliteEngine::get_version() const {
 
 Digest SqliteEngine::get_digest() const {
   return replica_ ? replica_->progress().digest : Digest{};
+}
+
+// Free pages count, as they do in the size of the file.
+std::uint64_t SqliteEngine::size_bytes() const {
+  return copy_ != nullptr ? copy_->layout().file_bytes() : 0;
 }
 
 Result<void> SqliteEngine::check_health() {
@@ -270,7 +277,7 @@ Result<Position> SqliteEngine::backup(const std::filesystem::path& target) {
 }
 
 Result<void> SqliteEngine::accept(const std::filesystem::path& file) {
-  return guarded([&] { return accept_database(file); });
+  return guarded([&] { return accept_database(file, file_->is_plain); });
 }
 
 Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
@@ -300,7 +307,7 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
   };
   return guarded([&]() -> Result<void> {
     if (format == ContentFormat::pages) {
-      add_state_to_base(file, meta, all_outcomes, history);
+      add_state_to_base(file, meta, all_outcomes, history, file_->is_plain);
     } else if (auto marked = mark_as_row_snapshot(file, meta, outcomes); !marked) {
       return marked;
     }
@@ -315,7 +322,7 @@ Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
   const std::filesystem::path adopted = with_suffix(link_target(file_->path), ".restore");
   Result<void> done = guarded([&] {
     const auto own = copy_ != nullptr ? meta_of(copy_->row()) : read_meta().value_or(std::nullopt);
-    return check_snapshot_as(source, adopted, own);
+    return check_snapshot_as(source, adopted, own, file_->is_plain);
   });
   if (done) done = guarded([&] { return replace_file(adopted); });
   // Keep the file after a failure for lack of space or because of the disk. A retry continues with
@@ -391,7 +398,7 @@ Result<std::unique_ptr<ReplicatedEngine>> open_sqlite_engine(const EngineOptions
          {link_target(options.uri), state_file_of(options.uri)}) {
       if (auto written = WriteAheadLog::rewrite_and_sync(file); !written) return fail(written);
     }
-    return std::make_unique<SqliteEngine>(options.uri, options.activity);
+    return std::make_unique<SqliteEngine>(options);
   });
 }
 

@@ -18,7 +18,7 @@ class Writer;
 class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
  public:
   // Opens the database, creating it if it does not exist. Throws SQLite::Exception and ThrownError.
-  SqliteEngine(const std::filesystem::path& path, std::shared_ptr<DatabaseActivity> activity);
+  explicit SqliteEngine(const EngineOptions& options);
   ~SqliteEngine() override;
 
   std::string version() const override;
@@ -47,6 +47,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
   Result<std::optional<std::string>> find_outcome(const std::string& key) override;
   Position get_version() const override;
   Digest get_digest() const override;
+  std::uint64_t size_bytes() const override;
   Result<void> check_health() override;
   Result<std::uint64_t> flush() override;
   Result<void> free_space() override;

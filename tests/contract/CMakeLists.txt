@@ -40,6 +40,7 @@ add_executable(contract_tests
   sqlite/full_text_replication_test.cpp
   sqlite/replication_test.cpp
   sqlite/failed_sync_test.cpp
+  sqlite/plain_database_test.cpp
   sqlite/point_read_test.cpp
   sqlite/rollback_test.cpp
   sqlite/schema_test.cpp

@@ -10,8 +10,7 @@ namespace {
 TEST_CASE("a new database has no meta and is empty") {
   for_every_replicated_engine([](const std::string& name) {
     const TemporaryDirectory directory;
-    const auto engine =
-        expect_value(open_engine(name, {.uri = (directory.path() / "new.db").string()}));
+    const auto engine = expect_value(open_test_engine(name, directory.path() / "new.db"));
     CHECK_FALSE(expect_value(engine->read_meta()).has_value());
     CHECK(expect_value(engine->is_empty()));
     CHECK(engine->get_version() == Position{});
@@ -79,8 +78,9 @@ TEST_CASE("write_meta replaces the whole meta") {
   });
 }
 
-TEST_CASE("clients can read the meta") {
+TEST_CASE("clients can read the meta of main") {
   for_every_replicated_engine([](const std::string& name) {
+    if (name == kPlainSqlite) return;
     TestEngine engine(name);
     engine.apply({"CREATE TABLE t (a)"});
     CHECK(engine.rows(
@@ -134,8 +134,7 @@ TEST_CASE("a restore that fails keeps the former content") {
     CHECK_FALSE(engine->restore(garbage).has_value());
     CHECK_FALSE(engine->restore(engine.directory() / "absent").has_value());
     const std::filesystem::path foreign = engine.directory() / "foreign";
-    expect_ok(
-        expect_value(open_engine(name, {.uri = foreign.string()}))->execute("CREATE TABLE x (a)"));
+    expect_ok(expect_value(open_test_engine(name, foreign))->execute("CREATE TABLE x (a)"));
     CHECK_FALSE(engine->restore(foreign).has_value());
     CHECK(engine.value("SELECT a FROM t") == integer(1));
     engine.apply({"INSERT INTO t VALUES (2)"});

@@ -58,6 +58,29 @@ Value text(std::string value) {
   return value;
 }
 
+std::vector<std::string> test_engine_names() {
+  std::vector<std::string> names = engine_names();
+  names.emplace_back(kPlainSqlite);
+  return names;
+}
+
+Result<std::unique_ptr<ReplicatedEngine>> open_test_engine(const std::string& name,
+                                                           const std::filesystem::path& file) {
+  const bool is_plain = name == kPlainSqlite;
+  return open_engine(is_plain ? "sqlite" : name, {.uri = file.string(), .is_plain = is_plain});
+}
+
+std::string either_sqlite() {
+  std::string name;
+  SUBCASE("main") {
+    name = "sqlite";
+  }
+  SUBCASE("plain") {
+    name = kPlainSqlite;
+  }
+  return name;
+}
+
 ClusterMeta test_meta(const std::string& node) {
   ClusterMeta meta;
   meta.cluster_id = "c1";
@@ -176,8 +199,7 @@ std::unique_ptr<TestDatabase> open_example_database() {
 TestEngine::TestEngine(std::string name, const std::string& node) : name_(std::move(name)) {
   reopen();
   expect_ok(engine_->write_meta(test_meta(node)));
-  follower_ =
-      expect_value(open_engine(name_, {.uri = (directory_.path() / "follower.db").string()}));
+  follower_ = expect_value(open_test_engine(name_, directory_.path() / "follower.db"));
   expect_ok(follower_->write_meta(test_meta("follower")));
 }
 
@@ -197,7 +219,7 @@ void TestEngine::check_follower() {
 
 void TestEngine::reopen() {
   engine_.reset();
-  engine_ = expect_value(open_engine(name_, {.uri = file().string()}));
+  engine_ = expect_value(open_test_engine(name_, file()));
 }
 
 void TestEngine::commit(PreparedBatch prepared, Position position, const MetaChange& change) {

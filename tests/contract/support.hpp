@@ -53,6 +53,16 @@ inline void expect_ok(const Result<void>& result) {
   REQUIRE(result.has_value());
 }
 
+// The tests' name for SQLite with EngineOptions::is_plain.
+inline constexpr const char* kPlainSqlite = "plain sqlite";
+
+// Returns the names of the engines that Quorate replicates, and kPlainSqlite.
+std::vector<std::string> test_engine_names();
+Result<std::unique_ptr<ReplicatedEngine>> open_test_engine(const std::string& name,
+                                                           const std::filesystem::path& file);
+// Has the test run twice, and returns "sqlite" and then kPlainSqlite.
+std::string either_sqlite();
+
 // An engine under test, by what every engine can do.
 class TestDatabase {
  public:
@@ -143,7 +153,7 @@ std::unique_ptr<TestDatabase> open_example_database();
 // Runs the test body with an empty database of every engine.
 template <typename Body>
 void for_every_engine(Body&& body) {
-  for (const std::string& name : engine_names()) {
+  for (const std::string& name : test_engine_names()) {
     SUBCASE(name.c_str()) {
       TestEngine engine(name);
       body(static_cast<TestDatabase&>(engine));
@@ -161,7 +171,7 @@ void for_every_engine(Body&& body) {
 // Runs the test body once per engine that Quorate replicates.
 template <typename Body>
 void for_every_replicated_engine(Body&& body) {
-  for (const std::string& name : engine_names()) {
+  for (const std::string& name : test_engine_names()) {
     SUBCASE(name.c_str()) {
       body(name);
     }

@@ -20,10 +20,10 @@ Result<Position> copy_database(const std::filesystem::path& source,
 // Turns a snapshot of either format into a checked, durable file at `target`, with the node_id and
 // role of `own`. If the file system supports hard links, both are the same file: the snapshot then
 // changes too, but remains a snapshot until it is opened as a database. Can be repeated after an
-// interruption at any point. Errors: corrupt, io_error.
+// interruption at any point. Errors: corrupt (also for the other kind of database), io_error.
 Result<void> check_snapshot_as(const std::filesystem::path& source,
                                const std::filesystem::path& target,
-                               const std::optional<ClusterMeta>& own);
+                               const std::optional<ClusterMeta>& own, bool is_plain);
 
 // Removes everything that belongs to Quorate from a database, which nothing else may be using.
 // Errors: corrupt.

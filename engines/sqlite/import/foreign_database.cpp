@@ -99,13 +99,19 @@ Result<void> check_foreign(const std::filesystem::path& file) {
   return {};
 }
 
-Result<void> accept_database(const std::filesystem::path& file) {
+Result<void> accept_database(const std::filesystem::path& file, bool is_plain) {
   if (auto known = check_header(file); !known) return known;
   if (auto converted = convert_to_utf8(file); !converted) return converted;
   if (auto passed = check_foreign(file); !passed) return passed;
   Connection connection(file, Connection::Access::apply);
-  create_own_table(connection.database());
-  return WriteAheadLog(connection.database()).empty();
+  SQLite::Database& database = connection.database();
+  is_plain ? drop_own_tables(database) : create_own_table(database);
+  // Writing page 1 records that this version of SQLite has checked the indexes.
+  if (is_plain) {
+    const std::string version = database.execAndGet("PRAGMA user_version").getString();
+    database.exec("PRAGMA user_version = " + version);
+  }
+  return WriteAheadLog(database, footprint_of(is_plain).wal).empty();
 }
 
 }  // namespace quorate

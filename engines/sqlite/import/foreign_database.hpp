@@ -14,6 +14,6 @@ Result<void> check_foreign(const std::filesystem::path& file);
 
 // Implements EngineFiles::accept(). Nothing else may be using the file. Throws
 // SQLite::Exception and std::filesystem::filesystem_error.
-Result<void> accept_database(const std::filesystem::path& file);
+Result<void> accept_database(const std::filesystem::path& file, bool is_plain);
 
 }  // namespace quorate

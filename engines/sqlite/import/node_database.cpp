@@ -5,6 +5,7 @@
 #include "core/storage/file.hpp"
 #include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/legacy/row_copy.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
@@ -37,25 +38,25 @@ std::unique_ptr<SqliteCopy> open_by_format(const fs::path& file) {
   SQLite::Database database = open_own_database(file, true);
   database.exec("PRAGMA writable_schema = ON");
   const std::optional<std::int64_t> format = find_file_format(database);
-  if (format != kFileFormat && belongs_to_state(file))
+  if (!is_format_of_pages(format) && belongs_to_state(file))
     throw_damage("_cluster_meta is not as it was written");
   if (!format) return nullptr;
-  if (*format > kFileFormat) throw_later_format(database, *format);
-  if (*format != kFileFormat) return std::make_unique<RowCopy>(file);
+  if (*format > kDatabasesFormat) throw_later_format(database, *format);
+  if (!is_format_of_pages(format)) return std::make_unique<RowCopy>(file);
   return std::make_unique<PageCopy>(file, load_own_row(database), find_own_page(database));
 }
 
 }  // namespace
 
-std::unique_ptr<SqliteCopy> open_replica(const fs::path& file) {
+std::unique_ptr<SqliteCopy> open_replica(const fs::path& file, bool is_plain) {
   if (has_state(file)) unpack_snapshot(file);
   try {
-    return open_by_format(file);
+    return is_plain ? open_plain_database(file) : open_by_format(file);
   } catch (const SQLite::Exception& failure) {
     // SQLite has no such name, or takes a header that it does not know for a later version's.
     const int code = failure.getErrorCode() & 0xff;
     const bool may_be_damage = code == SQLITE_READONLY || !is_disk_failure(code);
-    if (code == SQLITE_CORRUPT || !may_be_damage || !belongs_to_state(file)) throw;
+    if (code == SQLITE_CORRUPT || !may_be_damage || !(is_plain || belongs_to_state(file))) throw;
     throw_damage(failure.what());
   }
 }
@@ -67,7 +68,13 @@ bool is_blank_database(const fs::path& file) {
          database.execAndGet("PRAGMA application_id").getInt() == 0;
 }
 
-Result<void> add_meta(const fs::path& file, const ClusterMeta& meta) {
+Result<void> add_meta(const fs::path& file, const ClusterMeta& meta, bool is_plain) {
+  if (is_plain) {
+    if (system_disk().size_of(file) == 0 || is_blank_database(file))
+      return create_plain_database(file, meta);
+    return fail(ErrorCode::corrupt,
+                file.string() + " has content from another program. Import it.");
+  }
   if (meta.applied.index == 0 && is_blank_database(file)) {
     for (const char* suffix : {"-wal", "-shm"})
       throw_if_failed(system_disk().remove(with_suffix(link_target(file), suffix)));

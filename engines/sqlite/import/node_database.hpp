@@ -12,13 +12,13 @@ namespace quorate {
 
 // Returns null if the database has never belonged to a cluster. That one, a damaged one and one of
 // a later release are left as they are.
-std::unique_ptr<SqliteCopy> open_replica(const std::filesystem::path& file);
+std::unique_ptr<SqliteCopy> open_replica(const std::filesystem::path& file, bool is_plain);
 
 // Whether nothing in the database belongs to the user.
 bool is_blank_database(const std::filesystem::path& file);
 
 // Gives a database that has never belonged to a cluster its meta, durably. At index 0, an empty one
-// gets the same pages on every node.
-Result<void> add_meta(const std::filesystem::path& file, const ClusterMeta& meta);
+// gets the same pages on every node. A plain one must be empty, and gets them at any index.
+Result<void> add_meta(const std::filesystem::path& file, const ClusterMeta& meta, bool is_plain);
 
 }  // namespace quorate

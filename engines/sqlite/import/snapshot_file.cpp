@@ -3,11 +3,11 @@
 #include <sqlite3.h>
 
 #include "core/storage/paced_writeback.hpp"
-#include "core/util/random_number.hpp"
 #include "core/util/running_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
 #include "engines/sqlite/pages/copy_state.hpp"
+#include "engines/sqlite/pages/header_stamp.hpp"
 
 namespace quorate {
 namespace {
@@ -18,6 +18,9 @@ constexpr std::size_t kBufferBytes = 1024UL * 1024;
 // "QSnap3", then the size of the pages and the checksum of the state.
 constexpr std::uint64_t kMark = 0x3370'616e'5351;
 constexpr std::size_t kTrailerBytes = 3 * sizeof(std::uint64_t);
+// A plain database has no page for the id and role of the node that adopts its snapshot, so this
+// many zeros follow its pages.
+constexpr std::size_t kAdopterBytes = 512;
 
 // The first record of the state. The outcomes follow, then the history of rows if there is one.
 // Each of the two ends with an empty record.
@@ -55,6 +58,7 @@ class Output {
 
   void append_state(const Head& head, const std::function<void(const OutcomeSink&)>& outcomes,
                     const HistorySource& history) {
+    if (head.own_page == 0) append(std::string(kAdopterBytes, '\0'));
     const std::uint64_t pages_bytes = at_ + buffer_.size();
     Encoder out;
     for (const std::string& text :
@@ -108,10 +112,16 @@ class Input {
       : file_(open_file(path, Disk::Access::read)), size_(file_->size().value_or(0)) {}
 
   PageLayout layout(PageNumber own_page) {
-    const PageLayout layout = layout_of(bytes_at(0, 100), own_page);
-    if (layout.page_bytes < 512 || own_page < 2 || own_page > layout.pages)
-      throw_damage("it has no _cluster_meta");
+    const PageLayout layout = layout_of(bytes_at(0, kHeaderBytes), own_page);
+    if (layout.page_bytes < 512 || layout.pages == 0 || own_page == 1 || own_page > layout.pages)
+      throw_damage("its header is wrong");
     return layout;
+  }
+
+  std::string header() { return std::string(bytes_at(0, kHeaderBytes)); }
+  // Valid until something else is read.
+  std::string_view adopter(const PageLayout& layout) {
+    return bytes_at(layout.file_bytes(), kAdopterBytes);
   }
 
   // Of the SQLite that wrote the file last.
@@ -205,6 +215,60 @@ void cut_off(const fs::path& file, std::uint64_t size) {
   if (error) throw SQLite::Exception(error.message(), SQLITE_IOERR_TRUNCATE);
 }
 
+void check_kind(PageNumber own_page, bool is_plain) {
+  if (is_plain && own_page != 0) throw_damage("it has _cluster_meta, which only main may have");
+  if (!is_plain && own_page == 0) throw_damage("it has no _cluster_meta");
+}
+
+OwnRow row_of(const Head& head) {
+  return {.cluster_id = head.meta.cluster_id,
+          .node_id = {},
+          .role = {},
+          .progress = progress_of(head.meta),
+          .has_accounts = !head.meta.accounts.empty(),
+          .pages_digest = head.pages_digest,
+          .sqlite_version = head.sqlite_version,
+          .format = head.own_page == 0 ? kDatabasesFormat : format_for(head.meta.membership)};
+}
+
+void write_adopted_row(const fs::path& file, Input& input, const PageLayout& layout,
+                       const OwnRow& row) {
+  const std::unique_ptr<DiskFile> output = open_file(file, Disk::Access::write);
+  if (!layout.is_plain()) {
+    return throw_if_failed(output->write(std::uint64_t{layout.own_page - 1} * layout.page_bytes,
+                                         own_page_with(row, layout)));
+  }
+  Encoder out;
+  out.put(true);
+  out.put(std::string_view(row.node_id));
+  out.put(std::string_view(row.role));
+  const std::string adopter = out.take();
+  if (adopter.size() > kAdopterBytes)
+    throw SQLite::Exception("The node's id is too long.", SQLITE_TOOBIG);
+  std::string header = input.header();
+  put_header_stamp(header, row);
+  throw_if_failed(output->write(0, header));
+  throw_if_failed(output->write(layout.file_bytes(), adopter));
+}
+
+// Returns nullopt if no node has adopted the snapshot.
+std::optional<OwnRow> load_adopted_row(const fs::path& file, Input& input, const Head& head) {
+  if (head.own_page != 0) {
+    SQLite::Database adopted = open_leniently(file);
+    if (!is_format_of_pages(find_file_format(adopted))) return std::nullopt;
+    return load_own_row(adopted);
+  }
+  const std::optional<OwnRow> stamp = load_header_stamp(input.header());
+  Decoder in(input.adopter(input.layout(0)));
+  if (!stamp || !in.get_bool()) return std::nullopt;
+  OwnRow row = row_of(head);
+  row.node_id = in.get_string();
+  row.role = in.get_string();
+  row.state_id = stamp->state_id;
+  if (in.failed()) throw_damage("the snapshot does not say whose it is");
+  return row;
+}
+
 void put_snapshot(PinnedCopy& copy, Output output) {
   copy.for_each_page([&output](std::string_view page) { output.append(page); });
   Head head{.meta = meta_of(copy.row()),
@@ -246,12 +310,13 @@ void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take) {
 
 void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
                        const std::function<void(const OutcomeSink&)>& outcomes,
-                       const HistorySource& history) {
+                       const HistorySource& history, bool is_plain) {
   Head head{.meta = meta};
   {
     SQLite::Database base = open_leniently(file);
     head.own_page = find_own_page(base);
   }
+  check_kind(head.own_page, is_plain);
   Input input(file);
   const PageLayout layout = input.layout(head.own_page);
   head.pages_digest = input.checksums(layout).digest();
@@ -260,54 +325,42 @@ void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
   Output(file, layout.file_bytes()).append_state(head, outcomes, history);
 }
 
-void adopt_snapshot(const fs::path& file, const std::optional<ClusterMeta>& own) {
+void adopt_snapshot(const fs::path& file, const std::optional<ClusterMeta>& own, bool is_plain) {
   Input input(file);
   const Head head = input.read_head();
+  check_kind(head.own_page, is_plain);
   input.read_state([](const StoredOutcome&) {}, [](std::string_view) {});
   const PageLayout layout = input.layout(head.own_page);
   if (input.checksums(layout).digest() != head.pages_digest)
     throw_damage("the pages in the snapshot do not match their digest");
-  const OwnRow row{.cluster_id = head.meta.cluster_id,
-                   .node_id = own ? own->node_id : "",
-                   .role = own ? own->role : "",
-                   .progress = progress_of(head.meta),
-                   .has_accounts = !head.meta.accounts.empty(),
-                   .state_id = random_number(),
-                   .pages_digest = head.pages_digest,
-                   .sqlite_version = head.sqlite_version};
-  throw_if_failed(open_file(file, Disk::Access::write)
-                      ->write(std::uint64_t{layout.own_page - 1} * layout.page_bytes,
-                              own_page_with(row, layout)));
+  OwnRow row = row_of(head);
+  row.node_id = own ? own->node_id : "";
+  row.role = own ? own->role : "";
+  row.state_id = new_state_id(layout);
+  write_adopted_row(file, input, layout, row);
 }
 
 void unpack_snapshot(const fs::path& file) {
-  OwnRow row;
-  {
-    SQLite::Database adopted = open_leniently(file);
-    if (find_file_format(adopted) != kFileFormat) {
-      throw ThrownError({.code = ErrorCode::identity_mismatch,
-                         .message = "It is a snapshot, and not a node's database."});
-    }
-    row = load_own_row(adopted);
-  }
   Input input(file);
   const Head head = input.read_head();
+  const std::optional<OwnRow> row = load_adopted_row(file, input, head);
+  if (!row) {
+    throw ThrownError({.code = ErrorCode::identity_mismatch,
+                       .message = "It is a snapshot, and not a node's database."});
+  }
   const PageLayout layout = input.layout(head.own_page);
-  throw_if_failed(StateDatabase::create(state_file_of(file), row.state_id));
+  throw_if_failed(StateDatabase::create(state_file_of(file), row->state_id, row->format));
   {
-    CopyState state(state_file_of(file));
+    CopyState state(state_file_of(file), footprint_of(layout.is_plain()));
     StateDatabase& database = state.database();
     state.write_history([&](HistoryKeeper& history) {
       input.read_state([&database](const StoredOutcome& outcome) { database.store(outcome); },
                        [&history](std::string_view record) { history.load(record); });
     });
     Checksums checksums = input.checksums(layout);
-    throw_if_failed(state.reset(
-        {.progress = row.progress,
-         .pages = layout.pages,
-         .own_page = layout.own_page,
-         .pages_digest = checksums.digest()},
-        checksums, {.membership = head.meta.membership, .accounts = head.meta.accounts}));
+    throw_if_failed(
+        state.reset(checkpoint_of(*row, layout, checksums), checksums,
+                    {.membership = head.meta.membership, .accounts = head.meta.accounts}));
   }
   cut_off(file, layout.file_bytes());
   throw_if_failed(open_file(file, Disk::Access::write)->sync());

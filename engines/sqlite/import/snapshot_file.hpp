@@ -28,14 +28,15 @@ using SnapshotSink = std::function<void(std::string_view bytes)>;
 void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take);
 
 // Turns a base into a snapshot, which is not durable yet. Can be repeated. `outcomes` passes each
-// of them to its argument.
+// of them to its argument. The base must have been accepted for this kind of database.
 void add_state_to_base(const std::filesystem::path& file, const ClusterMeta& meta,
                        const std::function<void(const OutcomeSink&)>& outcomes,
-                       const HistorySource& history);
+                       const HistorySource& history, bool is_plain);
 
 // Checks all of the snapshot, and writes the node's own row into it, with the node_id and role of
 // `own` if there is one. Can be repeated.
-void adopt_snapshot(const std::filesystem::path& file, const std::optional<ClusterMeta>& own);
+void adopt_snapshot(const std::filesystem::path& file, const std::optional<ClusterMeta>& own,
+                    bool is_plain);
 
 // Turns an adopted snapshot into a database and its state database, durably. Can be repeated for as
 // long as has_state() is true.

@@ -143,6 +143,13 @@ std::shared_ptr<CheckedVfs> CheckedVfs::of(const std::filesystem::path& file, Ch
   return vfs;
 }
 
+// Each transaction needs page 1, and reads it again if there has been a commit.
+std::uint64_t CheckedVfs::stamped_index(sqlite3* connection) {
+  sqlite3_file* file = nullptr;
+  sqlite3_file_control(connection, "main", SQLITE_FCNTL_FILE_POINTER, &file);
+  return checked(file).checker->stamped_index();
+}
+
 CheckedVfs::CheckedVfs(Check check)
     : check_(check),
       name_("checked-" + std::to_string(reinterpret_cast<std::uintptr_t>(this))),

@@ -31,6 +31,10 @@ class CheckedVfs {
   // Returns the one that all connections of this process to the file share.
   static std::shared_ptr<CheckedVfs> of(const std::filesystem::path& file, Check check);
 
+  // Returns the applied index of a plain database as the connection's last transaction saw it. The
+  // connection must have been opened with Check::ledger.
+  static std::uint64_t stamped_index(sqlite3* connection);
+
   explicit CheckedVfs(Check check);
   ~CheckedVfs();
   CheckedVfs(const CheckedVfs&) = delete;

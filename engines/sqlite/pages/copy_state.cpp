@@ -11,8 +11,6 @@
 namespace quorate {
 namespace {
 
-// The file is small, unless clients send many keys.
-constexpr int kGrowthBytes = 32 * 1024;
 // An index that is behind gains this much history after an entry, and in each check_health().
 constexpr std::uint64_t kIndexedPerEntryBytes = 256UL * 1024;
 constexpr std::uint64_t kIndexedPerCheckBytes = 4UL * 1024 * 1024;
@@ -29,15 +27,23 @@ std::uint64_t index_without_log(const std::filesystem::path& file) {
 
 }  // namespace
 
-CopyState::CopyState(const std::filesystem::path& file)
+CopyState::CopyState(const std::filesystem::path& file, const Footprint& footprint)
     : database_(file, StateDatabase::Access::write),
-      log_(database_.database(), kGrowthBytes),
+      log_(database_.database(), footprint.state_wal),
       watch_(database_.database(), log_),
       applied_index_(database_.applied_index()) {
+  limit_cache(database_.database(), footprint.copy_cache_kib);
+  if (system_disk().size_of(with_suffix(database_.database().getFilename(), "-wal")) == 0) return;
   // SQLite ends the log at a damaged frame. If later ones were copied into the file already, pages
   // of different commits are mixed, each with a right stamp.
   if (index_without_log(file) > applied_index_)
     throw_damage("its write-ahead log has lost commits");
+}
+
+Result<void> CopyState::raise_format(int format) {
+  if (format <= database_.format()) return {};
+  database_.write([&] { database_.store_format(format); });
+  return log_.sync();
 }
 
 HistoryKeeper& CopyState::history() {

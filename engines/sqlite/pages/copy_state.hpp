@@ -15,7 +15,7 @@ namespace quorate {
 
 class CopyState {
  public:
-  explicit CopyState(const std::filesystem::path& file);
+  explicit CopyState(const std::filesystem::path& file, const Footprint& footprint = {});
 
   StateDatabase& database() { return database_; }
   // Valid until a write fails.
@@ -26,6 +26,8 @@ class CopyState {
   // Stores what an entry changes, unless the state has it already. Not durable. `added` may be
   // null.
   Result<void> apply(const CopyProgress& after, const MetaChange& change, HeldHistory* added);
+  // Raises the file's format to this one, durably, if it is lower.
+  Result<void> raise_format(int format);
   // Runs writes to the history in one transaction.
   void write_history(const std::function<void(HistoryKeeper&)>& writes);
   // Derives the lineage of the history that is stored. On a full disk, the next write does.

@@ -13,7 +13,7 @@ constexpr std::size_t kMemoryBytes = 32UL * 1024 * 1024;
 Draft::Draft(PageCopy& copy, VacuumProgress& vacuum)
     : copy_(copy),
       vacuum_(vacuum),
-      store_(copy.committed()->file, kMemoryBytes),
+      store_(copy.committed()->file, kMemoryBytes, copy.footprint().kept_bytes),
       layout_(copy.layout()),
       digest_(copy.row().pages_digest),
       sqlite_version_(copy.row().sqlite_version),

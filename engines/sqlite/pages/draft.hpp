@@ -31,6 +31,8 @@ class Draft {
   const PageLayout& layout() const { return layout_; }
   std::uint32_t sqlite_version() const { return sqlite_version_; }
 
+  const PageCopy& copy() const { return copy_; }
+
   // The database file as SQLite sees it.
   PageNumber pages() const { return pages_; }
   void read(PageNumber page, std::string& bytes);
@@ -44,7 +46,7 @@ class Draft {
   bool has_new_schema();
 
   // Ends the open batch, all of whose transactions must be committed. `own_page` is where
-  // _cluster_meta is now, or 0 if the schema has not changed.
+  // _cluster_meta is now, or 0 if it has not moved or there is none.
   void begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary);
   bool is_sealing() const { return sealing_.has_value(); }
   // Returns the next part of its changes, which also carries this history. Pages follow the last of

@@ -22,7 +22,7 @@ struct DraftVfs::File {
 
 DraftVfs::DraftVfs(Draft& draft, const std::filesystem::path& database)
     : draft_(draft),
-      journal_(database, kJournalMemoryBytes),
+      journal_(database, kJournalMemoryBytes, draft.copy().footprint().kept_bytes),
       system_(sqlite3_vfs_find(nullptr)),
       name_("draft-" + std::to_string(reinterpret_cast<std::uintptr_t>(this))),
       vfs_(*system_) {

@@ -80,7 +80,7 @@ Record record_of(const OwnRow& row) {
   record.add(row.state_id);
   record.add(row.pages_digest);
   record.add(row.sqlite_version);
-  record.add(std::uint64_t{kFileFormat});
+  record.add(static_cast<std::uint64_t>(row.format));
   return record;
 }
 
@@ -178,7 +178,7 @@ void throw_later_format(const SQLite::Database& database, std::int64_t format) {
                      .message = "A later release of Quorate has written " + database.getFilename() +
                                 ": it has format " + std::to_string(format) +
                                 ", and this release knows formats up to " +
-                                std::to_string(kFileFormat) + ". Run the later release."});
+                                std::to_string(kDatabasesFormat) + ". Run the later release."});
 }
 
 OwnRow load_own_row(SQLite::Database& database) {
@@ -201,7 +201,8 @@ OwnRow load_own_row(SQLite::Database& database) {
       .has_accounts = number("accounts") != 0,
       .state_id = number("state_id"),
       .pages_digest = number("pages_digest"),
-      .sqlite_version = static_cast<std::uint32_t>(number("sqlite_version"))};
+      .sqlite_version = static_cast<std::uint32_t>(number("sqlite_version")),
+      .format = static_cast<int>(number("format"))};
   if (record_of(row).checksum() != number("checksum"))
     throw_damage("the row of _cluster_meta does not match its checksum");
   return row;

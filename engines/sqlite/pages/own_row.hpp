@@ -1,5 +1,6 @@
 // The row of _cluster_meta, which says whose copy a database file is and how far it has come. It is
-// alone in its page, which each node writes for itself.
+// alone in its page, which each node writes for itself. A plain database keeps the same fields
+// elsewhere (header_stamp.hpp).
 //
 // Everything here throws SQLite::Exception.
 #pragma once
@@ -18,6 +19,16 @@ namespace quorate {
 
 // The version of a node's database and state database.
 inline constexpr int kFileFormat = 3;
+// The same layout, in a cluster with further databases. A release that knows only `main` must not
+// open these files: it would take the log for damaged.
+inline constexpr int kDatabasesFormat = 4;
+
+inline bool is_format_of_pages(std::optional<std::int64_t> format) {
+  return format >= kFileFormat && format <= kDatabasesFormat;
+}
+inline int format_for(const Membership& membership) {
+  return membership.has_databases ? kDatabasesFormat : kFileFormat;
+}
 
 // What every entry may change.
 struct CopyProgress {
@@ -51,6 +62,8 @@ struct OwnRow {
   std::uint64_t pages_digest = 0;
   // SQLITE_VERSION_NUMBER of the SQLite that has computed the indexes.
   std::uint32_t sqlite_version = 0;
+  // Never above the format of the state database, and never lowered.
+  int format = kFileFormat;
 };
 
 // Returns the row's part of the meta.
@@ -72,7 +85,7 @@ std::optional<std::int64_t> find_file_format(SQLite::Database& database);
 // Throws ThrownError with identity_mismatch.
 [[noreturn]] void throw_later_format(const SQLite::Database& database, std::int64_t format);
 
-// Precondition: the format is kFileFormat. Fails with SQLITE_CORRUPT if the row is not as written.
+// Precondition: is_format_of_pages(). Fails with SQLITE_CORRUPT if the row is not as written.
 OwnRow load_own_row(SQLite::Database& database);
 
 // Returns the position in a database of any format, in the open read transaction if there is one.

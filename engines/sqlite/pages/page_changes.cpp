@@ -127,7 +127,8 @@ PageChangesReader::PageChangesReader(std::string_view part) : rest_(part) {
   head_.is_last = (flags & kIsLastPart) != 0;
   summary_ = rest_.get_view();
   if ((flags & kHasHistory) != 0) history_ = rest_.get_view();
-  if (rest_.failed() || head_.own_page < 2 || head_.own_page > head_.pages) throw_malformed();
+  if (rest_.failed() || head_.pages == 0 || head_.own_page == 1 || head_.own_page > head_.pages)
+    throw_malformed();
 }
 
 BatchSummary PageChangesReader::summary() const {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engines/sqlite/pages/gathered_frames.hpp"
+#include "engines/sqlite/pages/header_stamp.hpp"
 #include "engines/sqlite/pages/page_stamp.hpp"
 
 namespace quorate {
@@ -64,6 +65,10 @@ bool PageChecker::is_right(PageNumber page, std::span<char> bytes) {
   first_page_.assign(bytes.data(), bytes.size());
   clear_local_fields(first_page_);
   return reader_.accepts(page, checksum_of(page, first_page_));
+}
+
+std::uint64_t PageChecker::stamped_index() const {
+  return first_page_.empty() ? 0 : index_in_header(first_page_);
 }
 
 bool PageChecker::check(PageNumber page, std::span<char> bytes) {

@@ -34,6 +34,9 @@ class PageChecker {
   // if they have no room for stamps.
   bool stamp_frames(std::span<char> bytes, std::uint64_t at);
 
+  // The index in the header stamp of page 1, as last read. Only a plain database has one.
+  std::uint64_t stamped_index() const;
+
  private:
   std::uint32_t index_word(std::uint64_t position) const;
   PageNumber page_of_frame(std::uint64_t at) const;
@@ -51,6 +54,7 @@ class PageChecker {
   PageNumber head_page_ = 0;
   // While a transaction has written pages: the number of commits before it.
   std::optional<std::uint32_t> commits_before_;
+  // As last read, without its local fields.
   std::string first_page_;
 };
 

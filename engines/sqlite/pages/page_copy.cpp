@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "core/storage/file.hpp"
-#include "core/util/random_number.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/pages/header_stamp.hpp"
 
 namespace quorate {
 namespace {
@@ -38,12 +38,13 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
     : committed_(std::make_shared<CommittedCopy>(file)),
       readers_(CheckedVfs::of(file, CheckedVfs::Check::ledger)),
       file_(file, PageFile::Access::write),
-      log_(file_.database()),
+      log_(file_.database(), footprint_of(own_page == 0).wal),
       watch_(file_.database(), log_),
       progress_(row.progress),
       log_base_(row.log_base) {
   committed_->row = std::move(row);
   committed_->layout = read_layout(file_, own_page);
+  limit_cache(file_.database(), footprint().copy_cache_kib);
   log_.take_restart();
   watch_.check_file_is_current(log_base_);
   try {
@@ -62,12 +63,13 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
 
 void PageCopy::open_state() {
   const std::filesystem::path file = state_file_of(committed_->file);
-  if (std::filesystem::exists(file)) state_.emplace(file);
+  if (std::filesystem::exists(file)) state_.emplace(file, footprint());
   if (!state_ || state_->database().id() != row().state_id) {
     distrust_ = state_ ? "belongs to another database" : "is missing";
     return state_.reset();
   }
   const Checkpoint checkpoint = state_->database().checkpoint();
+  if (layout().is_plain()) committed_->row = with_header_stamp(checkpoint.row, row());
   // Read in any case, so that damage in the members or users is found here.
   const bool lacks_accounts = read_meta().accounts.empty();
   if (row().has_accounts && state_->applied_index() >= row().progress.applied.index &&
@@ -102,7 +104,14 @@ PageCopy::~PageCopy() {
   });
 }
 
+// Only the state of a plain database says whose it is.
+Result<void> PageCopy::check_row_is_known() {
+  return layout().is_plain() && row().cluster_id.empty() && !state_ ? check_trusted()
+                                                                    : Result<void>();
+}
+
 ClusterMeta PageCopy::read_meta() {
+  throw_if_failed(check_row_is_known());
   ClusterMeta meta = meta_of(row());
   if (state_) state_->database().load(meta);
   return meta;
@@ -115,6 +124,7 @@ Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
   next.role = meta.role;
   next.progress = progress_of(meta);
   next.has_accounts |= !meta.accounts.empty();
+  next.format = std::max(next.format, format_for(meta.membership));
   if (!has_checksums_of_file()) committed_->checksums = file_.compute_checksums(layout());
   return level(std::move(next), {.membership = meta.membership, .accounts = meta.accounts});
 }
@@ -125,7 +135,7 @@ Result<void> PageCopy::trust_content() {
     return {};
   });
   if (!checked && checked.error().code != ErrorCode::quarantined) return checked;
-  if (!checked) {
+  if (!checked || !check_row_is_known()) {
     return fail(ErrorCode::corrupt, "The file " + state_file_of(committed_->file).string() +
                                         " is damaged beyond repair. Start a new cluster, and "
                                         "restore the database file into it.");
@@ -162,19 +172,20 @@ Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
   release();
   const std::lock_guard lock(committed_->mutex);
   row.log_base = log_base_ = 0;
-  if (!state_) row.state_id = random_number();
-  const std::string page = own_page_with(row, layout());
+  if (!state_) row.state_id = new_state_id(layout());
+  const std::string page = page_with(row, layout());
   if (!state_) {
     const std::filesystem::path file = state_file_of(committed_->file);
-    if (auto created = StateDatabase::create(file, row.state_id); !created) return created;
-    state_.emplace(file);
+    if (auto created = StateDatabase::create(file, row.state_id, row.format); !created)
+      return created;
+    state_.emplace(file, footprint());
     committed_->checksums.note_none_stored();
   }
-  if (auto reset = state_->reset(checkpoint_at(row.progress), committed_->checksums, change);
-      !reset)
-    return reset;
+  if (auto raised = state_->raise_format(row.format); !raised) return raised;
+  const Checkpoint checkpoint = checkpoint_of(row, layout(), checksums());
+  if (auto reset = state_->reset(checkpoint, committed_->checksums, change); !reset) return reset;
   file_.begin_writing();
-  file_.write(layout().own_page, page);
+  file_.write(layout().row_page(), page);
   file_.commit();
   committed_->row = std::move(row);
   progress_ = this->row().progress;
@@ -228,6 +239,8 @@ Result<void> PageCopy::apply(std::string_view changes) {
   if (changes.empty()) return {};
   if (auto begun = begin_writing(); !begun) return begun;
   PageChangesReader change(changes);
+  if ((change.head().own_page == 0) != layout().is_plain())
+    throw_damage("a log entry has changes for another kind of database");
   const bool is_known = file_is_ahead() && has_checksums_of_file();
   if (!is_known && change.head().digest_before != checksums().digest())
     throw_damage("its pages are not those that the leader has changed");
@@ -278,6 +291,11 @@ void PageCopy::check_whole(const Held& held) const {
 Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   if (held_ && !held_->head.is_last) throw_damage("a batch lacks its last part");
   if (auto begun = begin_writing(); !begun) return begun;
+  // An earlier release takes a later format in the file for damage, unless the state has it too.
+  if (change.membership) {
+    if (auto raised = state_->raise_format(format_for(*change.membership)); !raised) return raised;
+  }
+  needs_flush_ = true;
   CopyProgress next = progress_after(progress_, position, change);
   if (held_) next.digest = chain(next.digest, held_digest_.finish());
   const bool was_ahead = file_is_ahead();
@@ -285,8 +303,9 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   {
     const std::lock_guard lock(committed_->mutex);
     if (!was_ahead) {
-      if (auto done = commit_file(next, change.accounts.has_value()); !done) return done;
+      if (auto done = commit_file(next, change); !done) return done;
     }
+    if (was_ahead && layout().is_plain()) catch_up_row(next);
     committed_->is_level = false;
     if (!was_ahead || !has_checksums_of_file()) commit_checksums();
     const std::unique_ptr<HeldHistory> history = held_ ? std::move(held_->history) : nullptr;
@@ -305,11 +324,18 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   return has_shrunk && !log_.is_huge() ? log_.shrink() : log_.maintain();
 }
 
+// The row of a plain database learns from the log what the stamp does not say.
+void PageCopy::catch_up_row(const CopyProgress& next) {
+  OwnRow& row = committed_->row;
+  if (held_) row.sqlite_version = held_->head.sqlite_version;
+  if (next.applied.index == row.progress.applied.index) row.progress = next;
+}
+
 Result<void> PageCopy::commit_in_place() {
   {
     const std::lock_guard lock(committed_->mutex);
     if (auto begun = begin_writing(); !begun) return begun;
-    if (auto done = commit_file(progress_, false); !done) return done;
+    if (auto done = commit_file(progress_, {}); !done) return done;
     commit_checksums();
     release();
   }
@@ -318,32 +344,27 @@ Result<void> PageCopy::commit_in_place() {
 }
 
 // Commits the held pages, with a row that says so.
-Result<void> PageCopy::commit_file(const CopyProgress& next, bool adds_accounts) {
+Result<void> PageCopy::commit_file(const CopyProgress& next, const MetaChange& change) {
   OwnRow row = this->row();
   PageLayout after = layout();
   row.progress = next;
   row.log_base = log_base_;
-  row.has_accounts |= adds_accounts;
+  row.has_accounts |= change.accounts.has_value();
+  if (change.membership) row.format = std::max(row.format, format_for(*change.membership));
   if (held_) {
     row.pages_digest = held_->head.digest_after;
     row.sqlite_version = held_->head.sqlite_version;
     after.pages = held_->head.pages;
     after.own_page = held_->head.own_page;
   }
-  const PageNumber former = layout().own_page;
-  if (former != after.own_page && former <= after.pages && !held_->has_former_own_page)
-    file_.write(former, empty_leaf(after));
-  const std::string own_page = own_page_with(row, after);
-  file_.write(after.own_page, own_page);
+  const std::string row_page = page_with(row, after);
   bool has_new_schema = false;
   if (held_ && !held_->first_page.empty()) {
     file_.read(1, page_);
     has_new_schema =
         field_at(page_, kSchemaCookieField) != field_at(held_->first_page, kSchemaCookieField);
-    file_.write_first_page(held_->first_page, after.pages < layout().pages
-                                                  ? std::optional(after.pages)
-                                                  : std::nullopt);
   }
+  write_with_row(after, row_page);
   if (!log_.make_room(after.pages) && log_.is_large()) {
     // After this commit, the log could not be emptied any more, and would keep its space.
     release();
@@ -351,7 +372,7 @@ Result<void> PageCopy::commit_file(const CopyProgress& next, bool adds_accounts)
     return fail(ErrorCode::disk_full, "The database has no room to grow.");
   }
   end_reading();
-  commit_checked(after, own_page);
+  commit_checked(after, row_page);
   if (log_.take_restart()) log_base_ = progress_.applied.index;
   committed_->row = std::move(row);
   committed_->layout = after;
@@ -362,8 +383,31 @@ Result<void> PageCopy::commit_file(const CopyProgress& next, bool adds_accounts)
   return {};
 }
 
+std::string PageCopy::page_with(const OwnRow& row, const PageLayout& layout) {
+  if (!layout.is_plain()) return own_page_with(row, layout);
+  std::string page = held_ ? held_->first_page : std::string();
+  if (page.empty()) {
+    file_.read(1, page);
+    make_common(layout, 1, page);
+    if (checksum_of(1, page) != checksums().of(1)) throw_damaged_page(1);
+  }
+  put_header_stamp(page, row);
+  return page;
+}
+
+// Writes what is left: the row, and page 1, which must come last.
+void PageCopy::write_with_row(const PageLayout& after, const std::string& row_page) {
+  const auto truncate_to = after.pages < layout().pages ? std::optional(after.pages) : std::nullopt;
+  if (after.is_plain()) return file_.write_first_page(row_page, truncate_to);
+  const PageNumber former = layout().own_page;
+  if (former != after.own_page && former <= after.pages && !held_->has_former_own_page)
+    file_.write(former, empty_leaf(after));
+  file_.write(after.own_page, row_page);
+  if (held_ && !held_->first_page.empty()) file_.write_first_page(held_->first_page, truncate_to);
+}
+
 // Readers may see the commit before it returns, so they must know its pages by then.
-void PageCopy::commit_checked(const PageLayout& after, std::string_view own_page) {
+void PageCopy::commit_checked(const PageLayout& after, std::string_view row_page) {
   PageLedger& ledger = readers_->ledger();
   try {
     const PageNumber former = layout().own_page;
@@ -371,7 +415,7 @@ void PageCopy::commit_checked(const PageLayout& after, std::string_view own_page
     if (held_) {
       for (const auto& [page, checksum] : held_->checksums) ledger.expect(page, checksum);
     }
-    ledger.expect(after.own_page, checksum_of(after.own_page, own_page));
+    ledger.expect(after.row_page(), checksum_of(after.row_page(), row_page));
     file_.commit();
   } catch (...) {
     ledger.undo();
@@ -380,13 +424,19 @@ void PageCopy::commit_checked(const PageLayout& after, std::string_view own_page
   ledger.settle();
 }
 
-// Readers see the page of _cluster_meta with its row.
+// Readers see the page that has the row with it. If that page is damaged, they reject it.
 void PageCopy::fill_ledger() {
   PageLedger& ledger = readers_->ledger();
-  const PageNumber own = layout().own_page;
-  const std::uint64_t checksum = checksum_of(own, own_page_with(row(), layout()));
+  const PageNumber page = layout().row_page();
+  std::uint64_t checksum = checksums().of(page);
+  try {
+    checksum = checksum_of(page, page_with(row(), layout()));
+  } catch (const SQLite::Exception& failure) {
+    if (failure.getErrorCode() != SQLITE_CORRUPT) throw;
+  }
+  file_.end_reading();
   ledger.reset(checksums());
-  ledger.expect(own, checksum);
+  ledger.expect(page, checksum);
   ledger.settle();
 }
 
@@ -408,21 +458,22 @@ std::optional<std::string> PageCopy::find_outcome(const std::string& key) {
 }
 
 Checkpoint PageCopy::checkpoint_at(const CopyProgress& progress) const {
-  return {.progress = progress,
-          .pages = checksums().pages(),
-          .own_page = layout().own_page,
-          .pages_digest = checksums().digest()};
+  Checkpoint checkpoint = checkpoint_of(row(), layout(), checksums());
+  checkpoint.progress = progress;
+  return checkpoint;
 }
 
 Result<std::uint64_t> PageCopy::flush() {
+  // A write-ahead log from before was made durable when the files were opened.
+  if (!needs_flush_ && distrust_.empty()) return checkpoint_index_;
   if (auto synced = log_.sync(); !synced) return fail(synced);
   if (!distrust_.empty()) return progress_.applied.index;
-  if (checkpoint_index_ == progress_.applied.index) return checkpoint_index_;
   const Result<void> saved = guarded([this] {
     const std::lock_guard lock(committed_->mutex);
     return state_->save(checkpoint_at(progress_), committed_->checksums);
   });
   if (saved) checkpoint_index_ = progress_.applied.index;
+  needs_flush_ = !saved;
   // On a full disk, the log stays as long as it is.
   if (!saved && saved.error().code != ErrorCode::disk_full) return fail(saved);
   return checkpoint_index_;

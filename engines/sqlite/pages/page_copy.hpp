@@ -6,6 +6,9 @@
 // crash, the entries since the checkpoint are applied again, and each of the three skips what it
 // has. If they cannot belong together, the copy is distrusted until it is replaced.
 //
+// The file of a plain database has only part of the row (header_stamp.hpp). The rest is stored with
+// each checkpoint, so it is that of the checkpoint until the missing entries have been applied.
+//
 // Threads: the engine's. Everything here may throw SQLite::Exception.
 #pragma once
 
@@ -26,7 +29,7 @@ namespace quorate {
 
 class PageCopy final : public SqliteCopy {
  public:
-  // Opens a file that has this row in this page.
+  // Opens a file that has this row in this page. For a plain database, they are its stamp and 0.
   PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own_page);
   // Gives a file with an empty _cluster_meta in this page its row and a new state, durably.
   static Result<void> create(const std::filesystem::path& file, PageNumber own_page,
@@ -58,6 +61,7 @@ class PageCopy final : public SqliteCopy {
   const OwnRow& row() const { return committed_->row; }
   const PageLayout& layout() const { return committed_->layout; }
   const Checksums& checksums() const { return committed_->checksums; }
+  const Footprint& footprint() const { return footprint_of(layout().is_plain()); }
   // Precondition: check_level() has succeeded. Valid until the next write.
   HistoryKeeper& history() { return state_->history(); }
   // Errors: quarantined, if nothing may be built on this copy; internal, while entries are missing.
@@ -87,8 +91,13 @@ class PageCopy final : public SqliteCopy {
   Result<void> begin_writing();
   void write_page(const PageChangesReader& change);
   void check_whole(const Held& held) const;
-  Result<void> commit_file(const CopyProgress& next, bool adds_accounts);
-  void commit_checked(const PageLayout& after, std::string_view own_page);
+  Result<void> commit_file(const CopyProgress& next, const MetaChange& change);
+  void write_with_row(const PageLayout& after, const std::string& row_page);
+  void commit_checked(const PageLayout& after, std::string_view row_page);
+  // Returns PageLayout::row_page() with this row, and with what is held.
+  std::string page_with(const OwnRow& row, const PageLayout& layout);
+  void catch_up_row(const CopyProgress& next);
+  Result<void> check_row_is_known();
   void commit_checksums();
   void fill_ledger();
   void tell_of_restore(const CopyProgress& last);
@@ -110,6 +119,8 @@ class PageCopy final : public SqliteCopy {
   // As of the last entry that the file, the state and the checksums all have.
   CopyProgress progress_;
   std::uint64_t checkpoint_index_ = 0;
+  // An entry has been committed since the checkpoint, or since the files were opened.
+  bool needs_flush_ = false;
   // See OwnRow::log_base.
   std::uint64_t log_base_;
   bool is_writing_ = false;

@@ -1,6 +1,7 @@
 // The pages of a database as all nodes have them. They differ from those in a node's file in two
-// places: the fields of page 1 that each connection writes for itself are cleared, and the page of
-// _cluster_meta is empty. See https://sqlite.org/fileformat.html.
+// places: the fields of page 1 that each connection writes for itself are cleared, and so is the
+// node's own row: the page of _cluster_meta, or the stamp in a plain database's header. See
+// https://sqlite.org/fileformat.html.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +18,12 @@ struct PageLayout {
   // Without the bytes that an extension has reserved at the end of each page.
   std::uint32_t usable_bytes = 0;
   PageNumber pages = 0;
-  // The only page of _cluster_meta. VACUUM may move it.
+  // The only page of _cluster_meta. VACUUM may move it. 0 in a plain database.
   PageNumber own_page = 0;
 
+  bool is_plain() const { return own_page == 0; }
+  // The page that each entry changes, to say how far the file has come.
+  PageNumber row_page() const { return is_plain() ? 1 : own_page; }
   // The page at 1 GiB is for locks. It reads as zeros and cannot be written.
   PageNumber lock_page() const { return (1U << 30) / page_bytes + 1; }
   std::uint64_t file_bytes() const { return std::uint64_t{pages} * page_bytes; }
@@ -28,7 +32,10 @@ struct PageLayout {
 // Offsets of fields in page 1.
 inline constexpr std::size_t kPageCountField = 28;
 inline constexpr std::size_t kSchemaCookieField = 40;
+inline constexpr std::size_t kHeaderStampField = 72;
 inline constexpr std::size_t kSqliteVersionField = 96;
+inline constexpr std::size_t kHeaderStampBytes = 20;
+inline constexpr std::size_t kHeaderBytes = 100;
 
 // Read and write a big-endian integer.
 std::uint32_t field_at(std::string_view page, std::size_t offset, std::size_t bytes = 4);

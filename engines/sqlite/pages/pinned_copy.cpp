@@ -2,6 +2,8 @@
 
 #include <sqlite3.h>
 
+#include "engines/sqlite/pages/header_stamp.hpp"
+
 namespace quorate {
 
 PinnedCopy::PinnedCopy(CommittedCopy& copy)
@@ -19,11 +21,18 @@ PinnedCopy::PinnedCopy(CommittedCopy& copy)
   checksums_ = copy.checksums;
 }
 
+bool PinnedCopy::has_row(const std::string& page) const {
+  if (!layout_.is_plain()) return page == own_page_with(row_, layout_);
+  std::string stamped = page;
+  put_header_stamp(stamped, row_);
+  return page == stamped;
+}
+
 void PinnedCopy::for_each_page(const std::function<void(std::string_view)>& take) {
   std::string bytes;
   for (PageNumber page = 1; page <= layout_.pages; ++page) {
     pages_.read(page, bytes);
-    if (page == layout_.own_page && bytes != own_page_with(row_, layout_)) throw_damaged_page(page);
+    if (page == layout_.row_page() && !has_row(bytes)) throw_damaged_page(page);
     make_common(layout_, page, bytes);
     if (checksum_of(page, bytes) != checksums_.of(page)) throw_damaged_page(page);
     take(bytes);

@@ -39,6 +39,8 @@ class PinnedCopy {
   void for_each_page(const std::function<void(std::string_view)>& take);
 
  private:
+  bool has_row(const std::string& page) const;
+
   PageFile pages_;
   StateDatabase state_;
   OwnRow row_;

@@ -7,12 +7,6 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
-namespace {
-
-// So much memory is kept for the next batch.
-constexpr std::size_t kKeptBytes = 2UL * 1024 * 1024;
-
-}  // namespace
 
 void SpillFile::write(std::uint64_t at, std::string_view bytes) {
   const std::uint64_t before = std::exchange(size_, std::max(size_, at + bytes.size()));
@@ -47,7 +41,7 @@ void SpillFile::read(std::uint64_t at, std::size_t size, std::string& bytes) {
 void SpillFile::clear() {
   size_ = 0;
   file_.reset();
-  if (memory_.size() > kKeptBytes) std::string().swap(memory_);
+  if (memory_.size() > kept_bytes_) std::string().swap(memory_);
 }
 
 }  // namespace quorate

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "core/storage/disk.hpp"
+#include "engines/sqlite/base/footprint.hpp"
 
 namespace quorate {
 
@@ -20,19 +21,21 @@ class SpillFile {
   // wait for them. So it is synced whenever it has grown by this much.
   static constexpr std::int64_t kSyncBytes = 64L * 1024 * 1024;
 
-  SpillFile(std::filesystem::path database, std::size_t memory_bytes)
-      : database_(std::move(database)), memory_bytes_(memory_bytes) {}
+  SpillFile(std::filesystem::path database, std::size_t memory_bytes,
+            std::size_t kept_bytes = Footprint{}.kept_bytes)
+      : database_(std::move(database)), memory_bytes_(memory_bytes), kept_bytes_(kept_bytes) {}
 
   std::uint64_t size() const { return size_; }
   void write(std::uint64_t at, std::string_view bytes);
   // Precondition: the range has been written.
   void read(std::uint64_t at, std::size_t size, std::string& bytes);
-  // Frees the disk space, and most of the memory.
+  // Frees the disk space, and the memory if it is more than `kept_bytes`.
   void clear();
 
  private:
   const std::filesystem::path database_;
   const std::size_t memory_bytes_;
+  const std::size_t kept_bytes_;
   std::string memory_;
   std::unique_ptr<DiskFile> file_;
   std::uint64_t size_ = 0;

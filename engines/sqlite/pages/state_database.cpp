@@ -5,6 +5,7 @@
 #include <sqlite3.h>
 
 #include "core/cluster/accounts.hpp"
+#include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -56,8 +57,9 @@ std::uint64_t number_in(SQLite::Database& database, const char* sql) {
 std::uint64_t checked_id(SQLite::Database& database) {
   const std::uint64_t format = number_in(database, "PRAGMA user_version");
   const bool is_confirmed = format == number_in(database, "PRAGMA application_id");
-  if (format > kFileFormat && is_confirmed) throw_later_format(database, as_signed(format));
-  if (format != kFileFormat || !is_confirmed) throw_damage("it is not a state database");
+  if (format > kDatabasesFormat && is_confirmed) throw_later_format(database, as_signed(format));
+  if (!is_format_of_pages(as_signed(format)) || !is_confirmed)
+    throw_damage("it is not a state database");
   return number_in(database, "SELECT id FROM state");
 }
 
@@ -102,6 +104,11 @@ std::string encode(const Checkpoint& checkpoint) {
   out.put(checkpoint.pages);
   out.put(checkpoint.own_page);
   out.put(checkpoint.pages_digest);
+  if (checkpoint.own_page != 0) return out.take();
+  const OwnRow& row = checkpoint.row;
+  for (const std::string* text : {&row.cluster_id, &row.node_id, &row.role})
+    out.put(std::string_view(*text));
+  out.put(row.sqlite_version);
   return out.take();
 }
 
@@ -147,24 +154,71 @@ void store_account_rows(SQLite::Database& database, std::string_view encoded) {
                 std::to_string(as_signed(change->version)));
 }
 
+void store_members_and_accounts(SQLite::Database& database, const MetaChange& change) {
+  if (change.membership) {
+    SQLite::Statement update(database, "UPDATE state SET membership = ?");
+    update.bind(1, to_text(*change.membership));
+    update.exec();
+  }
+  if (change.accounts) store_account_rows(database, *change.accounts);
+}
+
+void store_checkpoint(SQLite::Database& database, const Checkpoint& checkpoint,
+                      const Checksums& checksums) {
+  const std::string bytes = encode(checkpoint);
+  RawStatement update(database.getHandle(), "UPDATE state SET checkpoint = ?");
+  update.bind(1, BlobView{bytes});
+  update.run();
+  database.exec("DELETE FROM checksums WHERE chunk >= " + std::to_string(checksums.chunks()));
+  RawStatement replace(database.getHandle(), "REPLACE INTO checksums VALUES (?, ?)");
+  for (const std::size_t chunk : checksums.changed_chunks()) {
+    if (chunk >= checksums.chunks()) break;
+    const std::span<const std::uint64_t> sums = checksums.chunk(chunk);
+    replace.bind(1, as_signed(chunk));
+    replace.bind(2, BlobView{{reinterpret_cast<const char*>(sums.data()), sums.size_bytes()}});
+    replace.run();
+  }
+}
+
+// The format is stored twice, so that damage is not taken for a later release.
+void set_format(SQLite::Database& database, int format) {
+  const std::string number = std::to_string(format);
+  database.exec("PRAGMA user_version = " + number + "; PRAGMA application_id = " + number);
+}
+
 }  // namespace
 
 std::filesystem::path state_file_of(const std::filesystem::path& database) {
   return with_suffix(database, "-state");
 }
 
-// The format is stored twice, so that damage is not taken for a later release.
-Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint64_t id) {
+Checkpoint checkpoint_of(const OwnRow& row, const PageLayout& layout, const Checksums& checksums) {
+  return {.progress = row.progress,
+          .pages = checksums.pages(),
+          .own_page = layout.own_page,
+          .pages_digest = checksums.digest(),
+          .row = row};
+}
+
+// The file is built in memory, so that it takes one write and one fsync.
+Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint64_t id, int format,
+                                   const FirstState* first) {
+  const std::string bytes = stamped_file_of([&](SQLite::Database& database) {
+    database.exec(kCreateState);
+    set_format(database, format);
+    const std::uint64_t index = first != nullptr ? first->checkpoint.progress.applied.index : 0;
+    database.exec("INSERT INTO state VALUES (" + std::to_string(as_signed(id)) + ", " +
+                  std::to_string(as_signed(index)) + ", '', x'', 0)");
+    if (first == nullptr) return;
+    store_members_and_accounts(database, first->change);
+    store_checkpoint(database, first->checkpoint, first->checksums);
+  });
   remove_database(file);
-  create_database(file);
+  const auto opened = system_disk().open(file, Disk::Access::start_over);
+  if (!opened) return fail(opened);
   keep_private(file);
-  SQLite::Database database = open_own_database(file, true);
-  const std::string format = std::to_string(kFileFormat);
-  database.exec("PRAGMA journal_mode = OFF; BEGIN");
-  database.exec(kCreateState);
-  database.exec("PRAGMA user_version = " + format + "; PRAGMA application_id = " + format);
-  database.exec("INSERT INTO state VALUES (" + std::to_string(as_signed(id)) + ", 0, '', x'', 0)");
-  database.exec("COMMIT");
+  if (auto written = (*opened)->write(0, bytes); !written) return written;
+  if (auto synced = (*opened)->sync(); !synced) return synced;
   return sync_directory(directory_of(file));
 }
 
@@ -202,6 +256,14 @@ void StateDatabase::check_pages() {
   if (vfs_) database_.exec("SELECT count(data) FROM sqlite_dbpage");
 }
 
+int StateDatabase::format() {
+  return database_.execAndGet("PRAGMA user_version").getInt();
+}
+
+void StateDatabase::store_format(int format) {
+  set_format(database_, format);
+}
+
 std::uint64_t StateDatabase::applied_index() {
   return number_in(database_, "SELECT applied_index FROM state");
 }
@@ -225,10 +287,17 @@ void StateDatabase::load(ClusterMeta& meta) {
 Checkpoint StateDatabase::checkpoint() {
   const std::string bytes = database_.execAndGet("SELECT checkpoint FROM state").getString();
   Decoder in(bytes);
-  const Checkpoint checkpoint{.progress = get_progress(in),
-                              .pages = in.get<PageNumber>(),
-                              .own_page = in.get<PageNumber>(),
-                              .pages_digest = in.get<std::uint64_t>()};
+  Checkpoint checkpoint{.progress = get_progress(in),
+                        .pages = in.get<PageNumber>(),
+                        .own_page = in.get<PageNumber>(),
+                        .pages_digest = in.get<std::uint64_t>()};
+  if (checkpoint.own_page == 0) {
+    checkpoint.row = {.cluster_id = in.get_string(),
+                      .node_id = in.get_string(),
+                      .role = in.get_string(),
+                      .progress = checkpoint.progress,
+                      .sqlite_version = in.get<std::uint32_t>()};
+  }
   if (in.failed() || !in.at_end()) throw_damage("the state database has no checkpoint");
   return checkpoint;
 }
@@ -311,12 +380,7 @@ void StateDatabase::write(const std::function<void()>& writes) {
 void StateDatabase::store(std::uint64_t index, std::int64_t now_us, const MetaChange& change) {
   advance_.bind(1, as_signed(index));
   advance_.run();
-  if (change.membership) {
-    SQLite::Statement update(database_, "UPDATE state SET membership = ?");
-    update.bind(1, to_text(*change.membership));
-    update.exec();
-  }
-  if (change.accounts) store_account_rows(database_, *change.accounts);
+  store_members_and_accounts(database_, change);
   if (change.outcomes.empty()) return;
   for (const KeyedOutcome& outcome : change.outcomes)
     store({.key = outcome.key, .expires_us = now_us + outcome.keep_us, .bytes = outcome.bytes});
@@ -333,19 +397,7 @@ void StateDatabase::store(const StoredOutcome& outcome) {
 }
 
 void StateDatabase::store(const Checkpoint& checkpoint, const Checksums& checksums) {
-  const std::string bytes = encode(checkpoint);
-  RawStatement update(database_.getHandle(), "UPDATE state SET checkpoint = ?");
-  update.bind(1, BlobView{bytes});
-  update.run();
-  database_.exec("DELETE FROM checksums WHERE chunk >= " + std::to_string(checksums.chunks()));
-  RawStatement replace(database_.getHandle(), "REPLACE INTO checksums VALUES (?, ?)");
-  for (const std::size_t chunk : checksums.changed_chunks()) {
-    if (chunk >= checksums.chunks()) break;
-    const std::span<const std::uint64_t> sums = checksums.chunk(chunk);
-    replace.bind(1, as_signed(chunk));
-    replace.bind(2, BlobView{{reinterpret_cast<const char*>(sums.data()), sums.size_bytes()}});
-    replace.run();
-  }
+  store_checkpoint(database_, checkpoint, checksums);
 }
 
 }  // namespace quorate

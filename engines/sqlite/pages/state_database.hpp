@@ -36,14 +36,29 @@ struct Checkpoint {
   PageNumber pages = 0;
   PageNumber own_page = 0;
   std::uint64_t pages_digest = 0;
+  // Stored only for a plain database, and without the fields of its header's stamp.
+  OwnRow row = {};
+};
+
+// The checksums must be as of the row's entry.
+Checkpoint checkpoint_of(const OwnRow& row, const PageLayout& layout, const Checksums& checksums);
+
+// What a new state database has from the start.
+struct FirstState {
+  Checkpoint checkpoint;
+  Checksums checksums;
+  // Only its members and accounts count.
+  MetaChange change;
 };
 
 class StateDatabase {
  public:
   enum class Access : std::uint8_t { read, write };
 
-  // Replaces the file with an empty state, durably. Errors: io_error, disk_full.
-  static Result<void> create(const std::filesystem::path& file, std::uint64_t id);
+  // Replaces the file with a new state, durably. It is empty if `first` is null. Errors: io_error,
+  // disk_full.
+  static Result<void> create(const std::filesystem::path& file, std::uint64_t id,
+                             int format = kFileFormat, const FirstState* first = nullptr);
   // Undoes flipped bits, where a page has only one. Otherwise leaves the file as it is, and does
   // not fail. No connection may be writing.
   static void mend(const std::filesystem::path& file);
@@ -54,6 +69,7 @@ class StateDatabase {
   SQLite::Database& database() { return database_; }
   // See OwnRow::state_id.
   std::uint64_t id() const { return id_; }
+  int format();
 
   // Reads all pages, and fails with SQLITE_IOERR_DATA at one that is wrong.
   void check_pages();
@@ -78,6 +94,7 @@ class StateDatabase {
   void write(const std::function<void()>& writes);
   void store(std::uint64_t index, std::int64_t now_us, const MetaChange& change);
   void store(const StoredOutcome& outcome);
+  void store_format(int format);
   // Stores the checksums that have changed.
   void store(const Checkpoint& checkpoint, const Checksums& checksums);
 

@@ -2,7 +2,10 @@
 
 #include <SQLiteCpp/Column.h>
 
+#include <memory>
+
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/pages/checked_vfs.hpp"
 #include "engines/sqlite/pages/page_stamp.hpp"
 
@@ -44,6 +47,26 @@ bool has_stamps(SQLite::Database& state) {
 
 void write_as_stamping(SQLite::Database& state) {
   sqlite3_db_config(state.getHandle(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
+}
+
+std::string stamped_file_of(const std::function<void(SQLite::Database&)>& fill) {
+  prepare_sqlite();
+  SQLite::Database state(":memory:", SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX);
+  int reserved = kStampBytes;
+  sqlite3_file_control(state.getHandle(), "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
+  fill(state);
+  state.exec(kMarkUnstamped);
+  state.exec("DELETE FROM unstamped");
+  sqlite3_int64 size = 0;
+  const std::unique_ptr<unsigned char, void (*)(void*)> pages(
+      sqlite3_serialize(state.getHandle(), "main", &size, 0), sqlite3_free);
+  if (!pages) throw SQLite::Exception("out of memory", SQLITE_NOMEM);
+  std::string bytes(reinterpret_cast<const char*>(pages.get()), static_cast<std::size_t>(size));
+  clear_local_fields(bytes);
+  const std::size_t page_bytes = layout_of(bytes, 0).page_bytes;
+  for (std::size_t at = 0; at < bytes.size(); at += page_bytes)
+    stamp_page(static_cast<PageNumber>(at / page_bytes + 1), std::span(&bytes[at], page_bytes));
+  return bytes;
 }
 
 void add_stamps(const std::filesystem::path& file) {

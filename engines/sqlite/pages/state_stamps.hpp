@@ -8,6 +8,8 @@
 #include <SQLiteCpp/Database.h>
 
 #include <filesystem>
+#include <functional>
+#include <string>
 
 namespace quorate {
 
@@ -16,6 +18,9 @@ bool has_stamps(SQLite::Database& state);
 
 // Must be called for a connection that stamps what it writes, before it compiles a statement.
 void write_as_stamping(SQLite::Database& state);
+
+// Returns the bytes of a stamped file in WAL mode, with what `fill` writes to an empty database.
+std::string stamped_file_of(const std::function<void(SQLite::Database&)>& fill);
 
 // Takes the content as it is, and rewrites every page. Needs free space of twice the file's size.
 // After a failure or a crash, the content is unchanged and has_stamps() is false.

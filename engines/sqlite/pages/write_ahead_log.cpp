@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <filesystem>
 #include <memory>
@@ -73,9 +74,9 @@ Result<int> copy_log(const std::filesystem::path& file) {
 
 }  // namespace
 
-WriteAheadLog::WriteAheadLog(SQLite::Database& connection, int growth_bytes)
+WriteAheadLog::WriteAheadLog(SQLite::Database& connection, const WalFootprint& footprint)
     : connection_(connection),
-      growth_bytes_(growth_bytes),
+      footprint_(footprint),
       frame_bytes_(kFrameHeadBytes + connection.execAndGet("PRAGMA page_size").getInt64()),
       database_(connection.getFilename()),
       writeback_(kWritebackBytes),
@@ -84,6 +85,7 @@ WriteAheadLog::WriteAheadLog(SQLite::Database& connection, int growth_bytes)
   const auto file_bytes = system_disk().size_of(with_suffix(database_, "-wal"));
   most_pages_ = static_cast<int>(file_bytes.value_or(0) / frame_bytes_);
   sqlite3_wal_hook(connection.getHandle(), &WriteAheadLog::on_commit, this);
+  int growth_bytes = footprint.growth_bytes;
   sqlite3_file_control(connection.getHandle(), "main", SQLITE_FCNTL_CHUNK_SIZE, &growth_bytes);
 }
 
@@ -98,7 +100,7 @@ bool WriteAheadLog::make_room(std::int64_t database_pages) {
   const std::int64_t allocated = unknown ? 0 : static_cast<std::int64_t>(found);
   if (size <= allocated) return true;
   // An allocation that fails may first take the rest of the disk.
-  const std::uintmax_t needed = size - allocated + 2 * growth_bytes_;
+  const std::uintmax_t needed = size - allocated + 2 * footprint_.growth_bytes;
   lacks_room_ =
       free_bytes() < needed || sqlite3_file_control(connection_.getHandle(), "main",
                                                     SQLITE_FCNTL_SIZE_HINT, &size) != SQLITE_OK;
@@ -119,7 +121,7 @@ bool WriteAheadLog::is_large() const {
 }
 
 bool WriteAheadLog::is_overlong() const {
-  return is_large() && pages_ >= 2 * limit_;
+  return is_large() && pages_ >= 2 * std::max(limit_, kLeastLimitPages);
 }
 
 int WriteAheadLog::on_commit(void* self, sqlite3*, const char*, int pages) {
@@ -157,10 +159,15 @@ bool WriteAheadLog::take_restart() {
   return std::exchange(salt_, salt) != salt;
 }
 
+const char* WriteAheadLog::file_name() const {
+  return sqlite3_filename_wal(sqlite3_db_filename(connection_.getHandle(), "main"));
+}
+
+// No other file can get the inode while SQLite has the log open.
 bool WriteAheadLog::is_deleted() const {
+  if (inode_.value_or(0) == 0) return false;
   struct stat status = {};
-  return file_ && file_->is_open() && ::fstat(file_->descriptor(), &status) == 0 &&
-         status.st_nlink == 0;
+  return ::stat(file_name(), &status) == 0 ? status.st_ino != inode_ : errno == ENOENT;
 }
 
 std::uint32_t WriteAheadLog::index_word(std::size_t position) const {
@@ -260,9 +267,12 @@ Result<void> WriteAheadLog::copy_here(int mode) {
 
 // Does nothing if the file cannot be opened, for example because too many files are open.
 Result<void> WriteAheadLog::start_writing(PacedWriteback& writeback, std::uint64_t pages) {
-  if (!file_)
-    file_.emplace(sqlite3_filename_wal(sqlite3_db_filename(connection_.getHandle(), "main")),
-                  O_RDONLY);
+  if (!inode_) {
+    struct stat status = {};
+    inode_ = ::stat(file_name(), &status) == 0 ? status.st_ino : 0;
+  }
+  if (!file_ && pages * frame_bytes_ < footprint_.paced_from_bytes) return {};
+  if (!file_) file_.emplace(file_name(), O_RDONLY);
   if (!file_->is_open()) return {};
   if (writeback.wrote(file_->descriptor(), pages * frame_bytes_)) return {};
   return fail(ErrorCode::io_error, "The disk does not take the database's write-ahead log.");
@@ -329,7 +339,7 @@ Result<void> WriteAheadLog::copy_if_due() {
 // itself.
 void WriteAheadLog::fit_limit_to_database() {
   const auto limit = static_cast<int>(
-      std::clamp<std::int64_t>(database_pages(), kLeastLimitPages, kMostLimitPages));
+      std::clamp<std::int64_t>(database_pages(), footprint_.least_limit_pages, kMostLimitPages));
   if (std::exchange(limit_, limit) == limit) return;
   connection_.tryExec("PRAGMA journal_size_limit = " + std::to_string(limit * kUsualFrameBytes));
 }

@@ -14,19 +14,20 @@
 #include "core/storage/file.hpp"
 #include "core/storage/paced_writeback.hpp"
 #include "core/util/error.hpp"
+#include "engines/sqlite/base/footprint.hpp"
 
 namespace quorate {
 
 class WriteAheadLog {
  public:
-  // The log's limit is the size of the database, but between these: 64 and 128 MiB. A checkpoint
-  // begins at half of the limit, and at the limit commits wait for it.
-  static constexpr int kLeastLimitPages = 16'000;
+  // The log's limit is the size of the database, but between these: 64 and 128 MiB, unless the
+  // footprint has a lower one. A checkpoint begins at half of the limit, and at the limit commits
+  // wait for it.
+  static constexpr int kLeastLimitPages = WalFootprint{}.least_limit_pages;
   static constexpr int kMostLimitPages = 32'000;
 
-  // From now on, SQLite runs checkpoints only when asked to, and the database file grows by
-  // `growth_bytes` at a time.
-  explicit WriteAheadLog(SQLite::Database& connection, int growth_bytes = 1024 * 1024);
+  // From now on, SQLite runs checkpoints only when asked to.
+  explicit WriteAheadLog(SQLite::Database& connection, const WalFootprint& footprint = {});
   WriteAheadLog(const WriteAheadLog&) = delete;
   WriteAheadLog& operator=(const WriteAheadLog&) = delete;
 
@@ -95,6 +96,7 @@ class WriteAheadLog {
   // Reads the header of the log's index, which all connections share. Throws SQLite::Exception.
   std::uint32_t index_word(std::size_t position) const;
   std::uint64_t free_bytes() const;
+  const char* file_name() const;
   Result<void> start_writing(PacedWriteback& writeback, std::uint64_t pages);
   Result<void> copy_if_due();
   void fit_limit_to_database();
@@ -106,7 +108,7 @@ class WriteAheadLog {
   Result<void> copy_here(int mode);
 
   SQLite::Database& connection_;
-  const int growth_bytes_;
+  const WalFootprint footprint_;
   // Valid while another thread is copying, or if its result has not been taken yet.
   std::future<Result<int>> copying_;
   // Commits of this connection.
@@ -126,13 +128,15 @@ class WriteAheadLog {
   // Size of a page in the log.
   const std::uint64_t frame_bytes_;
   const std::filesystem::path database_;
-  // Open since the first commit.
+  // Of the log's file, since the first commit; 0 if there is none.
+  std::optional<std::uint64_t> inode_;
+  // Open once its writeback is paced.
   std::optional<File> file_;
   PacedWriteback writeback_;
   PacedWriteback uncommitted_writeback_;
   bool is_huge_ = false;
   // Counts from the next restart on.
-  int limit_ = kLeastLimitPages;
+  int limit_ = footprint_.least_limit_pages;
   int checkpoint_at_;
   int restart_at_;
 };

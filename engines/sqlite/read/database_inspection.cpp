@@ -6,6 +6,7 @@
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
 #include "engines/sqlite/pages/state_database.hpp"
 #include "engines/sqlite/schema/schema.hpp"
@@ -38,14 +39,12 @@ Result<InspectedDatabase> inspect_database(const std::filesystem::path& file) {
     if (auto sound = check_soundness(database); !sound) return fail(sound);
     InspectedDatabase found{.content = digest_content(database)};
     const std::optional<std::int64_t> format = find_file_format(database);
-    if (format > kFileFormat) throw_later_format(database, *format);
-    if (format != kFileFormat) {
-      found.meta = load_meta(database);
-      return found;
-    }
-    const OwnRow row = load_own_row(database);
-    found.meta = meta_of(row);
-    add_state(file, row, found);
+    if (format > kDatabasesFormat) throw_later_format(database, *format);
+    std::optional<OwnRow> row;
+    if (is_format_of_pages(format)) row = load_own_row(database);
+    if (!format) row = find_plain_row(file);
+    found.meta = row ? meta_of(*row) : load_meta(database);
+    if (row) add_state(file, *row, found);
     return found;
   });
 }

@@ -12,6 +12,7 @@
 #include "core/runtime/task_end.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
+#include "engines/sqlite/base/footprint.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
@@ -80,13 +81,15 @@ struct SqliteReader::Session {
 
   Session(const DatabaseFile& file, Connection::Access access)
       : connection(file.path, access, file.vfs->name()),
-        version(connection.handle(), "PRAGMA schema_version") {
+        version(connection.handle(), "PRAGMA schema_version"),
+        is_plain(file.is_plain) {
     file.check_inode();
+    limit_cache(connection.database(), footprint_of(is_plain).reader_cache_kib);
     connection.report_to(*file.activity);
     install_repeatable_functions(connection.handle());
   }
 
-  // Returns the position that the open read transaction sees.
+  // Returns the position that the open read transaction sees. In a plain database, it has no term.
   Position position() {
     unsigned int changes = 0;
     sqlite3_file_control(connection.handle(), "main", SQLITE_FCNTL_DATA_VERSION, &changes);
@@ -97,7 +100,15 @@ struct SqliteReader::Session {
     return *known_position;
   }
 
+  // Reading a table also makes the connection notice a new schema.
+  Position read_stamp() {
+    if (!meta) meta.emplace(connection.handle(), "SELECT 1 FROM main.sqlite_master LIMIT 1");
+    meta->run();
+    return {.index = CheckedVfs::stamped_index(connection.handle())};
+  }
+
   Position read_position() {
+    if (is_plain) return read_stamp();
     if (!meta) {
       if (!connection.database().tableExists("_cluster_meta")) return {};
       meta.emplace(connection.handle(),
@@ -131,6 +142,7 @@ struct SqliteReader::Session {
 
   Connection connection;
   RawStatement version;
+  const bool is_plain;
   std::optional<RawStatement> meta;
   // How often the connection had found the database changed by another one when it last read the
   // position, and the position.
@@ -400,7 +412,9 @@ Result<Position> SqliteReader::pin() {
     // Without a meta, nothing has been read yet, and only a read determines what the transaction
     // sees.
     reading.connection.database().tableExists("_cluster_meta");
-    return reading.position();
+    Position position = reading.position();
+    if (file_->is_plain) position.term = file_->terms.term_of(position.index);
+    return position;
   });
 }
 

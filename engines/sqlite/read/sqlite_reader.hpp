@@ -12,6 +12,7 @@
 
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/read/recent_terms.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
 
 namespace quorate {
@@ -22,6 +23,9 @@ class IdlePasts;
 // The database file, as shared by the engine and its readers.
 struct DatabaseFile {
   std::filesystem::path path;
+  // See EngineOptions::is_plain.
+  bool is_plain = false;
+  RecentTerms terms;
   // Readers open the file through this.
   std::shared_ptr<CheckedVfs> vfs;
   // Never null.

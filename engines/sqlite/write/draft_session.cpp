@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "engines/sqlite/base/sqlite_error.hpp"
 
@@ -32,6 +33,7 @@ DraftSession::DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history,
       most_pages_(kMostPages) {
   try {
     connection_.emplace(copy.committed()->file, Connection::Access::draft, vfs_.name());
+    limit_cache(database(), copy.footprint().draft_cache_kib);
     connection_->report_to(activity);
     vfs_.report_to(connection_->guard());
     runner_.emplace(*connection_, copy, history);
@@ -62,6 +64,7 @@ bool DraftSession::roll_back() noexcept {
 }
 
 PageNumber DraftSession::find_own_page() {
+  if (draft_.layout().is_plain()) return 0;
   const Result<PageNumber> page =
       guarded([this]() -> Result<PageNumber> { return quorate::find_own_page(database()); });
   if (failure()) throw ThrownError(*failure());
@@ -82,15 +85,24 @@ bool DraftSession::save_space() {
   return !saves_already;
 }
 
-// Counts from the last sealed batch. Setting the limit is slow, so it need not be exact.
+// A plain database may have a size limit, which must hold exactly, whatever is in flight. For
+// `main` it is only about the disk: it counts from the last sealed batch, and is set rarely, which
+// is slow.
 void DraftSession::limit_growth(std::uint64_t bytes) {
   if (bytes == kAnyGrowth && most_pages_ == kMostPages) return;
   const std::int64_t pages = draft_.layout().pages;
   const std::int64_t left = most_pages_ - pages;
   const auto allowed = static_cast<std::int64_t>(
       std::min<std::uint64_t>(bytes / draft_.layout().page_bytes, kMostPages));
+  if (draft_.layout().is_plain())
+    return set_most_pages(std::max(pages, draft_.copy().layout().pages + allowed));
   if (bytes != kAnyGrowth && left >= allowed / 2 && left <= allowed + allowed / 4) return;
-  most_pages_ = std::min(pages + allowed, kMostPages);
+  set_most_pages(pages + allowed);
+}
+
+void DraftSession::set_most_pages(std::int64_t pages) {
+  pages = std::min(pages, kMostPages);
+  if (std::exchange(most_pages_, pages) == pages) return;
   database().exec("PRAGMA max_page_count = " + std::to_string(most_pages_));
 }
 

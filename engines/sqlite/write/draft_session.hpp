@@ -30,7 +30,7 @@ class DraftSession {
   // Returns false if that does not undo the open batch. The session must be closed then.
   bool roll_back() noexcept;
 
-  // Returns where _cluster_meta is now.
+  // Returns where _cluster_meta is now; 0 in a plain database.
   PageNumber find_own_page();
 
   // See PrepareLimits::growth_bytes.
@@ -43,6 +43,7 @@ class DraftSession {
 
  private:
   void overwrite_deleted(bool overwrites);
+  void set_most_pages(std::int64_t pages);
 
   Draft& draft_;
   BatchHistory& history_;

@@ -21,6 +21,10 @@ constexpr int kMaxRestarts = 16;
 // after it also run with savepoints, because failures rarely come alone.
 constexpr int kBatchesInSavepoints = 64;
 
+// If this much may be written, it is not the disk that keeps a database from growing, and deleted
+// rows are overwritten as usual.
+constexpr std::uint64_t kAmpleWriteBytes = 256UL * 1024 * 1024;
+
 // All pages have matched their checksums, so every copy is the same, and none is to blame.
 Error own_damage(Error error) {
   if (error.code != ErrorCode::corrupt) return error;
@@ -60,7 +64,9 @@ void Writer::begin(const PrepareLimits& limits) {
   discard_batch();
   is_open_ = true;
   if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_, history_, activity_);
-  if (limits.growth_bytes == 0) session_->save_space();
+  const bool is_at_size_limit =
+      draft_.layout().is_plain() && limits.write_bytes >= kAmpleWriteBytes;
+  if (limits.growth_bytes == 0 && !is_at_size_limit) session_->save_space();
   session_->begin();
   if (draft_.sqlite_version() != SQLITE_VERSION_NUMBER) {
     session_->limit_growth(kAnyGrowth);

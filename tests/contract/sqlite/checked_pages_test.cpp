@@ -51,7 +51,7 @@ TEST_CASE("sqlite: a stamp finds any flipped bit, and another page's content") {
 }
 
 TEST_CASE("sqlite: a pinned reader's pages stay right while they are overwritten and moved") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE gone AS SELECT zeroblob(50000)", "CREATE TABLE t (a, b)",
                 "INSERT INTO t VALUES (1, zeroblob(50000))"});
   const auto reader = expect_value(engine->open_reader());

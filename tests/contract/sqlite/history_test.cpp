@@ -58,7 +58,7 @@ void switch_history_on(TestEngine& engine, const HistorySettings& settings = {.a
 }
 
 TEST_CASE("sqlite: the history has the rows of triggers, cascades and REPLACE") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   switch_history_on(engine);
   engine.apply({"CREATE TABLE child (a REFERENCES t ON DELETE CASCADE)", "CREATE TABLE audit (a)",
                 "CREATE TRIGGER note AFTER DELETE ON child BEGIN INSERT INTO audit VALUES (7); END",
@@ -70,7 +70,7 @@ TEST_CASE("sqlite: the history has the rows of triggers, cascades and REPLACE") 
 }
 
 TEST_CASE("sqlite: the history has nothing that was rolled back") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   switch_history_on(engine);
   const Batch mixed{
       together({"INSERT INTO t VALUES (1, 1)"}),
@@ -87,7 +87,7 @@ TEST_CASE("sqlite: the history has nothing that was rolled back") {
 }
 
 TEST_CASE("sqlite: the history has no step of an open transaction that has failed") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   switch_history_on(engine);
   engine.detach_follower();
   const std::uint64_t index = engine->get_version().index;
@@ -107,7 +107,7 @@ TEST_CASE("sqlite: the history has no step of an open transaction that has faile
 }
 
 TEST_CASE("sqlite: only listed tables have a history, and it belongs to their names") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   switch_history_on(engine, {.tables = {{"T", 0}}});
   CHECK(engine.failure(settings_command({.tables = {{"nowhere", 0}}})).code ==
         ErrorCode::not_found);
@@ -142,7 +142,7 @@ TEST_CASE("sqlite: a large transaction is recorded whole, and the mirror notices
 
 TEST_CASE("sqlite: the history expires by size and by age, in whole entries") {
   constexpr std::int64_t kSecond = 1'000'000;
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   switch_history_on(engine, {.all_since = 0, .keep_seconds = 100, .keep_bytes = 10'000});
   const std::uint64_t first = engine->get_version().index + 1;
   for (std::int64_t i = 1; i <= 30; ++i)
@@ -160,7 +160,7 @@ TEST_CASE("sqlite: the history expires by size and by age, in whole entries") {
 }
 
 TEST_CASE("sqlite: without writes, the engine asks for a batch that lets the history expire") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   switch_history_on(engine);
   recorded_by(engine, batch({"INSERT INTO t VALUES (1, 1)"}), 1);
   REQUIRE(engine->needs_batch());
@@ -172,7 +172,7 @@ TEST_CASE("sqlite: without writes, the engine asks for a batch that lets the his
 }
 
 TEST_CASE("sqlite: history that the disk has changed is neither read nor passed on") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.detach_follower();
   switch_history_on(engine);
   engine.apply({"INSERT INTO t VALUES (1, 'abc')"});
@@ -184,12 +184,13 @@ TEST_CASE("sqlite: history that the disk has changed is neither read nor passed 
 }
 
 TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore") {
-  TestEngine engine("sqlite");
+  const std::string kind = either_sqlite();
+  TestEngine engine(kind);
   switch_history_on(engine);
   engine.apply(Batch{note_command("key", "value"), together({"INSERT INTO t VALUES (1, 1)"})});
   const std::filesystem::path file = engine.directory() / "file";
   expect_value(engine->snapshot(file));
-  TestEngine other("sqlite", "n2");
+  TestEngine other(kind, "n2");
   other.detach_follower();
   expect_ok(other->restore(file));
   CHECK(other.content() == engine.content());
@@ -207,8 +208,9 @@ TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore"
 }
 
 TEST_CASE("sqlite: after a power cut, the history takes each entry once, whichever file has it") {
+  const std::string kind = either_sqlite();
   namespace fs = std::filesystem;
-  TestEngine engine("sqlite");
+  TestEngine engine(kind);
   engine.detach_follower();
   switch_history_on(engine);
   expect_value(engine->flush());
@@ -227,8 +229,7 @@ TEST_CASE("sqlite: after a power cut, the history takes each entry once, whichev
   copy("old_file", "-state");
   for (const char* name : {"old_state", "old_file"}) {
     CAPTURE(name);
-    const auto cut =
-        expect_value(open_engine("sqlite", {.uri = (engine.directory() / name).string()}));
+    const auto cut = expect_value(open_test_engine(kind, engine.directory() / name));
     REQUIRE(cut->missing_entries().last == index + 1);
     apply_changes(*cut, parts, {index + 1, 1});
     CHECK(records_after(*cut, index) == Lines{"insert t 1"});

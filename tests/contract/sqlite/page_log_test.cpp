@@ -45,11 +45,12 @@ void start_from(TestEngine& engine, const std::string& settings) {
 }
 
 TEST_CASE("sqlite: pipelined and abandoned batches give the rows of plain SQLite") {
+  const std::string kind = either_sqlite();
   for (unsigned seed = 0; seed < 12; ++seed) {
     CAPTURE(seed);
     std::mt19937 random(seed);
-    TestEngine one("sqlite");
-    TestEngine two("sqlite");
+    TestEngine one(kind);
+    TestEngine two(kind);
     const std::string settings = "PRAGMA page_size = " + std::to_string(512 << seed % 4 * 2) +
                                  "; PRAGMA auto_vacuum = " + std::to_string(seed % 3);
     for (TestEngine* const engine : {&one, &two}) start_from(*engine, settings);
@@ -85,7 +86,7 @@ TEST_CASE("sqlite: pipelined and abandoned batches give the rows of plain SQLite
 }
 
 TEST_CASE("sqlite: changes that were made for other pages are refused") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE t (a)"});
   seal(*engine, {"INSERT INTO t VALUES (1)"}, 1'000);
   const Parts second = seal(*engine, {"INSERT INTO t VALUES (2)"}, 1'000);
@@ -94,7 +95,7 @@ TEST_CASE("sqlite: changes that were made for other pages are refused") {
 }
 
 TEST_CASE("sqlite: VACUUM shrinks the database while a reader goes on, and is all or nothing") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE t (id INTEGER PRIMARY KEY, b)",
                 "INSERT INTO t WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 500) "
                 "SELECT i, randomblob(4000) FROM n",
@@ -114,7 +115,7 @@ TEST_CASE("sqlite: VACUUM shrinks the database while a reader goes on, and is al
 }
 
 TEST_CASE("sqlite: VACUUM gives the space back to the file system") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply(
       {"CREATE TABLE t (b)", "INSERT INTO t VALUES (randomblob(9000000))", "DELETE FROM t"});
   engine.reopen();
@@ -124,7 +125,8 @@ TEST_CASE("sqlite: VACUUM gives the space back to the file system") {
 }
 
 TEST_CASE("sqlite: the file, the state and the checksums meet again after a power cut") {
-  TestEngine engine("sqlite");
+  const std::string kind = either_sqlite();
+  TestEngine engine(kind);
   engine.detach_follower();
   const auto change = [](std::uint64_t index) {
     return MetaChange{.clock_us = static_cast<std::int64_t>(index) * 1'000,
@@ -152,7 +154,7 @@ TEST_CASE("sqlite: the file, the state and the checksums meet again after a powe
         fs::copy_file(kept(in_file, suffix), with_suffix(file, suffix));
       for (const char* suffix : {"-state", "-state-wal"})
         fs::copy_file(kept(in_state, suffix), with_suffix(file, suffix));
-      const auto opened = expect_value(open_engine("sqlite", {.uri = file.string()}));
+      const auto opened = expect_value(open_test_engine(kind, file));
       CHECK(opened->missing_entries().last == std::max(in_file, in_state));
       for (std::uint64_t index = opened->missing_entries().after + 1; index <= kLast; ++index)
         apply_changes(*opened, log[index], {index, 1}, change(index));
@@ -167,7 +169,7 @@ TEST_CASE("sqlite: indexes on expressions are rebuilt after another version has 
   const TemporaryDirectory directory;
   // Another SQLite would have computed other entries, as this one has for the former definition.
   const fs::path file = make(directory, "CREATE TABLE t (x); INSERT INTO t VALUES (1.26)");
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.detach_follower();
   expect_ok(engine->accept(file));
   make(directory,

@@ -40,7 +40,7 @@ TEST_CASE(
 TEST_CASE(
     "sqlite: a query is answered at once when its statement is known, and never reads a schema for "
     "that") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE t (id INTEGER PRIMARY KEY, v)",
                 "INSERT INTO t VALUES (1, 'a'), (2, zeroblob(5000000))"});
   const auto reader = expect_value(engine->open_reader());
@@ -72,7 +72,7 @@ TEST_CASE(
 }
 
 TEST_CASE("sqlite: a table that is known is described at once, until the schema changes") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE t (id INTEGER PRIMARY KEY, v)"});
   const auto reader = expect_value(engine->open_reader());
   CHECK_FALSE(reader->try_cached_description("t"));

@@ -65,7 +65,7 @@ TEST_CASE("sqlite: nothing of a session reaches the next transaction, whatever i
 }
 
 TEST_CASE("sqlite: temporary tables and savepoints work within their transaction") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE t (a)", "CREATE VIRTUAL TABLE f USING fts5 (a)"});
   run(engine, {"CREATE TEMP TABLE stage AS SELECT 1 AS a UNION SELECT 2", "SAVEPOINT s",
                "INSERT INTO t VALUES (9)", "INSERT INTO f VALUES ('gone')", "DROP TABLE stage",
@@ -78,7 +78,7 @@ TEST_CASE("sqlite: temporary tables and savepoints work within their transaction
 }
 
 TEST_CASE("sqlite: what a client would count on after its transaction is refused") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   make_family(engine);
   for (const char* sql : {"SAVEPOINT s", "CREATE TEMP TABLE C AS SELECT * FROM main.c",
                           "CREATE TEMP TRIGGER g AFTER INSERT ON p BEGIN SELECT 1; END"})
@@ -90,7 +90,7 @@ TEST_CASE("sqlite: what a client would count on after its transaction is refused
 }
 
 TEST_CASE("sqlite: foreign keys are switched where the statement stands") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   make_family(engine);
   CHECK(run(engine,
             {"DELETE FROM p WHERE id = 1", "PRAGMA main.foreign_keys = OFF",
@@ -105,7 +105,7 @@ TEST_CASE("sqlite: foreign keys are switched where the statement stands") {
 }
 
 TEST_CASE("sqlite: deferred foreign keys still act, but not on a table that is rebuilt") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   make_family(engine);
   const std::string defer = "PRAGMA defer_foreign_keys = ON";
   CHECK(run(engine, {defer, "INSERT INTO c VALUES (4)", "INSERT INTO p VALUES (4)",
@@ -119,7 +119,7 @@ TEST_CASE("sqlite: deferred foreign keys still act, but not on a table that is r
 }
 
 TEST_CASE("sqlite: legacy_alter_table and recursive_triggers mean what they do in SQLite") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE t (a)", "CREATE VIEW v AS SELECT a FROM t", "CREATE TABLE n (a)",
                 "CREATE TRIGGER g AFTER INSERT ON n WHEN new.a < 5 BEGIN INSERT INTO n VALUES "
                 "(new.a + 1); END"});
@@ -132,7 +132,7 @@ TEST_CASE("sqlite: legacy_alter_table and recursive_triggers mean what they do i
 }
 
 TEST_CASE("sqlite: settings of storage are answered and ignored") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   for (const char* sql : {"PRAGMA journal_mode = DELETE", "pragma main.\"Journal_Mode\";"}) {
     CHECK(engine.value(sql) == text("wal"));
     CHECK(run(engine, {sql}) == std::vector<Row>{{text("wal")}});
@@ -147,7 +147,7 @@ TEST_CASE("sqlite: settings of storage are answered and ignored") {
 }
 
 TEST_CASE("sqlite: PRAGMA optimize analyzes tables that only queries have used") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE TABLE t (a UNIQUE)", "INSERT INTO t VALUES (1), (2)"});
   engine.reopen();
   engine.apply({"PRAGMA optimize"});
@@ -155,7 +155,7 @@ TEST_CASE("sqlite: PRAGMA optimize analyzes tables that only queries have used")
 }
 
 TEST_CASE("sqlite: auto_vacuum can be switched, and incremental_vacuum frees pages") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   const std::string fill = "INSERT INTO t VALUES (zeroblob(400000))";
   engine.apply({"PRAGMA auto_vacuum = FULL", "CREATE TABLE t (a)", fill.c_str()});
   CHECK(engine.value("PRAGMA auto_vacuum") == integer(1));
@@ -172,7 +172,7 @@ TEST_CASE("sqlite: auto_vacuum can be switched, and incremental_vacuum frees pag
 }
 
 TEST_CASE("sqlite: a connection that is used again finds no damage in a full-text table") {
-  TestEngine engine("sqlite");
+  TestEngine engine(either_sqlite());
   engine.apply({"CREATE VIRTUAL TABLE f USING fts5(a)",
                 "CREATE VIEW verdict AS SELECT * FROM pragma_quick_check"});
   const auto reader = expect_value(engine->open_reader());

@@ -1,0 +1,88 @@
+#include "engines/sqlite/import/plain_database.hpp"
+
+#include <sqlite3.h>
+
+#include "core/storage/file.hpp"
+#include "core/storage/links.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/pages/header_stamp.hpp"
+#include "engines/sqlite/pages/page_copy.hpp"
+
+namespace quorate {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Closing a descriptor releases the locks of all connections of this process. Without a write-ahead
+// log, there is none.
+std::string read_header(const fs::path& file) {
+  std::string page;
+  if (system_disk().size_of(with_suffix(link_target(file), "-wal"))) {
+    PageFile(file, PageFile::Access::read).read(1, page);
+    return page;
+  }
+  const auto opened = system_disk().open(file, Disk::Access::read);
+  throw_if_failed(opened);
+  throw_if_failed((*opened)->read(0, kHeaderBytes, page));
+  page.resize(kHeaderBytes);
+  return page;
+}
+
+}  // namespace
+
+std::unique_ptr<SqliteCopy> open_plain_database(const fs::path& file) {
+  const std::optional<std::uint64_t> size = system_disk().size_of(file);
+  if (size == 0) return nullptr;
+  const std::string header = read_header(file);
+  if (auto stamp = load_header_stamp(header))
+    return std::make_unique<PageCopy>(file, std::move(*stamp), 0);
+  // A power failure may keep the size of the first page without its content.
+  if (size > empty_first_page().size() || header.find_first_not_of('\0') != std::string::npos)
+    throw_damage("its header has no stamp, so another program has written it");
+  throw_if_failed(system_disk().open(file, Disk::Access::start_over));
+  return nullptr;
+}
+
+// The page comes last. All of it that is not zero lies in one sector.
+Result<void> create_plain_database(const fs::path& file, const ClusterMeta& meta) {
+  const fs::path target = link_target(file);
+  for (const char* suffix : {"-wal", "-shm"})
+    throw_if_failed(system_disk().remove(with_suffix(target, suffix)));
+  const auto opened = system_disk().open(file, Disk::Access::start_over);
+  if (!opened) return fail(opened);
+  keep_private(target);
+  std::string page = empty_first_page();
+  const PageLayout layout = layout_of(page, 0);
+  Checksums checksums;
+  checksums.set(1, checksum_of(1, page));
+  const OwnRow row{.cluster_id = meta.cluster_id,
+                   .node_id = meta.node_id,
+                   .role = meta.role,
+                   .progress = progress_of(meta),
+                   .state_id = new_state_id(layout),
+                   .pages_digest = checksums.digest(),
+                   .sqlite_version = SQLITE_VERSION_NUMBER,
+                   .format = kDatabasesFormat};
+  const FirstState first{.checkpoint = checkpoint_of(row, layout, checksums),
+                         .checksums = checksums,
+                         .change = {.membership = meta.membership, .accounts = meta.accounts}};
+  if (auto created = StateDatabase::create(state_file_of(file), row.state_id, row.format, &first);
+      !created)
+    return created;
+  put_header_stamp(page, row);
+  if (auto written = (*opened)->write(0, page); !written) return written;
+  return (*opened)->sync();
+}
+
+std::optional<OwnRow> find_plain_row(const fs::path& file) {
+  if (system_disk().size_of(file).value_or(0) == 0 || !fs::exists(state_file_of(file)))
+    return std::nullopt;
+  const std::optional<OwnRow> stamp = load_header_stamp(read_header(file));
+  if (!stamp) return std::nullopt;
+  StateDatabase state(state_file_of(file), StateDatabase::Access::read);
+  if (state.id() != stamp->state_id) return std::nullopt;
+  return with_header_stamp(state.checkpoint().row, *stamp);
+}
+
+}  // namespace quorate

@@ -1,0 +1,25 @@
+// Opens and creates the files of a plain database (pages/header_stamp.hpp).
+//
+// Everything here throws SQLite::Exception and ThrownError.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+
+#include "engines/sqlite/pages/replica.hpp"
+
+namespace quorate {
+
+// Returns null if the database has not been created yet. Fails with SQLITE_CORRUPT if the file has
+// content but no stamp.
+std::unique_ptr<SqliteCopy> open_plain_database(const std::filesystem::path& file);
+
+// Replaces the files with an empty database that has this meta, durably, with three fsyncs. If it
+// is interrupted, the database has not been created.
+Result<void> create_plain_database(const std::filesystem::path& file, const ClusterMeta& meta);
+
+// Returns the row of a closed plain database, or nullopt if the file and its state are not one.
+std::optional<OwnRow> find_plain_row(const std::filesystem::path& file);
+
+}  // namespace quorate
