@@ -156,6 +156,7 @@ add_library(quorate_server STATIC
   cluster/node_databases.cpp
   cluster/peer_record.cpp
   cluster/recovery.cpp
+  cluster/release_gate.cpp
   cluster/restarted_nodes.cpp
   cluster/shared_cluster.cpp
   cluster/shared_witness.cpp

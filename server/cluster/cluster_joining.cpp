@@ -96,6 +96,7 @@ Result<void> ClusterMember::Impl::belong(const ClusterAssignment& cluster, Posit
                                                   cluster.cluster_id + ", the configuration says " +
                                                   wanted_cluster_id + ".");
   }
+  releases.follow(cluster.membership);
   const Member* member = cluster.membership.find(id);
   nodes->belong_to(cluster.cluster_id, member != nullptr && member->preferred);
   if (auto done = initialize_node_files(nodes->config().nodes.front(), files, cluster, base); !done)

@@ -23,7 +23,8 @@ class RunningCluster {
   // Lets the node whose peer port is at `peer` (HOST:PORT) join; see
   // MultiDbCoordinator::change_member(). The node must have been started and belong to no cluster,
   // or to this one. Additional errors: node_unavailable (no response from it before the deadline),
-  // malformed_request (all nodes of this cluster run in this process).
+  // malformed_request (all nodes of this cluster run in this process), identity_mismatch (it was
+  // removed, or its release cannot store further databases).
   virtual void add_node(NodeId node, std::string peer, Deadline deadline,
                         Cluster::Callback<std::uint64_t> done) = 0;
   // Tells the other processes of the cluster, if there are any, that this one will stop soon.

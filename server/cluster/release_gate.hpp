@@ -1,0 +1,33 @@
+// Keeps processes of earlier releases out of a cluster that has further databases: they could read
+// neither its log nor its messages. Thread-safe.
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "core/cluster/membership.hpp"
+#include "server/peer/peer_options.hpp"
+
+namespace quorate {
+
+class ReleaseGate {
+ public:
+  // Closes the gate for good if the membership has further databases.
+  void follow(const Membership& membership);
+
+  // Error: identity_mismatch, which says what to do.
+  Result<void> admit(const PeerHello& hello);
+
+  // For a node that an admin adds: check_candidate() repeats what admit() has said of it since
+  // expect_candidate().
+  void expect_candidate(const NodeId& node);
+  Result<void> check_candidate(const NodeId& node) const;
+
+ private:
+  // Guards all members below.
+  mutable std::mutex mutex_;
+  bool is_closed_ = false;
+  std::map<NodeId, Result<void>> candidates_;
+};
+
+}  // namespace quorate
