@@ -147,13 +147,18 @@ add_library(quorate_server STATIC
   cluster/cluster_log.cpp
   cluster/cluster_member.cpp
   cluster/copy_report.cpp
+  cluster/database_recovery.cpp
+  cluster/database_survey.cpp
   cluster/embedded_cluster.cpp
   cluster/embedded_files.cpp
   cluster/file_access.cpp
+  cluster/former_catalog.cpp
+  cluster/former_log.cpp
   cluster/local_copy.cpp
   cluster/local_nodes.cpp
   cluster/member_endpoint.cpp
   cluster/node_databases.cpp
+  cluster/offline_replay.cpp
   cluster/peer_record.cpp
   cluster/recovery.cpp
   cluster/release_gate.cpp

@@ -45,6 +45,7 @@ void add_frame(RescuedLog& log, Index applied, LogFrame frame) {
   if (frame.owner) log.owner = std::move(*frame.owner);
   if (frame.hard_state) log.hard_state = std::move(*frame.hard_state);
   if (frame.base && frame.base->position.index > log.last.index) log.last = frame.base->position;
+  if (frame.base) log.base = std::move(frame.base);
   if (frame.truncate_from) {
     const Index kept = std::max(*frame.truncate_from, applied + 1) - applied - 1;
     if (kept < log.entries.size()) log.entries.resize(kept);

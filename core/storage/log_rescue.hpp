@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,8 @@ struct RescuedLog {
   std::vector<Entry> entries;
   // The first damage found; empty if there is none.
   std::string damage;
+  // nullopt if no readable frame tells it.
+  std::optional<LogBase> base = {};
 
   // Returns the number of entries that cannot be applied, because they are missing or follow a gap.
   Index lost_after(Index applied) const {

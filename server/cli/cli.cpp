@@ -191,7 +191,7 @@ struct RecoverFlags {
   ServeFlags serve;
   std::string keep;
   bool yes = false;
-  bool without_log = false;
+  RecoveryChoices choices;
 };
 
 CLI::App& add_recover(CLI::App& app, RecoverFlags& flags) {
@@ -204,9 +204,16 @@ CLI::App& add_recover(CLI::App& app, RecoverFlags& flags) {
                   "Continue with this copy, as a new cluster, and move the others aside.")
       ->type_name("NODE|PATH");
   recover.add_flag("--yes", flags.yes, "Do not ask for a confirmation.");
-  recover.add_flag("--without-log", flags.without_log,
+  recover.add_flag("--without-log", flags.choices.without_log,
                    "Leave out the log entries that the kept database lacks: for a node that fails "
                    "on one of them.");
+  recover
+      .add_option("--without-database", flags.choices.without_databases,
+                  "Continue without this database, and move its files aside. May be repeated.")
+      ->type_name("NAME")
+      ->allow_extra_args(false);
+  recover.add_flag("--only-main", flags.choices.only_main,
+                   "Continue without all databases but main, and move their files aside.");
   add_settings(recover, serve_settings(), flags.serve);
   constexpr std::array<std::string_view, 4> kShown{"db", "data-dir", "node-id", "cluster-id"};
   for (const Setting& setting : serve_settings()) {
@@ -301,7 +308,7 @@ int recover_command(RecoverFlags flags) {
   return run_recover({.cluster = loaded->config.cluster,
                       .keep = std::move(flags.keep),
                       .yes = flags.yes,
-                      .without_log = flags.without_log},
+                      .choices = std::move(flags.choices)},
                      std::cin, std::cout);
 }
 

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "core/cluster/database_info.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/copy_report.hpp"
@@ -51,20 +52,25 @@ void tell_what_is_next(const Recovered& recovered, std::ostream& out) {
          "  3. Look at GET /v1/cluster: all nodes should be running.\n";
 }
 
-int finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies,
-                    std::ostream& out) {
-  const Result<Index> dropped = trust_recovered_copy(kept.node);
-  if (dropped.value_or(0) != 0) {
-    out << "The last " << *dropped
-        << " of its log entries do not fit this copy, which was changed outside Quorate. They were "
-           "not applied.\n";
+void tell_losses(const RecoveryLosses& losses, std::ostream& out) {
+  for (const auto& [name, count] : losses.dropped_entries) {
+    const std::string which = name == kMainName ? "this copy" : "its database " + name;
+    out << "The last " << count << " of its log entries do not fit " << which
+        << ", which was changed outside Quorate. They were not applied.\n";
   }
-  const Result<Recovered> recovered = dropped ? finish_recovery(kept, copies) : fail(dropped);
+}
+
+int finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies,
+                    const RecoveryChoices& choices, std::ostream& out) {
+  const Result<RecoveryLosses> losses = trust_recovered_copy(kept, choices);
+  if (losses) tell_losses(*losses, out);
+  Result<Recovered> recovered = losses ? finish_recovery(kept, copies) : fail(losses);
   if (!recovered) {
     return refuse(
         recovered.error().message +
         ". The recovery is not finished. Once the cause is mended, run the same command again.");
   }
+  if (!losses->set_aside.empty()) recovered->set_aside.push_back(losses->set_aside);
   tell_what_is_next(*recovered, out);
   return EXIT_SUCCESS;
 }
@@ -87,7 +93,7 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
   const auto begun = std::ranges::find_if(
       copies, [](const LocalCopy& copy) { return is_being_recovered(copy.node); });
   if (begun != copies.end()) {
-    if (kept == &*begun) return finish_recovery(*kept, copies, out);
+    if (kept == &*begun) return finish_recovery(*kept, copies, options.choices, out);
     return refuse(check_none_is_being_recovered({begun->node}).error().message);
   }
 
@@ -100,6 +106,8 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
     return EXIT_SUCCESS;
   }
   if (kept->error) return refuse("This copy cannot be kept. " + kept->error->message);
+  if (auto whole = check_databases_can_be_kept(*kept, options.choices); !whole)
+    return refuse(whole.error().message + ". Nothing was changed.");
   std::string cluster_id = options.cluster.cluster_id;
   if (cluster_id == kept->meta.cluster_id) {
     return refuse("--cluster-id names the former cluster, " + cluster_id +
@@ -109,9 +117,9 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
   if (cluster_id.empty()) cluster_id = new_cluster_id();
   if (!options.yes && (::isatty(STDIN_FILENO) == 0 || !is_confirmed(*kept, in, out)))
     return refuse("Nothing was changed. Confirm with --yes.");
-  if (auto done = begin_recovery(*kept, cluster_id, options.without_log); !done)
+  if (auto done = begin_recovery(*kept, cluster_id, options.choices.without_log); !done)
     return refuse(done.error().message + ". Nothing was changed.");
-  return finish_recovery(*kept, copies, out);
+  return finish_recovery(*kept, copies, options.choices, out);
 }
 
 }  // namespace quorate

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/cluster/cluster_config.hpp"
+#include "server/cluster/database_recovery.hpp"
 
 namespace quorate {
 
@@ -17,8 +18,7 @@ struct RecoverOptions {
   std::string keep;
   // Skip the confirmation.
   bool yes = false;
-  // Leave out log entries that the database lacks.
-  bool without_log = false;
+  RecoveryChoices choices = {};
 };
 
 // Returns the process's exit code; see run_command_line().

@@ -2,12 +2,17 @@
 
 #include <algorithm>
 #include <ostream>
+#include <ranges>
 #include <set>
 
 #include "engines/sqlite/read/database_inspection.hpp"
+#include "server/cluster/node_databases.hpp"
 
 namespace quorate {
 namespace {
+
+// Lines that are printed about the databases of one copy, or of a pair.
+constexpr std::size_t kMostDatabaseLines = 20;
 
 std::string count_of(std::uint64_t count, const std::string& what, const std::string& many) {
   return std::to_string(count) + " " + (count == 1 ? what : many);
@@ -22,15 +27,55 @@ std::string name_of(const std::string& table) {
   return table == "_cluster_keys" ? "(outcomes kept for retries)" : table;
 }
 
+Index count_lost_entries(const LocalCopy& copy) {
+  return std::max(copy.log.lost_after(copy.meta.applied.index),
+                  copy.further ? copy.further->lost_entries : 0);
+}
+
+void print_lines(const std::vector<std::string>& lines, std::ostream& out) {
+  for (const std::string& line : lines | std::views::take(kMostDatabaseLines))
+    out << "  " << line << "\n";
+  if (lines.size() > kMostDatabaseLines)
+    out << "  and " << lines.size() - kMostDatabaseLines << " more\n";
+}
+
+// Returns what is wrong with the databases besides `main`.
+std::vector<std::string> find_faults(const DatabaseSurvey& survey) {
+  if (!survey.catalog_damage.empty())
+    return {"all databases besides main, which are unknown: " + survey.catalog_damage};
+  std::vector<std::string> faults;
+  for (const auto& [name, database] : survey.databases) {
+    if (!database.damage.empty()) {
+      faults.push_back("database " + name + ", which cannot be used: " + database.damage);
+    } else if (database.is_outdated) {
+      faults.push_back("the latest changes of database " + name + ", whose file is an older one");
+    }
+  }
+  if (survey.unlisted != 0) {
+    faults.push_back(count_of(survey.unlisted, "database", "databases") +
+                     " that the catalog does not list");
+  }
+  return faults;
+}
+
+void describe_further(const DatabaseSurvey& survey, std::ostream& out) {
+  const std::size_t faults = find_faults(survey).size();
+  out << "  " << count_of(survey.databases.size(), "database", "databases") << " besides main: "
+      << (faults == 0 ? "no damage found" : count_of(faults, "fault", "faults") + ", see below")
+      << "\n";
+}
+
 void describe_log(const LocalCopy& copy, std::ostream& out) {
   const RescuedLog& log = copy.log;
   out << "  log: last entry " << log.last.index << " of term " << log.last.term;
-  if (!log.entries.empty()) {
-    out << "; " << entries(log.entries.size())
+  const Index pending = std::ranges::count(log.entries, kMainDatabase, &Entry::database) +
+                        (copy.further ? copy.further->pending_entries : 0);
+  if (pending != 0) {
+    out << "; " << entries(pending)
         << " not in the database yet, perhaps acknowledged: applied if you keep this copy";
   }
   if (!log.damage.empty()) out << "\n  log damaged: " << log.damage;
-  if (const Index lost = log.lost_after(copy.meta.applied.index); lost != 0)
+  if (const Index lost = count_lost_entries(copy); lost != 0)
     out << "\n  " << entries(lost)
         << " after that cannot be applied: something before them is missing";
   out << "\n";
@@ -52,39 +97,66 @@ void describe(const LocalCopy& copy, std::ostream& out) {
     out << "  " << name_of(name) << ": " << count_of(table.rows, "row", "rows") << ", digest "
         << to_string(table.digest) << "\n";
   }
+  if (copy.further) describe_further(*copy.further, out);
   out << "\n";
 }
 
-bool is_same_table(const LocalCopy& one, const LocalCopy& other, const std::string& table) {
-  const auto mine = one.content.tables.find(table);
-  const auto theirs = other.content.tables.find(table);
-  if (mine == one.content.tables.end() || theirs == other.content.tables.end())
-    return mine == one.content.tables.end() && theirs == other.content.tables.end();
-  return mine->second == theirs->second;
+// One database of one copy.
+struct ComparedFile {
+  std::filesystem::path path;
+  const ContentDigest& content;
+};
+
+// Adds what the file of the node `other_id` has and the kept one lacks. `where` names the database.
+void find_lost_rows(const ComparedFile& kept, const ComparedFile& other,
+                    const std::string& other_id, const std::string& where,
+                    std::vector<std::string>& lines) {
+  if (other.content.schema != kept.content.schema)
+    lines.push_back("the schema of " + other_id + where + ", which differs");
+  for (const auto& [table, digest] : other.content.tables) {
+    const auto mine = kept.content.tables.find(table);
+    if (mine != kept.content.tables.end() && mine->second == digest) continue;
+    const auto rows = count_missing_rows(kept.path, other.path, table);
+    const std::string of = " of table " + name_of(table) + where + " as " + other_id + " has ";
+    if (!rows) {
+      lines.push_back("rows" + of + "them, which cannot be counted: " + rows.error().message);
+    } else if (*rows != 0) {
+      lines.push_back(count_of(*rows, "row", "rows") + of + (*rows == 1 ? "it" : "them"));
+    }
+  }
+}
+
+std::vector<std::string> find_losses_of_further(const LocalCopy& kept, const LocalCopy& other) {
+  std::vector<std::string> lines;
+  if (!other.further) return lines;
+  const DatabaseSurvey none;
+  const DatabaseSurvey& own = kept.further ? *kept.further : none;
+  for (const auto& [name, theirs] : other.further->databases) {
+    if (!theirs.damage.empty()) continue;
+    const auto mine = own.databases.find(name);
+    if (mine == own.databases.end() || mine->second.id != theirs.id ||
+        !mine->second.damage.empty()) {
+      lines.push_back("database " + name + ", which " + other.id + " has");
+    } else if (mine->second.is_inspected && theirs.is_inspected) {
+      find_lost_rows({database_path_of(kept.node, theirs.id), mine->second.content},
+                     {database_path_of(other.node, theirs.id), theirs.content}, other.id,
+                     " in database " + name, lines);
+    }
+  }
+  return lines;
 }
 
 // Describes what `other` has and `kept` lacks. Returns false if there is nothing.
 bool describe_loss(const LocalCopy& kept, const LocalCopy& other, std::ostream& out) {
-  bool loses = false;
-  const auto line = [&](const std::string& text) {
-    out << "  " << text << "\n";
-    loses = true;
-  };
+  std::vector<std::string> lines;
   if (other.end() > kept.end())
-    line(entries(other.end() - kept.end()) + " that only " + other.id + " has");
-  if (other.content.schema != kept.content.schema)
-    line("the schema of " + other.id + ", which differs");
-  for (const auto& [table, digest] : other.content.tables) {
-    if (is_same_table(kept, other, table)) continue;
-    const auto rows = count_missing_rows(kept.node.database, other.node.database, table);
-    const std::string of = " of table " + name_of(table) + " as " + other.id + " has ";
-    if (!rows) {
-      line("rows" + of + "them, which cannot be counted: " + rows.error().message);
-    } else if (*rows != 0) {
-      line(count_of(*rows, "row", "rows") + of + (*rows == 1 ? "it" : "them"));
-    }
-  }
-  return loses;
+    lines.push_back(entries(other.end() - kept.end()) + " that only " + other.id + " has");
+  find_lost_rows({kept.node.database, kept.content}, {other.node.database, other.content}, other.id,
+                 "", lines);
+  for (const std::string& line : lines) out << "  " << line << "\n";
+  const std::vector<std::string> further = find_losses_of_further(kept, other);
+  print_lines(further, out);
+  return !lines.empty() || !further.empty();
 }
 
 void describe_absent(const std::vector<const LocalCopy*>& copies, std::ostream& out) {
@@ -122,11 +194,13 @@ void report_copies(const std::vector<LocalCopy>& copies, std::ostream& out) {
     bool loses = false;
     for (const LocalCopy* other : usable)
       loses = (other != kept && describe_loss(*kept, *other, out)) || loses;
-    if (const Index lost = kept->log.lost_after(kept->meta.applied.index); lost != 0) {
+    if (const Index lost = count_lost_entries(*kept); lost != 0) {
       out << "  " << entries(lost) << " of its own that cannot be applied\n";
       loses = true;
     }
-    if (!loses) out << "  nothing that another copy here has\n";
+    const auto faults = kept->further ? find_faults(*kept->further) : std::vector<std::string>();
+    print_lines(faults, out);
+    if (!loses && faults.empty()) out << "  nothing that another copy here has\n";
   }
   out << "\n";
   describe_absent(usable, out);

@@ -5,12 +5,43 @@
 #include <fstream>
 
 #include "engines/sqlite/read/database_inspection.hpp"
+#include "server/cluster/node_databases.hpp"
 #include "server/cluster/recovery.hpp"
 
 namespace quorate {
 namespace {
 
 namespace fs = std::filesystem;
+
+Result<void> read_log(LocalCopy& copy) {
+  copy.log_directory = copy.node.log;
+  if (!fs::exists(copy.node.log)) {
+    copy.log.damage = "there is none";
+    return {};
+  }
+  auto log = rescue_log(copy.node.log, copy.meta.applied.index);
+  // If the log had lost its end, it was moved aside when the node started, and a new one was
+  // created.
+  const std::string aside = copy.node.log + ".damaged";
+  if (log && log->last.index == 0 && fs::exists(aside)) {
+    copy.log_directory = aside;
+    log = rescue_log(aside, copy.meta.applied.index);
+  }
+  if (!log) return fail(log);
+  copy.log = std::move(*log);
+  return {};
+}
+
+// After a crash, `main` may not have the entry that has upgraded the cluster.
+bool has_further_databases(const LocalCopy& copy) {
+  const auto is_upgraded = [](const Entry& entry) {
+    return entry.kind == EntryKind::membership &&
+           parse_membership(*entry.payload).value_or(Membership()).has_databases;
+  };
+  return copy.meta.membership.has_databases || fs::exists(catalog_file_of(copy.node)) ||
+         (copy.log.base && copy.log.base->membership.has_databases) ||
+         std::ranges::any_of(copy.log.entries, is_upgraded);
+}
 
 Result<void> read_copy(LocalCopy& copy) {
   const NodeConfig& node = copy.node;
@@ -24,24 +55,17 @@ Result<void> read_copy(LocalCopy& copy) {
   copy.content = std::move(database->content);
   copy.id = copy.meta.node_id;
   std::getline(std::ifstream(node.database + ".quarantined"), copy.quarantine);
+  if (auto read = read_log(copy); !read) return read;
   if (const std::string snapshot = node.log + ".snapshot"; fs::exists(snapshot)) {
     return fail(ErrorCode::node_unavailable,
                 "It has received a newer copy, which is not in place yet. Start the node once, "
                 "or move " +
                     snapshot + " away.");
   }
-  if (!fs::exists(node.log)) {
-    copy.log.damage = "there is none";
-    return {};
-  }
-  auto log = rescue_log(node.log, copy.meta.applied.index);
-  // If the log had lost its end, it was moved aside when the node started, and a new one was
-  // created.
-  const std::string aside = node.log + ".damaged";
-  if (log && log->last.index == 0 && fs::exists(aside))
-    log = rescue_log(aside, copy.meta.applied.index);
-  if (!log) return fail(log);
-  copy.log = std::move(*log);
+  if (!has_further_databases(copy) || is_being_recovered(node)) return {};
+  auto survey = survey_databases(node, copy.meta.cluster_id, copy.log_directory);
+  if (!survey) return fail(survey);
+  copy.further = std::move(*survey);
   return {};
 }
 

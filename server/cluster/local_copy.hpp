@@ -11,6 +11,7 @@
 #include "core/storage/directory_lock.hpp"
 #include "core/storage/log_rescue.hpp"
 #include "core/storage/replicated_engine.hpp"
+#include "server/cluster/database_survey.hpp"
 
 namespace quorate {
 
@@ -28,6 +29,11 @@ struct LocalCopy {
   RescuedLog log = {};
   // Why the node did not trust its content. Empty if it did.
   std::string quarantine = {};
+  // Where `log` was read.
+  std::string log_directory = {};
+  // The databases besides `main`. nullopt if the cluster has never had any, or if a recovery that
+  // keeps this copy has begun.
+  std::optional<DatabaseSurvey> further = {};
 
   bool is_absent() const { return error && error->code == ErrorCode::not_found; }
   // Returns the index of the last entry that the copy has, applied or ready to be applied.

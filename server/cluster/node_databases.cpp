@@ -163,29 +163,36 @@ Result<FilesByDatabase> list_database_files(const NodeConfig& node) {
   return files;
 }
 
-// The directory itself stays, because it may be a link or a mount point.
+// The directory of the databases stays, because it may be a link or a mount point.
+Result<fs::path> set_database_files_aside(const NodeConfig& node, Instance instance,
+                                          const FilesByDatabase& files) {
+  const fs::path aside = databases_directory_of(node) / ("before-" + to_text(instance));
+  if (files.empty()) return aside;
+  if (auto created = create_durable_directory(aside); !created) return fail(created);
+  for (const auto& [id, paths] : files) {
+    for (const fs::path& path : paths) {
+      if (auto moved = system_disk().rename(path, aside / path.filename()); !moved)
+        return fail(moved);
+    }
+  }
+  if (auto synced = sync_directory(aside); !synced) return fail(synced);
+  if (auto synced = sync_directory(directory_of(aside)); !synced) return fail(synced);
+  return aside;
+}
+
 Result<void> set_node_databases_aside(const NodeConfig& node, Instance instance) {
-  const fs::path catalog = catalog_file_of(node);
   const auto files = list_database_files(node);
   if (!files) return fail(files);
-  if (files->empty() && !is_present(catalog)) return {};
-  const std::string mark = "before-" + to_text(instance);
-  const fs::path aside = databases_directory_of(node) / mark;
+  const auto aside = set_database_files_aside(node, instance, *files);
+  if (!aside) return fail(aside);
   if (!files->empty()) {
     spdlog::warn(
         "node {} has a new log, so it does not use its former databases; they are kept in {}",
-        node.id, aside.string());
-    if (auto created = create_durable_directory(aside); !created) return created;
-    for (const auto& [id, paths] : *files) {
-      for (const fs::path& path : paths) {
-        if (auto moved = system_disk().rename(path, aside / path.filename()); !moved) return moved;
-      }
-    }
-    if (auto synced = sync_directory(aside); !synced) return synced;
-    if (auto synced = sync_directory(directory_of(aside)); !synced) return synced;
+        node.id, aside->string());
   }
+  const std::string catalog = catalog_file_of(node);
   if (!is_present(catalog)) return {};
-  if (auto moved = system_disk().rename(catalog, catalog.string() + '.' + mark); !moved)
+  if (auto moved = system_disk().rename(catalog, catalog + ".before-" + to_text(instance)); !moved)
     return moved;
   return sync_directory(directory_of(catalog));
 }

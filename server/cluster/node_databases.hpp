@@ -26,7 +26,12 @@ std::shared_ptr<DatabaseStore> open_node_databases(const std::string& engine,
 using FilesByDatabase = std::map<DatabaseId, std::vector<std::filesystem::path>>;
 Result<FilesByDatabase> list_database_files(const NodeConfig& node);
 
-// Durably moves all further databases into PATH-databases/before-INSTANCE, and the catalog to
+// Durably moves these files into PATH-databases/before-INSTANCE, and returns that directory, which
+// is created only for them. Errors: io_error, disk_full.
+Result<std::filesystem::path> set_database_files_aside(const NodeConfig& node, Instance instance,
+                                                       const FilesByDatabase& files);
+
+// Durably moves all further databases there, and the catalog to
 // PATH-catalog.before-INSTANCE, if there are any. For a node that starts a new log with this
 // instance: nothing shows that its files are of the cluster's present timeline. May be repeated.
 // Errors: io_error, disk_full.

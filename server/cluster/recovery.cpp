@@ -1,5 +1,7 @@
 #include "server/cluster/recovery.hpp"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -7,12 +9,15 @@
 #include <span>
 #include <utility>
 
+#include "core/cluster/database_info.hpp"
 #include "core/replica/log_replay.hpp"
 #include "core/storage/file.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"
+#include "server/cluster/node_databases.hpp"
+#include "server/cluster/offline_replay.hpp"
 
 namespace quorate {
 namespace {
@@ -84,11 +89,22 @@ Result<void> set_aside(const fs::path& directory, const std::vector<fs::path>& f
   return {};
 }
 
+bool is_on_disk_of_parent(const fs::path& directory) {
+  struct stat own{};
+  struct stat parent{};
+  return ::stat(directory.c_str(), &own) == 0 &&
+         ::stat(directory_of(directory).c_str(), &parent) == 0 && own.st_dev == parent.st_dev;
+}
+
 std::vector<fs::path> files_of(const NodeConfig& node) {
   std::vector<fs::path> files;
   // The database comes after the log's files but before its own write-ahead log: it must never be
   // in place without it.
   for (const char* suffix : kLogFiles) files.emplace_back(node.log + suffix);
+  files.push_back(catalog_file_of(node));
+  // On another disk, the files are set aside when the node joins.
+  if (const fs::path further = databases_directory_of(node); is_on_disk_of_parent(further))
+    files.push_back(further);
   for (const char* suffix : kDatabaseSuffixes)
     files.push_back(database_file(node.database, suffix));
   files.emplace_back(node.database + ".quarantined");
@@ -118,13 +134,6 @@ Result<bool> apply_what_fits(std::span<const Entry> entries, EngineReplica& engi
   return fail(applied);
 }
 
-// Goes on from the copy's position, whichever entries the other parts of the engine have.
-Result<void> level(EngineReplica& engine) {
-  if (engine.missing_entries().empty()) return {};
-  const auto meta = engine.read_meta();
-  return meta ? engine.write_meta(meta->value()) : fail(meta);
-}
-
 // After a crash, the state may lack entries that the copy has. Only the former log has these.
 Result<void> catch_up_with_copy(EngineReplica& engine, Index copy_index, const fs::path& log) {
   const EntryRange missing = engine.missing_entries();
@@ -133,12 +142,40 @@ Result<void> catch_up_with_copy(EngineReplica& engine, Index copy_index, const f
     std::erase_if(former->entries, [&](const Entry& entry) { return entry.index > copy_index; });
     if (auto applied = apply_what_fits(former->entries, engine); !applied) return fail(applied);
   }
-  return engine.missing_entries().after < copy_index ? level(engine) : Result<void>();
+  return engine.missing_entries().after < copy_index ? level_with_copy(engine) : Result<void>();
 }
 
 Result<void> truncate_log(const fs::path& directory, Index from) {
   auto log = FileLogStore::open(directory);
   return log ? (*log)->write({.truncate_from = from}) : fail(log);
+}
+
+// The entries come first, because none fits any more once a changed content is trusted.
+Result<Index> trust_only_database(const NodeConfig& kept) {
+  const auto opened = open_engine(kEngine, {.uri = kept.database});
+  if (!opened) return fail(opened);
+  ReplicatedEngine& engine = **opened;
+  if (engine.format() == ContentFormat::rows) return 0;
+  const auto meta = engine.read_meta();
+  if (!meta) return fail(meta);
+  if (!*meta) return fail(ErrorCode::corrupt, kept.database + " has no _cluster_meta any more");
+  const Index copy_index = (*meta)->applied.index;
+  if (auto done = catch_up_with_copy(engine, copy_index, kept.log); !done) return fail(done);
+  const auto log = rescue_log(recovered_log(kept), copy_index);
+  if (!log) return fail(log);
+  // Only a running node can put a base together.
+  const auto base = std::ranges::find(log->entries, EntryKind::restore, &Entry::kind);
+  const Result<bool> fits = apply_what_fits({log->entries.begin(), base}, engine);
+  if (!fits) return fail(fits);
+  if (auto done = level_with_copy(engine); !done) return fail(done);
+  const Digest before = engine.get_digest();
+  if (auto trusted = engine.trust_content(); !trusted) return fail(trusted);
+  if (auto durable = engine.flush(); !durable) return fail(durable);
+  const Index applied = engine.get_version().index;
+  const Index end = copy_index + log->entries.size();
+  if (applied == end || (*fits && engine.get_digest() == before)) return 0;
+  if (auto done = truncate_log(recovered_log(kept), applied + 1); !done) return fail(done);
+  return end - applied;
 }
 
 }  // namespace
@@ -203,8 +240,11 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
     const Member member = only_member(kept, (*log)->load()->instance);
     const LogIdentity identity{.cluster_id = cluster_id, .node = member.id};
     if (auto done = (*log)->set_identity(identity); !done) return done;
-    if (auto done = (*log)->install(kept.meta.applied, {.members = {member}}); !done) return done;
-    return without_log ? Result<void>() : copy_entries(kept.log, **log);
+    const Membership membership{
+        .members = {member},
+        .has_databases = kept.further.has_value() || kept.meta.membership.has_databases};
+    if (auto done = (*log)->install(kept.meta.applied, membership); !done) return done;
+    return without_log || kept.further ? Result<void>() : copy_entries(kept.log, **log);
   };
   const Result<void> written = write_log();
   if (written) return rename_durably(directory, recovered_log(kept.node));
@@ -213,32 +253,19 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
   return written;
 }
 
-// The entries come first, because none fits any more once a changed content is trusted.
-Result<Index> trust_recovered_copy(const NodeConfig& kept) {
-  const auto opened = open_engine(kEngine, {.uri = kept.database});
-  if (!opened) return fail(opened);
-  ReplicatedEngine& engine = **opened;
-  if (engine.format() == ContentFormat::rows) return 0;
-  const auto meta = engine.read_meta();
-  if (!meta) return fail(meta);
-  if (!*meta) return fail(ErrorCode::corrupt, kept.database + " has no _cluster_meta any more");
-  const Index copy_index = (*meta)->applied.index;
-  if (auto done = catch_up_with_copy(engine, copy_index, kept.log); !done) return fail(done);
-  const auto log = rescue_log(recovered_log(kept), copy_index);
-  if (!log) return fail(log);
-  // Only a running node can put a base together.
-  const auto base = std::ranges::find(log->entries, EntryKind::restore, &Entry::kind);
-  const Result<bool> fits = apply_what_fits({log->entries.begin(), base}, engine);
-  if (!fits) return fail(fits);
-  if (auto done = level(engine); !done) return fail(done);
-  const Digest before = engine.get_digest();
-  if (auto trusted = engine.trust_content(); !trusted) return fail(trusted);
-  if (auto durable = engine.flush(); !durable) return fail(durable);
-  const Index applied = engine.get_version().index;
-  const Index end = copy_index + log->entries.size();
-  if (applied == end || (*fits && engine.get_digest() == before)) return 0;
-  if (auto done = truncate_log(recovered_log(kept), applied + 1); !done) return fail(done);
-  return end - applied;
+Result<RecoveryLosses> trust_recovered_copy(const LocalCopy& kept, const RecoveryChoices& choices) {
+  {
+    const auto log = FileLogStore::open(recovered_log(kept.node));
+    if (!log) return fail(log);
+    const auto stored = (*log)->load();
+    if (!stored) return fail(stored);
+    if (stored->membership.has_databases) return recover_databases(kept, choices, **log);
+  }
+  const Result<Index> dropped = trust_only_database(kept.node);
+  if (!dropped) return fail(dropped);
+  RecoveryLosses losses;
+  if (*dropped != 0) losses.dropped_entries.emplace(kMainName, *dropped);
+  return losses;
 }
 
 Result<Recovered> finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies) {

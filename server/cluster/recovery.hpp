@@ -12,6 +12,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/util/error.hpp"
+#include "server/cluster/database_recovery.hpp"
 #include "server/cluster/local_copy.hpp"
 
 namespace quorate {
@@ -22,17 +23,17 @@ bool is_being_recovered(const NodeConfig& node);
 Result<void> check_none_is_being_recovered(const std::vector<NodeConfig>& nodes);
 
 // Commits the recovery. Log entries that the database lacks are carried over, unless `without_log`
-// is set. On failure, everything is as before. Errors: io_error, disk_full, corrupt.
+// is set or there are several databases. On failure, everything is as before. Errors: io_error,
+// disk_full, corrupt.
 Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id, bool without_log);
 
 // Appends entries of the former cluster to the log of the new one. Errors: io_error, disk_full.
 Result<void> copy_entries(const RescuedLog& from, FileLogStore& to);
 
-// Applies the entries that were carried over, and takes the resulting content for right. Returns
-// how many entries it has dropped, because they do not fit a copy that another program or the disk
-// has changed. Comes between the other two steps, and may be repeated. Errors: io_error, disk_full,
-// corrupt.
-Result<Index> trust_recovered_copy(const NodeConfig& kept);
+// Applies the entries that the databases lack, and takes the resulting content for right. It drops
+// those that do not fit a database that another program or the disk has changed. Comes between the
+// other two steps, and may be repeated. Errors: io_error, disk_full, corrupt.
+Result<RecoveryLosses> trust_recovered_copy(const LocalCopy& kept, const RecoveryChoices& choices);
 
 struct Recovered {
   std::string cluster_id;

@@ -1,0 +1,24 @@
+// Applies log entries to a database of a stopped node, for `quorate recover`. Blocks.
+#pragma once
+
+#include <span>
+
+#include "core/consensus/types.hpp"
+#include "core/storage/replicated_engine.hpp"
+#include "core/storage/snapshot_store.hpp"
+
+namespace quorate {
+
+// Applies entries of one database in order, restores too, until one does not fit. Returns how many
+// it has applied. Errors: io_error, disk_full.
+Result<std::size_t> replay_offline(std::span<const Entry> entries, ReplicatedEngine& engine,
+                                   SnapshotStore& snapshots);
+
+// Replaces the database with the complete snapshot, if there is one. Errors: those of
+// EngineFiles::restore().
+Result<void> install_completed_snapshot(ReplicatedEngine& engine, SnapshotStore& snapshots);
+
+// Continues from the copy's position, whichever entries the other parts of the engine have.
+Result<void> level_with_copy(EngineReplica& engine);
+
+}  // namespace quorate
