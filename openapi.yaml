@@ -28,6 +28,14 @@ info:
     **History.** For the tables that an admin has chosen, Quorate keeps the rows before and after each transaction.
     `GET /v1/changes` follows them from any node, `as_of` reads the past, and `POST /v1/undo` takes a transaction back.
 
+    **Databases.** A cluster has the database `main`, and those that `PUT /v1/databases/{name}` creates. To use one, put
+    `/db/NAME` before the path; for a generated client, end its base URL with that. This holds for all routes tagged
+    Data, Tables, History, libSQL or Backup, and for `/v1/vacuum` and `/v1/cluster/verify`. All other routes are about
+    the cluster, and have no prefix. The header `x-namespace: NAME` does the same, and so does the host `NAME.DOMAIN`
+    if the operator has set `database-domain`. A request that names two different databases gets 400, and one that names
+    none is for `main`. An unknown name gets 404 with the reason `unknown_database`. Idempotency keys, cursors,
+    positions, batons and states of transactions hold only in their own database.
+
     **Values.** NULL is `null`, text a string, integers are exact 64-bit numbers, reals are numbers with a point or an
     exponent, and BLOBs are `{"base64": "..."}`, both in parameters and in results. See the schema `Value` for the rest.
 
@@ -123,6 +131,12 @@ info:
 servers:
   - url: http://127.0.0.1:8080
     description: where `quorate serve` listens by default
+  - url: http://127.0.0.1:8080/db/{database}
+    description: the routes of data in one database; see Databases
+    variables:
+      database:
+        default: main
+        description: The database's name.
 security:
   - {}
   - token: []
@@ -138,6 +152,8 @@ tags:
     description: Serve the clients of libSQL and what is built on them, when only their URL changes
   - name: Backup
     description: Back up the whole database as a file, and restore it
+  - name: Databases
+    description: Create, fork, import and delete the databases of a cluster
   - name: Access
     description: Decide who may use the cluster, and for what
   - name: Cluster
@@ -3193,6 +3209,251 @@ paths:
           $ref: '#/components/responses/DiskFull'
         default:
           $ref: '#/components/responses/HttpError'
+  /v1/databases:
+    get:
+      tags: [Databases]
+      operationId: getDatabases
+      x-permission: admin
+      summary: List the databases
+      description: Returns a page of databases in the order of their names' bytes, with `main` in its place.
+      parameters:
+        - name: limit
+          in: query
+          description: The most databases to return.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 1000
+            default: 100
+        - name: after
+          in: query
+          description: The `next` of the page before.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The page.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DatabasePage'
+              example:
+                databases:
+                  - {name: main, id: '0000000000000000', bytes: 16384, max_bytes: null, created_at: null}
+                  - {name: shop, id: 9f3c51d07be2a441, bytes: 1048576, max_bytes: null, created_at: '2026-01-31T09:30:00Z'}
+                next: shop
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/databases/{name}:
+    get:
+      tags: [Databases]
+      operationId: getDatabase
+      x-permission: admin
+      summary: Describe a database
+      description: Returns the database with its size on the leader.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          $ref: '#/components/responses/Database'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+    put:
+      tags: [Databases]
+      operationId: putDatabase
+      x-permission: admin
+      summary: Create, fork or import a database
+      description: |
+        Creates an empty database, a fork of another one (`from`), or a database from the SQLite file in the body. The
+        name appears only when the database is complete. A failed request leaves nothing.
+
+        A fork has every write that was acknowledged before the request. It is copied on the process that you ask, so
+        a witness returns 503. A file is checked like that of POST /v1/restore. Each process forks or imports four
+        databases at once; further requests wait for up to 10 s.
+
+        A taken name gets 409. But if the same request with the same `Idempotency-Key` has created that database, the
+        response is 201 again. The key is remembered for as long as the database exists.
+
+        The first database besides `main` requires every node to run release 0.4 or later, and to be reachable.
+        Earlier releases cannot open the cluster's files afterwards.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - name: max_bytes
+          in: query
+          description: The size limit, for a request whose body is a file.
+          schema:
+            type: integer
+            format: int64
+            minimum: 1
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DatabaseRequest'
+            examples:
+              empty:
+                summary: An empty database of at most 1 GiB
+                value: {max_bytes: 1073741824}
+              fork:
+                summary: A fork
+                value: {from: main}
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '201':
+          $ref: '#/components/responses/Database'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/DatabaseExists'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+    patch:
+      tags: [Databases]
+      operationId: patchDatabase
+      x-permission: admin
+      summary: Change a database's size limit
+      description: Omitted fields are unchanged. `main` cannot have a limit.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DatabasePatch'
+            example: {max_bytes: 1073741824}
+      responses:
+        '200':
+          $ref: '#/components/responses/Database'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+    delete:
+      tags: [Databases]
+      operationId: deleteDatabase
+      x-permission: admin
+      summary: Delete a database
+      description: |
+        Deletes the database on every node, and ends its open transactions, streams and WebSockets. The name is free at
+        once, and a new database of that name inherits nothing. `main` cannot be deleted.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '204':
+          description: The database is deleted.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/users:
     get:
       tags: [Access]
@@ -4439,6 +4700,17 @@ components:
       description: A user's name and password.
 
   parameters:
+    DatabaseName:
+      name: name
+      in: path
+      required: true
+      description: |
+        The database's name: 1 to 128 letters, digits, `.`, `_` and `-`. It cannot be `.` or `..`, or end in `-wal`,
+        `-shm` or `-journal`.
+      schema:
+        type: string
+        pattern: '^[A-Za-z0-9_.-]{1,128}$'
+      example: shop
     UserName:
       name: name
       in: path
@@ -4617,6 +4889,29 @@ components:
         type: integer
 
   responses:
+    Database:
+      description: The database, as it is now.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/json:
+          schema:
+            $ref: '#/components/schemas/DatabaseInfo'
+          example: {name: shop, id: 9f3c51d07be2a441, bytes: 1048576, max_bytes: 1073741824, created_at: '2026-01-31T09:30:00Z'}
+    DatabaseExists:
+      description: Another database has this name. The `reason` is `database_exists`. Nothing was changed.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
     User:
       description: The user, as they are now.
       headers:
@@ -4907,6 +5202,7 @@ components:
     TooLarge:
       description: |
         `limit_exceeded`: the request passes a limit, which `detail` names. `result_too_large`: its result would.
+        With the reason `database_full`, the write would make the database larger than its `max_bytes`.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -5031,6 +5327,7 @@ components:
         What any path can answer: 404 `not_found`, 405 `method_not_allowed` (with the header `Allow`), 408
         `request_timeout`, 414 `target_too_long`, 417 `expectation_failed`, 431 `header_too_large`, 503
         `too_many_connections`. Queries and feeds also: 406 `not_acceptable`; streams also: 426 `http_version`.
+        A request that names a database also: `malformed_request` for a bad name, and `not_supported` on PostgreSQL.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -6414,6 +6711,72 @@ components:
           description: Whether the user can log in with a password.
         limits:
           $ref: '#/components/schemas/UserLimits'
+    DatabaseInfo:
+      type: object
+      description: A database of the cluster.
+      required: [name, id, bytes, max_bytes, created_at]
+      properties:
+        name:
+          type: string
+          description: Its routes are under `/db/NAME/`.
+        id:
+          type: string
+          description: 16 hexadecimal digits. A database that takes the name of a deleted one has another id.
+        bytes:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Its size on the leader.
+        max_bytes:
+          type: integer
+          format: int64
+          nullable: true
+          description: Its size limit, or null.
+        created_at:
+          type: string
+          format: date-time
+          nullable: true
+          description: When it was created; null for `main`.
+    DatabasePage:
+      type: object
+      description: Some databases, by name.
+      required: [databases, next]
+      properties:
+        databases:
+          type: array
+          description: The databases.
+          items:
+            $ref: '#/components/schemas/DatabaseInfo'
+        next:
+          type: string
+          nullable: true
+          description: The `after` of the next page; null on the last one.
+    DatabaseRequest:
+      type: object
+      description: What a new database holds. Without `from`, it is empty.
+      additionalProperties: false
+      properties:
+        from:
+          type: string
+          pattern: '^[A-Za-z0-9_.-]{1,128}$'
+          description: The database to fork.
+        max_bytes:
+          type: integer
+          format: int64
+          minimum: 1
+          nullable: true
+          description: The size limit. A write that would exceed it gets 413 with the reason `database_full`.
+    DatabasePatch:
+      type: object
+      description: The settings of a database to change.
+      additionalProperties: false
+      properties:
+        max_bytes:
+          type: integer
+          format: int64
+          minimum: 1
+          nullable: true
+          description: The size limit; null removes it.
     Users:
       type: object
       description: All users.
@@ -6998,7 +7361,8 @@ components:
           description: |
             Tells apart errors of one code, for programs. Absent if the code says all that is known. Later releases
             may add values. For SQL: `syntax`, `several_statements`, `no_statement`, `unknown_column`,
-            `datatype_mismatch` and `read_only`.
+            `datatype_mismatch` and `read_only`. For databases: `unknown_database` (404), `database_exists` (409) and
+            `database_full` (413), each explained at `/problems/REASON`.
         retryable:
           type: boolean
           description: True when the same request may succeed later.

@@ -50,12 +50,15 @@ add_library(quorate_server STATIC
   access/user_quota.cpp
   api/admin/account_changes.cpp
   api/admin/cluster_json.cpp
+  api/admin/database_creation.cpp
   api/admin/handle_accounts.cpp
   api/admin/handle_backup.cpp
   api/admin/handle_cluster.cpp
+  api/admin/handle_databases.cpp
   api/admin/handle_health.cpp
   api/admin/handle_metrics.cpp
   api/admin/handle_vacuum.cpp
+  api/admin/pending_base.cpp
   api/active_transactions.cpp
   api/database_activities.cpp
   api/handler_tools.cpp

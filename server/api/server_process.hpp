@@ -2,6 +2,7 @@
 // a database. Thread-safe; outlives every connection.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <thread>
@@ -13,6 +14,14 @@
 
 namespace quorate {
 
+// Where one PendingBase at a time is made.
+struct BaseSlot {
+  // See RequestSlot.
+  std::atomic<std::size_t> taken = 0;
+  // Only the request that has taken the slot may use it.
+  std::jthread worker = {};
+};
+
 struct ServerProcess {
   Cluster& cluster;
   Authenticator& authenticator;
@@ -21,10 +30,9 @@ struct ServerProcess {
   // Requests with a line for each transaction. They count in `ingests` only while they are busy.
   SharedSlots transaction_streams = {};
   SharedSlots streams = {};
-  // Restores in progress; see RequestSlot. All use the same scratch directory.
-  std::atomic<std::size_t> restores = 0;
-  // Checks the file of a restore. Only the request that counts in `restores` may use it.
-  std::jthread restore_check = {};
+  std::array<BaseSlot, UploadPlace::kBaseSlots> bases = {};
+  // Backups being made or sent, of all databases; see RequestSlot.
+  std::atomic<std::size_t> backups = 0;
   // Set once, when the process is told to stop. /readyz then fails, and connections close after
   // their next response, but every request is still served.
   std::atomic<bool> draining = false;

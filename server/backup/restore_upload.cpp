@@ -11,19 +11,20 @@ namespace {
 
 namespace fs = std::filesystem;
 
-fs::path scratch_of(const UploadPlace& place) {
-  return place.log + ".replacement-upload";
+fs::path scratch_of(const UploadPlace& place, std::size_t slot) {
+  return place.log + ".replacement-upload" + (slot == 0 ? "" : "-" + std::to_string(slot));
 }
 
 }  // namespace
 
-RestoreUpload::RestoreUpload(const UploadPlace& place)
-    : directory_(scratch_of(place)), engine_name_(place.engine), node_(place.node) {}
+RestoreUpload::RestoreUpload(const UploadPlace& place, std::size_t slot)
+    : directory_(scratch_of(place, slot)), engine_name_(place.engine), node_(place.node) {}
 
-Result<std::shared_ptr<RestoreUpload>> RestoreUpload::begin(const UploadPlace& place) {
-  remove_leftovers(place);
-  std::shared_ptr<RestoreUpload> upload(new RestoreUpload(place));
+Result<std::shared_ptr<RestoreUpload>> RestoreUpload::begin(const UploadPlace& place,
+                                                            std::size_t slot) {
+  std::shared_ptr<RestoreUpload> upload(new RestoreUpload(place, slot));
   std::error_code error;
+  fs::remove_all(upload->directory_, error);
   fs::create_directory(upload->directory_, error);
   if (error) {
     return fail(error == std::errc::no_space_on_device ? ErrorCode::disk_full : ErrorCode::io_error,
@@ -37,7 +38,9 @@ Result<std::shared_ptr<RestoreUpload>> RestoreUpload::begin(const UploadPlace& p
 
 void RestoreUpload::remove_leftovers(const UploadPlace& place) {
   std::error_code ignored;
-  if (!place.log.empty()) fs::remove_all(scratch_of(place), ignored);
+  if (place.log.empty()) return;
+  for (std::size_t slot = 0; slot < UploadPlace::kBaseSlots; ++slot)
+    fs::remove_all(scratch_of(place, slot), ignored);
 }
 
 RestoreUpload::~RestoreUpload() {
@@ -57,11 +60,24 @@ Result<void> RestoreUpload::append(std::string_view bytes) {
   return file_->write(std::exchange(received_, received_ + bytes.size()), bytes);
 }
 
+fs::path RestoreUpload::vacate() {
+  file_.reset();
+  std::error_code ignored;
+  fs::remove(path(), ignored);
+  return path();
+}
+
+std::uint64_t RestoreUpload::size() const {
+  std::error_code missing;
+  const std::uintmax_t bytes = fs::file_size(path(), missing);
+  return missing ? 0 : bytes;
+}
+
 // An engine of its own does the work, because a witness has none, and a node may be reopened
 // meanwhile.
-Result<void> RestoreUpload::make_base() {
+Result<void> RestoreUpload::make_base(bool is_plain) {
   file_.reset();
-  auto engine = open_engine(engine_name_, {.uri = directory_ / "engine"});
+  auto engine = open_engine(engine_name_, {.uri = directory_ / "engine", .is_plain = is_plain});
   if (!engine) return fail(engine);
   if (auto accepted = (*engine)->accept(path()); !accepted) {
     const Error& why = accepted.error();

@@ -17,8 +17,9 @@ namespace quorate {
 
 class RestoreUpload {
  public:
-  // A process may have one at a time. Errors: io_error, disk_full.
-  static Result<std::shared_ptr<RestoreUpload>> begin(const UploadPlace& place);
+  // A process may have one at a time in each slot. Errors: io_error, disk_full.
+  static Result<std::shared_ptr<RestoreUpload>> begin(const UploadPlace& place,
+                                                      std::size_t slot = 0);
   // Removes what a process has left that ended during a restore.
   static void remove_leftovers(const UploadPlace& place);
 
@@ -32,14 +33,19 @@ class RestoreUpload {
   // Number of bytes that were appended.
   std::uint64_t received() const { return received_; }
 
-  // Turns the file into a base, see EngineFiles::accept(). Slow. Errors: malformed_request
-  // (the file cannot be used), io_error, disk_full.
-  Result<void> make_base();
+  // Instead of append(): returns a free path at which the caller creates the file.
+  std::filesystem::path vacate();
+  // The size of the file as it is now.
+  std::uint64_t size() const;
+
+  // Turns the file into a base, see EngineFiles::accept() and EngineOptions::is_plain. Slow.
+  // Errors: malformed_request (the file cannot be used), io_error, disk_full.
+  Result<void> make_base(bool is_plain);
   // Returns up to `max_bytes` of the base; none at its end.
   Result<std::string> read(std::uint64_t offset, std::size_t max_bytes) const;
 
  private:
-  explicit RestoreUpload(const UploadPlace& place);
+  RestoreUpload(const UploadPlace& place, std::size_t slot);
   std::filesystem::path path() const { return directory_ / "upload"; }
 
   const std::filesystem::path directory_;

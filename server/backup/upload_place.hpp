@@ -9,6 +9,9 @@
 namespace quorate {
 
 struct UploadPlace {
+  // The bases that a process makes at once: one for restores, the others for new databases.
+  static constexpr std::size_t kBaseSlots = 5;
+
   static UploadPlace of(const ClusterConfig& config) {
     const NodeConfig& first = config.nodes.front();
     return {.log = first.log, .node = first.id, .engine = config.engine};

@@ -312,7 +312,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();
   // Ended before the server, because late responses still need the server's io_context.
-  process.restore_check = {};
+  for (BaseSlot& slot : process.bases) slot.worker = {};
   cluster->reset();
   // Likewise, late responses to webhooks still need their sender.
   databases.clear();

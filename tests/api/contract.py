@@ -14,6 +14,8 @@ DOCUMENT = yaml.safe_load((ROOT / "openapi.yaml").read_text())
 METHODS = {"get", "put", "post", "delete", "options", "head", "patch", "trace"}
 # Statuses that the response `default` stands for: those that its description names.
 ANYWHERE = set(map(int, re.findall(r"\b[45]\d\d\b", DOCUMENT["components"]["responses"]["HttpError"]["description"])))
+# Those that it adds for a request that names a database.
+WITH_DATABASE = {400, 501}
 PROBLEM = {"$ref": "#/components/schemas/Problem"}
 # What the document says in words only, so that generated clients are pleasant: see its schema `Value`.
 EXACT = {
@@ -71,6 +73,7 @@ def check(value, schema, where="value"):
 def find_operation(method, path):
     """The responses documented for a request, or None for one to a path or with a method that is not documented."""
     method = "get" if method == "HEAD" else method.lower()
+    path = re.sub(r"^/db/[^/]*/?", "/", path)
     for template, item in DOCUMENT["paths"].items():
         if re.fullmatch(re.sub(r"\\\{\w+\\\}", "[^/]+", re.escape(template)), path) and method in item:
             return item[method]["responses"]
@@ -116,7 +119,8 @@ def check_response(method, path, status, headers, body):
         assert status in ANYWHERE, f"{where}: not documented"
         responses = {"default": {"$ref": "#/components/responses/HttpError"}}
     elif str(status) not in responses:
-        assert status in ANYWHERE, f"{where}: not documented, there are {list(responses)}"
+        allowed = ANYWHERE | (WITH_DATABASE if path.startswith("/db/") else set())
+        assert status in allowed, f"{where}: not documented, there are {list(responses)}"
     response = resolve(responses.get(str(status), responses["default"]))
     check_headers(response.get("headers", {}), headers, where)
     check_content(response.get("content"), method, headers, body, where)

@@ -1,4 +1,4 @@
-// The handlers for accounts, the cluster, backups, health and metrics.
+// The handlers for accounts, databases, the cluster, backups, health and metrics.
 #pragma once
 
 #include "server/api/router.hpp"
@@ -22,6 +22,13 @@ HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpReques
 HandlerResult post_cluster_leader(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequest& request);
 HandlerResult delete_cluster_node(const ClusterServices& services, const HttpRequest& request);
+
+// handle_databases.cpp
+HandlerResult get_databases(const ClusterServices& services, const HttpRequest& request);
+HandlerResult get_database(const ClusterServices& services, const HttpRequest& request);
+HandlerResult put_database(const ClusterServices& services, const HttpRequest& request);
+HandlerResult patch_database(const ClusterServices& services, const HttpRequest& request);
+HandlerResult delete_database(const ClusterServices& services, const HttpRequest& request);
 
 // handle_backup.cpp
 HandlerResult get_backup(const ServedDatabase& served, const HttpRequest& request);

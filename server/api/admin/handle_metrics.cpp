@@ -57,6 +57,12 @@ constexpr auto kNodeMetrics = std::to_array<NodeMetric>({
      [](const NodeCounts& node) { return node.queued_writes; }},
     {"quorate_node_streams", "Results being streamed.",
      [](const NodeCounts& node) { return node.streams; }},
+    {"quorate_node_databases", "Databases besides main.",
+     [](const NodeCounts& node) { return node.databases; }},
+    {"quorate_node_open_databases", "Databases besides main that the node has open.",
+     [](const NodeCounts& node) { return node.open_databases; }},
+    {"quorate_node_lacking_databases", "Databases that the node is fetching or repairing.",
+     [](const NodeCounts& node) { return node.lacking_databases; }},
 });
 
 void append_nodes(std::string& out, const std::vector<NodeCounts>& nodes) {
@@ -136,7 +142,7 @@ void append_disks(std::string& out, const std::vector<NodeConfig>& nodes) {
   }
   if (sizes.empty()) return;
   append_metric_head(out, "quorate_node_database_bytes", "gauge",
-                     "What the database and its write-ahead log take on the disk.");
+                     "What the database main and its write-ahead log take on the disk.");
   out += sizes;
   append_metric_head(out, "quorate_node_disk_free_bytes", "gauge", "Free space for the log.");
   out += free;
@@ -293,6 +299,9 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
   append_cluster(out, health.cluster, counts.nodes);
   append_health(out, health);
   append_writes(out);
+  append_gauge(out, "quorate_served_databases",
+               "Databases besides main that clients of this process are using.",
+               static_cast<double>(services.databases.all().size() - 1));
   const ServedDatabase& main = services.main;
   append_subscribers(out, main.feeds ? &main.feeds->hub : nullptr);
   append_webhooks(out, main.webhooks ? main.webhooks->counts() : WebhookCounts());

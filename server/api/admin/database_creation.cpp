@@ -1,0 +1,181 @@
+#include "server/api/admin/database_creation.hpp"
+
+#include <optional>
+#include <utility>
+
+#include "core/util/digest.hpp"
+#include "core/util/random_number.hpp"
+#include "server/api/admin/pending_base.hpp"
+#include "server/api/idempotency_header.hpp"
+#include "server/http/await_result.hpp"
+#include "server/http/problem.hpp"
+
+namespace quorate {
+namespace {
+
+using boost::asio::awaitable;
+
+// With an Idempotency-Key, these bits of the new id come from the request, so a retry on any node
+// recognizes its database. The others stay random: attempts may overlap, or have been dropped.
+constexpr DatabaseId kKeyedIdBits = 0xFFFF'FFFF'0000'0000;
+
+class DatabaseCreation {
+ public:
+  DatabaseCreation(const ClusterServices& services, const HttpRequest& request, NewDatabase wanted,
+                   const std::optional<std::string>& key)
+      : services_(services), request_(request), wanted_(std::move(wanted)), has_key_(key) {
+    if (!key) return;
+    const std::string what = request.upload == nullptr ? request.body : "a file";
+    const Digest mark = digest_of(request.context.user + '\n' + *key + '\n' + wanted_.name + '\n' +
+                                  std::to_string(wanted_.max_bytes) + '\n' + what);
+    id_ = (mark.low & kKeyedIdBits) | (id_ & ~kKeyedIdBits);
+  }
+
+  awaitable<Result<DatabaseInfo>> run() {
+    const bool is_empty = request_.upload == nullptr && wanted_.from.empty();
+    Result<DatabaseInfo> created;
+    if (is_empty)
+      created = co_await create(wanted_.name);
+    else
+      created = co_await create_from_base();
+    if (created || !has_key_ || created.error().reason != ErrorReason::database_exists)
+      co_return created;
+    Result<DatabaseInfo> present = co_await find_in_catalog(services_, request_, wanted_.name);
+    if (!present) {
+      const bool is_deleted = present.error().reason == ErrorReason::unknown_database;
+      co_return is_deleted ? created : present;
+    }
+    const bool is_own = present->id != kMainDatabase && ((present->id ^ id_) & kKeyedIdBits) == 0;
+    co_return is_own ? present : created;
+  }
+
+ private:
+  awaitable<Result<DatabaseInfo>> create(std::string name) {
+    return change_catalog(services_, request_,
+                          {.id = id_, .name = std::move(name), .max_bytes = wanted_.max_bytes});
+  }
+
+  awaitable<Result<DatabaseInfo>> create_from_base() {
+    if (auto free = co_await check_name_is_free(); !free) co_return fail(free);
+    const PendingBase::Target target{.id = id_, .max_bytes = wanted_.max_bytes};
+    Result<PendingBase> base = co_await PendingBase::for_creation(
+        services_.process, request_, target, deadline_after(services_.limits.core.default_timeout));
+    if (!base) co_return fail(base);
+    if (auto made = co_await make_base(*base); !made) co_return fail(made);
+    Result<DatabaseInfo> created = co_await create("");
+    if (created)
+      created = co_await fill_and_name(*created, *base);
+    else
+      created.error().outcome = Outcome::not_applied;
+    if (created || created.error().outcome != Outcome::not_applied) co_return created;
+    // If this fails, the leader drops the database after a while.
+    CatalogChange drop{.kind = CatalogChange::Kind::drop, .id = id_};
+    [[maybe_unused]] const Result<DatabaseInfo> dropped =
+        co_await change_catalog(services_, request_, std::move(drop));
+    co_return created;
+  }
+
+  awaitable<Result<void>> check_name_is_free() {
+    const Result<DatabaseInfo> present =
+        co_await find_in_catalog(services_, request_, wanted_.name);
+    if (present) {
+      co_return fail(ErrorCode::precondition_failed, ErrorReason::database_exists,
+                     "The database " + wanted_.name + " exists already.");
+    }
+    if (present.error().reason != ErrorReason::unknown_database) co_return fail(present);
+    co_return Result<void>();
+  }
+
+  // The one place that knows where the data of a new database comes from.
+  awaitable<Result<void>> make_base(PendingBase& base) {
+    if (request_.upload != nullptr) co_return co_await base.receive();
+    const Result<DatabaseInfo> info = co_await find_in_catalog(services_, request_, wanted_.from);
+    if (!info) co_return fail(info);
+    const ServedDatabases::Handle source = services_.databases.serve(*info);
+    co_return co_await base.copy(source->access);
+  }
+
+  awaitable<Result<DatabaseInfo>> fill_and_name(const DatabaseInfo& unnamed, PendingBase& base) {
+    const std::shared_ptr<Database> database =
+        (*services_.databases.directory())->database(unnamed);
+    const DatabaseAccess access{.database = *database,
+                                .limits = services_.limits.core,
+                                .cluster = services_.process.cluster,
+                                .id = id_};
+    Result<std::uint64_t> index = co_await base.send(access);
+    if (!index) {
+      // Whatever it holds now, it has no name.
+      index.error().outcome = Outcome::not_applied;
+      co_return fail(index);
+    }
+    CatalogChange naming{.kind = CatalogChange::Kind::update, .id = id_, .name = wanted_.name};
+    Result<DatabaseInfo> named = co_await change_catalog(services_, request_, std::move(naming));
+    if (!named) co_return named;
+    co_await wait_for_content(access, *index);
+    const Result<DatabaseInfo> sized = co_await find_in_catalog(services_, request_, wanted_.name);
+    named->bytes = sized && sized->id == id_ ? sized->bytes : base.source_bytes();
+    co_return named;
+  }
+
+  const ClusterServices& services_;
+  const HttpRequest& request_;
+  const NewDatabase wanted_;
+  const bool has_key_;
+  DatabaseId id_ = random_number() | 1U;
+};
+
+}  // namespace
+
+awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
+                                                const HttpRequest& request, NewDatabase wanted) {
+  const Result<std::optional<std::string>> key = idempotency_key_of(request);
+  if (!key) co_return fail(key);
+  DatabaseCreation creation(services, request, std::move(wanted), *key);
+  co_return co_await creation.run();
+}
+
+awaitable<Result<DatabaseInfo>> change_catalog(const ClusterServices& services,
+                                               const HttpRequest& request, CatalogChange change) {
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  if (!directory) co_return fail(directory);
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&](Database::Callback<DatabaseInfo> done) {
+    (*directory)
+        ->change_catalog(std::move(change), {.deadline = deadline, .context = request.context},
+                         std::move(done));
+  };
+  Result<DatabaseInfo> changed = co_await await_result<DatabaseInfo>(deadline, std::move(start));
+  // await_result() takes an overdue call for a read.
+  if (!changed && changed.error().code == ErrorCode::deadline_exceeded)
+    changed.error().outcome = Outcome::unknown;
+  co_return changed;
+}
+
+awaitable<Result<DatabasePage>> read_catalog(const ClusterServices& services,
+                                             const HttpRequest& request, DatabaseFilter filter) {
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  if (!directory) co_return fail(directory);
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&](Database::Callback<DatabasePage> done) {
+    (*directory)
+        ->list_databases(std::move(filter), {.deadline = deadline, .context = request.context},
+                         std::move(done));
+  };
+  co_return co_await await_result<DatabasePage>(deadline, std::move(start));
+}
+
+awaitable<Result<DatabaseInfo>> find_in_catalog(const ClusterServices& services,
+                                                const HttpRequest& request, std::string name) {
+  DatabaseFilter filter{.name = name};
+  Result<DatabasePage> page = co_await read_catalog(services, request, std::move(filter));
+  if (!page) co_return fail(page);
+  if (name == kMainName) co_return main_of(*page);
+  if (page->databases.empty()) co_return fail(unknown_database(name));
+  co_return std::move(page->databases.front());
+}
+
+DatabaseInfo main_of(const DatabasePage& page) {
+  return {.name = std::string(kMainName), .bytes = page.main_bytes};
+}
+
+}  // namespace quorate

@@ -1,0 +1,42 @@
+// Creates a database: an empty one, a fork of another, or one from a file. The last two are filled
+// while they have no name, so no client sees one that is incomplete.
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <cstdint>
+#include <string>
+
+#include "core/cluster/database_info.hpp"
+#include "server/api/cluster_services.hpp"
+
+namespace quorate {
+
+struct NewDatabase {
+  std::string name;
+  // The database to fork. Empty for an empty one, and if the request uploads a file.
+  std::string from = {};
+  // 0: no limit.
+  std::uint64_t max_bytes = 0;
+};
+
+// Returns the database with its size. If an earlier request with the same Idempotency-Key has
+// created it, returns that one. The engine must have a directory. Errors: database_exists,
+// unknown_database (`from`), and those of PendingBase.
+boost::asio::awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
+                                                             const HttpRequest& request,
+                                                             NewDatabase wanted);
+
+// DatabaseDirectory's calls, for a request. Error: not_supported, without a directory.
+boost::asio::awaitable<Result<DatabaseInfo>> change_catalog(const ClusterServices& services,
+                                                            const HttpRequest& request,
+                                                            CatalogChange change);
+boost::asio::awaitable<Result<DatabasePage>> read_catalog(const ClusterServices& services,
+                                                          const HttpRequest& request,
+                                                          DatabaseFilter filter);
+// Returns the database of this name with its size, also `main`. Error: unknown_database.
+boost::asio::awaitable<Result<DatabaseInfo>> find_in_catalog(const ClusterServices& services,
+                                                             const HttpRequest& request,
+                                                             std::string name);
+DatabaseInfo main_of(const DatabasePage& page);
+
+}  // namespace quorate

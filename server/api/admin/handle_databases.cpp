@@ -1,0 +1,202 @@
+// GET /v1/databases; GET, PUT, PATCH and DELETE /v1/databases/{name}
+#include <algorithm>
+#include <charconv>
+#include <limits>
+
+#include "server/api/admin/admin_handlers.hpp"
+#include "server/api/admin/database_creation.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/backup/backup_catalog.hpp"
+#include "server/http/request_target.hpp"
+#include "server/json/json_tree.hpp"
+#include "server/json/request_fields.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::uint64_t kDefaultDatabasesInPage = 100;
+constexpr std::int64_t kLargestSizeLimit = std::numeric_limits<std::int64_t>::max();
+
+JsonTree database_json(const DatabaseInfo& info) {
+  return {
+      {"name", info.name},
+      {"id", database_id_text(info.id)},
+      {"bytes", info.bytes},
+      {"max_bytes", info.max_bytes == 0 ? JsonTree() : JsonTree(info.max_bytes)},
+      {"created_at", info.id == kMainDatabase ? JsonTree() : JsonTree(time_text(info.created_ms))}};
+}
+
+// Returns `absent` if the request has no such query parameter.
+Result<std::uint64_t> positive_parameter(const HttpRequest& request, const std::string& name,
+                                         std::uint64_t most, std::uint64_t absent) {
+  const std::string* const text = request.find_query(name);
+  if (text == nullptr) return absent;
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
+  if (error == std::errc() && end == text->data() + text->size() && number != 0 && number <= most)
+    return number;
+  return fail(
+      ErrorCode::malformed_request,
+      "The query parameter " + name + " must be a number from 1 to " + std::to_string(most) + ".");
+}
+
+// Returns the name in the path, after the checks that all of these routes share.
+Result<std::string> database_in_path(const ClusterServices& services, const HttpRequest& request,
+                                     std::initializer_list<std::string_view> parameters = {}) {
+  if (auto directory = services.databases.directory(); !directory) return fail(directory);
+  if (auto known = check_query_parameters(request, parameters); !known) return fail(known);
+  std::string name = percent_decoded(request.path_arguments.front());
+  if (auto valid = check_database_name(name); !valid) return fail(valid);
+  return name;
+}
+
+// Returns 0 for null.
+Result<std::int64_t> expect_size_limit(const JsonPointer& place, JsonValue& value) {
+  if (value.as<JsonValue::Null>() != nullptr) return 0;
+  return expect_integer(place, value, 1, kLargestSizeLimit);
+}
+
+Result<NewDatabase> decode_new_database(const ClusterServices& services,
+                                        const HttpRequest& request) {
+  Result<std::string> name = database_in_path(services, request, {"max_bytes"});
+  if (!name) return fail(name);
+  const auto max_bytes = positive_parameter(request, "max_bytes", kLargestSizeLimit, 0);
+  if (!max_bytes) return fail(max_bytes);
+  NewDatabase wanted{.name = std::move(*name), .max_bytes = *max_bytes};
+  if (request.upload != nullptr || request.body.empty()) return wanted;
+  Result<JsonValue> body = read_json(request.body, services.limits.json);
+  if (!body) return fail(body);
+  const JsonPointer root;
+  const Result<JsonValue::Object*> object = expect_object(root, *body);
+  if (!object) return fail(object);
+  std::optional<Error> error;
+  for (JsonMember& member : **object) {
+    if (member.name == "from") {
+      store(expect_string(root.at(member.name), member.value), wanted.from, error);
+      if (!error && !check_database_name(wanted.from))
+        return malformed(root.at(member.name), "must be the name of a database.");
+    } else if (member.name == "max_bytes") {
+      if (*max_bytes != 0) return malformed(root.at(member.name), "is also in the URL.");
+      store(expect_size_limit(root.at(member.name), member.value), wanted.max_bytes, error);
+    } else {
+      return unknown_field(root, member.name, "from, max_bytes");
+    }
+    if (error) return fail(std::move(*error));
+  }
+  return wanted;
+}
+
+Result<CatalogChange> decode_database_patch(const JsonLimits& limits, const HttpRequest& request) {
+  Result<JsonValue> body = read_json(request.body, limits);
+  if (!body) return fail(body);
+  const JsonPointer root;
+  const Result<JsonValue::Object*> object = expect_object(root, *body);
+  if (!object) return fail(object);
+  CatalogChange change{.kind = CatalogChange::Kind::update};
+  for (JsonMember& member : **object) {
+    if (member.name != "max_bytes") return unknown_field(root, member.name, "max_bytes");
+    const Result<std::int64_t> limit = expect_size_limit(root.at(member.name), member.value);
+    if (!limit) return fail(limit);
+    change.max_bytes = *limit;
+  }
+  return change;
+}
+
+// The databases that the client may know of.
+struct VisibleDatabases {
+  bool has_main = true;
+  // nullopt: all others.
+  std::optional<std::vector<DatabaseId>> others = {};
+};
+
+VisibleDatabases visible_databases(const ClusterServices&, const HttpRequest&) {
+  return {};
+}
+
+}  // namespace
+
+HandlerResult get_databases(const ClusterServices& services, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {"limit", "after"}); !known)
+    co_return fail(known);
+  const Result<std::uint64_t> limit =
+      positive_parameter(request, "limit", kMaxDatabasesInPage, kDefaultDatabasesInPage);
+  if (!limit) co_return fail(limit);
+  const std::string* const given = request.find_query("after");
+  const std::string after = given == nullptr ? "" : *given;
+  const VisibleDatabases visible = visible_databases(services, request);
+  DatabaseFilter filter{
+      .after = after, .limit = static_cast<std::uint32_t>(*limit), .ids = visible.others};
+  Result<DatabasePage> page = co_await read_catalog(services, request, std::move(filter));
+  if (!page) co_return fail(page);
+  std::vector<DatabaseInfo>& all = page->databases;
+  if (visible.has_main && after < kMainName) {
+    const DatabaseInfo main = main_of(*page);
+    all.insert(std::ranges::upper_bound(all, main.name, {}, &DatabaseInfo::name), main);
+  }
+  const bool has_more = page->has_more || all.size() > *limit;
+  if (all.size() > *limit) all.pop_back();
+  JsonTree body{{"databases", JsonTree::array()},
+                {"next", has_more ? JsonTree(all.back().name) : JsonTree()}};
+  for (const DatabaseInfo& info : all) body["databases"].push_back(database_json(info));
+  co_return HttpResponse{.body = to_text(body)};
+}
+
+HandlerResult get_database(const ClusterServices& services, const HttpRequest& request) {
+  const Result<std::string> name = database_in_path(services, request);
+  if (!name) co_return fail(name);
+  const Result<DatabaseInfo> info = co_await find_in_catalog(services, request, *name);
+  if (!info) co_return fail(info);
+  const VisibleDatabases visible = visible_databases(services, request);
+  const bool is_visible =
+      info->id == kMainDatabase
+          ? visible.has_main
+          : !visible.others || std::ranges::count(*visible.others, info->id) != 0;
+  if (!is_visible) co_return fail(unknown_database(*name));
+  co_return HttpResponse{.body = to_text(database_json(*info))};
+}
+
+HandlerResult put_database(const ClusterServices& services, const HttpRequest& request) {
+  Result<NewDatabase> wanted = decode_new_database(services, request);
+  if (!wanted) co_return fail(wanted);
+  const Result<DatabaseInfo> info = co_await create_database(services, request, std::move(*wanted));
+  if (!info) co_return fail(info);
+  co_return HttpResponse{.status = 201,
+                         .headers = {{"Location", "/v1/databases/" + info->name}},
+                         .index = info->created_index,
+                         .body = to_text(database_json(*info))};
+}
+
+HandlerResult patch_database(const ClusterServices& services, const HttpRequest& request) {
+  const Result<std::string> name = database_in_path(services, request);
+  if (!name) co_return fail(name);
+  Result<CatalogChange> change = decode_database_patch(services.limits.json, request);
+  if (!change) co_return fail(change);
+  if (*name == kMainName && change->max_bytes.value_or(0) != 0)
+    co_return fail(ErrorCode::malformed_request, "The database main cannot have a size limit.");
+  Result<DatabaseInfo> info = co_await find_in_catalog(services, request, *name);
+  if (!info) co_return fail(info);
+  if (info->id != kMainDatabase && change->max_bytes) {
+    change->id = info->id;
+    const Result<DatabaseInfo> changed =
+        co_await change_catalog(services, request, std::move(*change));
+    if (!changed) co_return fail(changed);
+    info->max_bytes = changed->max_bytes;
+  }
+  co_return HttpResponse{.body = to_text(database_json(*info))};
+}
+
+HandlerResult delete_database(const ClusterServices& services, const HttpRequest& request) {
+  const Result<std::string> name = database_in_path(services, request);
+  if (!name) co_return fail(name);
+  if (*name == kMainName)
+    co_return fail(ErrorCode::malformed_request, "The database main cannot be deleted.");
+  const Result<DatabaseInfo> info = co_await find_in_catalog(services, request, *name);
+  if (!info) co_return fail(info);
+  CatalogChange drop{.kind = CatalogChange::Kind::drop, .id = info->id};
+  const Result<DatabaseInfo> dropped = co_await change_catalog(services, request, std::move(drop));
+  if (!dropped) co_return fail(dropped);
+  services.databases.note_deleted(info->id);
+  co_return HttpResponse{.status = 204};
+}
+
+}  // namespace quorate

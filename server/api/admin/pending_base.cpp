@@ -1,0 +1,199 @@
+#include "server/api/admin/pending_base.hpp"
+
+#include <algorithm>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <utility>
+
+#include "core/util/error_reason.hpp"
+#include "core/util/random_number.hpp"
+#include "core/util/running_digest.hpp"
+#include "server/http/await_result.hpp"
+
+namespace quorate {
+namespace {
+
+using boost::asio::awaitable;
+
+constexpr std::size_t kBaseChunkBytes = 512UL * 1024;
+constexpr std::chrono::seconds kInstallTime{30};
+constexpr std::chrono::milliseconds kInstallPause{20};
+
+awaitable<Result<std::uint64_t>> send_record(Database& database, const HttpRequest& request,
+                                             RestoreRecord record, Deadline deadline) {
+  auto start = [&](Database::Callback<std::uint64_t> done) {
+    database.restore(std::move(record), {.deadline = deadline, .context = request.context},
+                     std::move(done));
+  };
+  co_return co_await await_result<std::uint64_t>(deadline, std::move(start));
+}
+
+// Returns the index that a read with these options sees.
+awaitable<Result<std::uint64_t>> read_index(Database& database, ReadConsistency consistency,
+                                            std::uint64_t min_index, Deadline deadline) {
+  auto start = [&](Database::Callback<QueryResponse> done) {
+    // Describing all tables can take long, so this names one that is never described.
+    database.query({.kind = QueryKind::schema, .sql = "_cluster_meta"},
+                   {.consistency = consistency, .min_index = min_index, .deadline = deadline},
+                   std::move(done));
+  };
+  const Result<QueryResponse> answer =
+      co_await await_result<QueryResponse>(deadline, std::move(start));
+  if (!answer) co_return fail(answer);
+  co_return answer->result.index;
+}
+
+}  // namespace
+
+PendingBase::PendingBase(ServerProcess& process, const HttpRequest& request, Target target,
+                         std::size_t number, RequestSlot slot, std::shared_ptr<RestoreUpload> file)
+    : process_(process),
+      request_(request),
+      target_(target),
+      worker_(process.bases.at(number).worker),
+      slot_(std::move(slot)),
+      file_(std::move(file)) {}
+
+Result<PendingBase> PendingBase::begin(ServerProcess& process, const HttpRequest& request,
+                                       Target target, std::size_t number, RequestSlot slot) {
+  Result<std::shared_ptr<RestoreUpload>> file = RestoreUpload::begin(process.uploads, number);
+  if (!file) return fail(file);
+  return PendingBase(process, request, target, number, std::move(slot), std::move(*file));
+}
+
+Result<PendingBase> PendingBase::for_restore(ServerProcess& process, const HttpRequest& request,
+                                             Target target) {
+  RequestSlot slot(process.bases.front().taken, 1);
+  if (!slot.is_acquired()) return fail(ErrorCode::overloaded, "A restore is already in progress.");
+  return begin(process, request, target, 0, std::move(slot));
+}
+
+awaitable<Result<PendingBase>> PendingBase::for_creation(ServerProcess& process,
+                                                         const HttpRequest& request, Target target,
+                                                         Deadline deadline) {
+  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  while (std::chrono::steady_clock::now() < deadline && !process.stopping) {
+    for (std::size_t number = 1; number < process.bases.size(); ++number) {
+      RequestSlot slot(process.bases.at(number).taken, 1);
+      if (slot.is_acquired()) co_return begin(process, request, target, number, std::move(slot));
+    }
+    pause.expires_after(kInstallPause);
+    co_await pause.async_wait(boost::asio::use_awaitable);
+  }
+  co_return fail(ErrorCode::overloaded,
+                 "Too many databases are being forked or imported. Retry shortly.");
+}
+
+Result<void> PendingBase::check_size(std::uint64_t bytes) const {
+  if (target_.max_bytes == 0 || bytes <= target_.max_bytes) return {};
+  return fail(ErrorCode::limit_exceeded, ErrorReason::database_full,
+              "The data is larger than the database's max_bytes of " +
+                  std::to_string(target_.max_bytes) + ". Nothing was changed.");
+}
+
+awaitable<Result<void>> PendingBase::receive() {
+  while (true) {
+    const Result<std::string> bytes = co_await request_.upload->next();
+    if (!bytes) co_return fail(bytes);
+    if (bytes->empty()) break;
+    if (auto fits = check_size(file_->received() + bytes->size()); !fits) co_return fits;
+    if (auto written = file_->append(*bytes); !written) co_return written;
+  }
+  if (file_->received() == 0)
+    co_return fail(ErrorCode::malformed_request, "The body must be a database file; it is empty.");
+  co_return co_await make(nullptr);
+}
+
+awaitable<Result<void>> PendingBase::copy(const DatabaseAccess& source) {
+  if (auto current = co_await catch_up_locally(source); !current) co_return current;
+  auto start = [&](Database::Callback<Position> done) {
+    source.database.backup(file_->vacate(), CopyKind::plain, std::move(done));
+  };
+  const Result<Position> copied =
+      co_await await_result<Position>(Deadline::max(), std::move(start));
+  if (!copied) co_return fail(copied);
+  if (auto fits = check_size(file_->size()); !fits) co_return fits;
+  co_return co_await make(nullptr);
+}
+
+// The request waits however long this takes, so the thread may use its members.
+awaitable<Result<void>> PendingBase::make(Writer write) {
+  auto start = [&](Database::Callback<void> done) {
+    worker_ = std::jthread([this, &write, done = std::move(done)]() mutable {
+      Result<void> made = write ? write(file_->vacate()) : Result<void>();
+      source_bytes_ = file_->size();
+      if (made) made = file_->make_base(target_.id != kMainDatabase);
+      done(std::move(made));
+    });
+  };
+  const Result<void> made = co_await await_result<void>(Deadline::max(), std::move(start));
+  co_return made ? check_size(file_->size()) : made;
+}
+
+// Returns the record that completes the restore.
+awaitable<Result<RestoreEnd>> PendingBase::send_chunks(const DatabaseAccess& access) {
+  RunningDigest digest;
+  while (true) {
+    Result<std::string> bytes = file_->read(digest.size(), kBaseChunkBytes);
+    if (!bytes) co_return fail(bytes);
+    if (bytes->empty()) break;
+    RestoreRecord chunk{.offset = digest.size(), .bytes = std::move(*bytes)};
+    digest.add(chunk.bytes.data(), chunk.bytes.size());
+    const Deadline deadline = deadline_after(access.limits.default_timeout);
+    Result<std::uint64_t> sent =
+        co_await send_record(access.database, request_, std::move(chunk), deadline);
+    if (sent) continue;
+    // Whatever happened to the chunk, the database is unchanged.
+    sent.error().outcome = Outcome::not_applied;
+    co_return fail(sent);
+  }
+  co_return RestoreEnd{.token = {random_number(), random_number()},
+                       .total_bytes = digest.size(),
+                       .digest = digest.digest(),
+                       .is_base = true};
+}
+
+awaitable<Result<std::uint64_t>> PendingBase::send(const DatabaseAccess& access) {
+  const Result<RestoreEnd> end = co_await send_chunks(access);
+  // The nodes may need its space next.
+  file_.reset();
+  if (!end) co_return fail(end);
+  if (auto permitted = co_await check_still_permitted(process_.authenticator, request_); !permitted)
+    co_return fail(permitted);
+  const Deadline deadline = deadline_after(access.limits.max_timeout);
+  co_return co_await send_record(access.database, request_, {.end = *end}, deadline);
+}
+
+awaitable<Result<std::uint64_t>> drop_chunks(const DatabaseAccess& access,
+                                             const HttpRequest& request) {
+  const Deadline deadline = deadline_after(access.limits.default_timeout);
+  co_return co_await send_record(access.database, request, RestoreRecord{}, deadline);
+}
+
+awaitable<Result<void>> catch_up_locally(const DatabaseAccess& access) {
+  const Deadline deadline = deadline_after(access.limits.default_timeout);
+  const Result<std::uint64_t> index =
+      co_await read_index(access.database, ReadConsistency::linearizable, 0, deadline);
+  if (!index) co_return fail(index);
+  const Result<std::uint64_t> reached =
+      co_await read_index(access.database, ReadConsistency::local, *index, deadline);
+  if (!reached) co_return fail(reached);
+  co_return Result<void>();
+}
+
+awaitable<void> wait_for_content(const DatabaseAccess& access, std::uint64_t index) {
+  const Deadline deadline = deadline_after(kInstallTime);
+  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  bool is_over = false;
+  while (!is_over && std::chrono::steady_clock::now() < deadline) {
+    pause.expires_after(kInstallPause);
+    co_await pause.async_wait(boost::asio::use_awaitable);
+    const Deadline soon = std::min(deadline, deadline_after(access.limits.default_timeout));
+    const Result<std::uint64_t> seen =
+        co_await read_index(access.database, ReadConsistency::linearizable, index, soon);
+    is_over = seen || seen.error().reason == ErrorReason::unknown_database;
+  }
+}
+
+}  // namespace quorate
