@@ -19,6 +19,10 @@ namespace {
 // The only engine that keeps files.
 constexpr const char* kRecoveredEngine = "sqlite";
 
+bool is_damage(const Error& error) {
+  return error.code == ErrorCode::corrupt || error.code == ErrorCode::quarantined;
+}
+
 bool is_given_up(const std::string& name, const RecoveryChoices& choices) {
   return std::ranges::count(choices.without_databases, name) != 0;
 }
@@ -86,9 +90,14 @@ class DatabaseRecovery {
       return next_.apply(entry_at(end_, info.id, EntryKind::catalog, encode(drop)));
     }
     Result<Position> last = recover(record);
+    if (!last && is_damage(last.error()) && can_rebuild(record)) {
+      losses_.dropped_entries.erase(info.name);
+      const Result<void> moved = store_->set_aside(info.id);
+      last = moved ? recover(record) : fail(moved);
+    }
     if (!last) {
       Error& error = last.error();
-      if (error.code == ErrorCode::corrupt || error.code == ErrorCode::quarantined)
+      if (is_damage(error))
         error.message = about_lost_database(kept_.node, info.name, info.id, error.message);
       return fail(last);
     }
@@ -96,20 +105,29 @@ class DatabaseRecovery {
     return next_.apply(entry_at(*last, info.id));
   }
 
+  // Whether a snapshot, or the log from the database's creation on, can take the place of its file.
+  bool can_rebuild(const DatabaseRecord& record) {
+    if (has_snapshot(record.info.id)) return true;
+    const auto own =
+        log_.entries_of(record.info.id, former_.needs_log_after(record, record.created.index));
+    return own && own->reach >= record.last.index;
+  }
+
+  bool has_snapshot(DatabaseId id) const {
+    return std::filesystem::exists(with_suffix(database_path_of(kept_.node, id), ".snapshot"));
+  }
+
   // Returns the position that the database has then.
   Result<Position> recover(const DatabaseRecord& record) {
     const DatabaseId id = record.info.id;
-    const std::filesystem::path file = database_path_of(kept_.node, id);
-    const bool has_snapshot = std::filesystem::exists(with_suffix(file, ".snapshot"));
-    if (!std::filesystem::exists(file)) {
+    if (!std::filesystem::exists(database_path_of(kept_.node, id))) {
       const auto own = log_.entries_of(id, former_.needs_log_after(record, record.created.index));
       if (!own) return fail(own);
-      if (!has_snapshot && own->entries.empty() && record.last == record.created)
+      if (!has_snapshot(id) && own->entries.empty() && record.last == record.created)
         return record.created;
       if (auto moved = store_->set_aside(id); !moved) return fail(moved);
     }
     auto opened = store_->open(id);
-    if (!opened && has_snapshot && store_->set_aside(id)) opened = store_->open(id);
     if (!opened) return fail(opened);
     ReplicatedEngine& engine = *opened->engine;
     Result<void> done = prepare(record, *opened);
@@ -129,13 +147,10 @@ class DatabaseRecovery {
     const DatabaseId id = record.info.id;
     const std::string& former_cluster = kept_.meta.cluster_id;
     auto meta = engine.read_meta();
-    if (meta && !*meta) {
-      const auto is_empty = engine.is_empty();
-      if (!is_empty) return fail(is_empty);
-      const auto own = log_.entries_of(id, former_.needs_log_after(record, record.created.index));
-      if (!own) return fail(own);
-      if (!opened.snapshots->completed() && (!*is_empty || own->reach < record.last.index))
-        return fail(ErrorCode::corrupt, "Its file is missing, or has lost its state.");
+    if (!meta) return fail(meta);
+    if ((!*meta || engine.get_version() == record.created) && !can_rebuild(record))
+      return fail(ErrorCode::corrupt, "Its file is missing or empty.");
+    if (!*meta) {
       if (auto created = engine.write_meta(first_meta(former_cluster, kept_.id, record)); !created)
         return created;
     }
@@ -147,7 +162,9 @@ class DatabaseRecovery {
     if (identity != identity_of_database(former_cluster, id) &&
         identity != identity_of_database(owner_.identity.cluster_id, id))
       return fail(ErrorCode::corrupt, "It belongs to another database or cluster.");
-    return engine.check_health() ? Result<void>() : engine.trust_content();
+    // A distrusted copy takes no entries, even if they fit.
+    const bool is_distrusted = engine.missing_entries().empty() && !engine.check_health();
+    return is_distrusted ? engine.trust_content() : Result<void>();
   }
 
   // `record` is null for `main`. The entries come first, because none fits any more once a changed

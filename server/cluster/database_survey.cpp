@@ -51,16 +51,15 @@ Result<DatabaseSurvey> survey_databases(const NodeConfig& node, const std::strin
     // A complete snapshot has been verified, and replaces the file.
     if (std::filesystem::exists(with_suffix(file, ".snapshot"))) continue;
     const auto applied = inspect_file(file, identity_of_database(cluster_id, id), found);
-    if (!applied) {
-      found.damage = applied.error().message;
-      continue;
-    }
-    const Index after = former->needs_log_after(record, applied->value_or(record.created.index));
-    const auto pending = log->entries_of(id, after);
+    const Index from = applied.value_or(std::nullopt).value_or(record.created.index);
+    const auto pending = log->entries_of(id, former->needs_log_after(record, from));
     if (!pending) return fail(pending);
     survey.pending_entries += pending->entries.size();
     found.is_outdated = pending->reach < record.last.index;
-    if (found.is_outdated && !*applied) found.damage = "Its file is missing or empty.";
+    // Any other file is rebuilt from the log, if that has all of its entries.
+    const bool is_unreadable = !applied && applied.error().code == ErrorCode::io_error;
+    if (is_unreadable || (found.is_outdated && from == record.created.index))
+      found.damage = applied ? "Its file is missing or empty." : applied.error().message;
   }
   return survey;
 }

@@ -121,12 +121,13 @@ def test_a_database_that_cannot_be_kept_is_replaced_or_given_up_by_name(make_clu
     assert str(aside) in kept.stdout and (aside / tenants.file(node, "lost").name).exists()
 
 
-def test_a_lost_catalog_is_rebuilt_from_the_log_or_refused(make_cluster):
+def test_a_lost_catalog_and_database_are_rebuilt_from_the_log_or_refused(make_cluster):
     cluster = make_cluster(1, QUICK_STOP)
     [node] = cluster
-    tenants = Tenants(cluster, "a")
+    tenants = Tenants(cluster, "a", "b")
     cluster.stop()
     catalog_of(node).unlink()
+    tenants.damage(node, "b")
     assert keep(cluster, node).returncode == 0
     cluster.start()
     tenants.add()
@@ -139,7 +140,7 @@ def test_a_lost_catalog_is_rebuilt_from_the_log_or_refused(make_cluster):
     assert keep(cluster, node, "--only-main").returncode == 0
     cluster.start()
     assert tenants.names() == {"main"} and list(directory_of(node).glob("before-*/*.db"))
-    del tenants.counts["a"]
+    del tenants.counts["a"], tenants.counts["b"]
     tenants.create("a")
     tenants.check()
 
