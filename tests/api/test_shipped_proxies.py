@@ -99,6 +99,15 @@ def test_a_write_whose_response_is_lost_is_retried_and_runs_once(node, failing, 
         assert (failing.failures, count(node)) == ([], done), path
 
 
+def test_a_write_to_another_database_is_retried_too(node: Server, failing: proxies.Proxy) -> None:
+    node.put("/v1/databases/shop", {})
+    node.session.post(node.url + "/db/shop/v1/scripts", headers={"Content-Type": "application/sql"},
+                      data="DROP TABLE IF EXISTS item; CREATE TABLE item (name TEXT);")
+    failing.failures.append(UNAVAILABLE)
+    assert post(failing, "/db/shop/v1/transactions", json={"statements": [{"sql": INSERT}]}).status_code == 200
+    assert node.post("/db/shop/v1/query", {"sql": "SELECT count(*) FROM item"}).json()["rows"] == [[1]]
+
+
 def test_a_retry_has_the_same_key_after_all_nodes_have_failed(node, failing):
     failing.failures += [b""] * 3
     assert post(failing, "/v2/pipeline", **WRITES["/v2/pipeline"]).ok
