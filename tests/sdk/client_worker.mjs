@@ -45,6 +45,20 @@ const calls = {
     return (await subscription.next()).value ?? null;
   },
 
+  // Calls a method of the client of another database.
+  async on(database, call, ...given) {
+    return db.forDatabase(database)[call](...given);
+  },
+
+  // Calls a method by its name in Python.
+  async manage(call, given, options = {}) {
+    return (await db[call.replace('_d', 'D')](...given, options)) ?? null;
+  },
+
+  async construct(others, more) {
+    new Client(others, more);
+  },
+
   async unsubscribe() {
     subscription.close();
   },

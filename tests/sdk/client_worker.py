@@ -49,6 +49,19 @@ def undo(transaction_id: str, options: dict) -> quorate.Undo:
     return db.undo(transaction_id, **options)
 
 
+def on(database: str, call: str, *given: Any) -> Any:
+    """Calls a method of the client of another database."""
+    return getattr(db.for_database(database), call)(*given)
+
+
+def manage(call: str, given: list, options: dict | None = None) -> Any:
+    return getattr(db, call)(*given, **options or {})
+
+
+def construct(urls: list, options: dict) -> None:
+    quorate.Client(urls, **options)
+
+
 def describe(value: Any) -> Any:
     """What JavaScript's JSON has no form for, as text that tells its type."""
     if dataclasses.is_dataclass(value):
@@ -64,7 +77,8 @@ def describe(value: Any) -> Any:
     return "infinity" if value == math.inf else value
 
 
-CALLS = {call.__name__: call for call in (count, copy, insert, subscribe, live, take, unsubscribe, undo)}
+CALLS = {call.__name__: call for call in (count, copy, insert, subscribe, live, take, unsubscribe, undo, on, manage,
+                                          construct)}
 
 
 def serve(line):

@@ -180,4 +180,6 @@ def test_values_are_exact(cluster, connect):
 @pytest.mark.parametrize("language", sorted(workers.BUILDERS))
 def test_the_examples_of_the_readme_work(cluster, commands, language):
     cluster["n1"].must_write("DROP TABLE IF EXISTS account")
-    assert workers.run_examples(language, cluster["n1"].url) == "Ada 100\nOne of the accounts does not exist.\n"
+    *accounts, databases = workers.run_examples(language, cluster["n1"].url).splitlines()
+    assert accounts == ["Ada 100", "One of the accounts does not exist."]
+    assert databases.replace(" ", "") == "['acme','acme-test','main']100000000"

@@ -77,8 +77,10 @@ class Failed(Exception):
 class Worker:
     """A client of the given nodes. Thread-safe. Its process ends with `with`."""
 
-    def __init__(self, command, language, urls, timeout_s=60, attempt_timeout_s=10, consistency="linearizable"):
+    def __init__(self, command, language, urls, timeout_s=60, attempt_timeout_s=10, consistency="linearizable",
+                 **same_in_all):
         options = OPTIONS[language](timeout_s=timeout_s, attempt_timeout_s=attempt_timeout_s, consistency=consistency)
+        options.update(same_in_all)
         self._process = subprocess.Popen([*map(str, command), json.dumps({"urls": urls, **options})], text=True,
                                          stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self.pid = self._process.pid

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import copy
+import datetime
 import json
 import ssl
 import threading
@@ -11,9 +13,11 @@ import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar
 
+from .databases import (PAGE_DATABASES, Database, checked_name, data_prefix, database_path, split_urls, to_database,
+                        to_point_in_time)
 from .errors import Error, error_of
 from .history import Event, Filters, Undo, as_list, changes_path, to_conditions, to_event, to_undo
-from .nodes import Deadline, Node, Response
+from .nodes import Deadline, Method, Node, Response
 from .retries import Retries, is_repeated
 from .subscription import SILENCE_S, Feed, Subscription
 from .values import Result, Row, Rows, check_columns, from_column, from_json, to_json
@@ -36,12 +40,15 @@ class Call(NamedTuple):
 
 # Changes nothing, and takes an idempotency key.
 NOTHING = Call("/v1/transactions", {"statements": [{"sql": "SELECT 1"}]})
+PUT = Method("PUT", 201)
+DELETE = Method("DELETE", 204)
 
 
 class Client:
     """Reads and writes on whichever node can serve it. Thread-safe: one is enough for a program.
 
-    urls               those of all nodes
+    urls               those of all nodes. They may all end in /db/NAME
+    database           the one to read and write; unless given, that in the URLs, or "main"
     token              to log in, or else `user` and `password`
     timeout_s          of a call with all its attempts: at most an hour, and less than the server's --key-retention-ms
     attempt_timeout_s  of one attempt, and of the wait for the next rows of a stream
@@ -52,11 +59,13 @@ class Client:
 
     def __init__(self, urls: str | Iterable[str], *, token: str | None = None, user: str | None = None,
                  password: str = "", timeout_s: float = 30.0, attempt_timeout_s: float = 10.0,
-                 consistency: str = "linearizable", ca: str | None = None) -> None:
+                 consistency: str = "linearizable", ca: str | None = None, database: str | None = None) -> None:
         if not 0 < timeout_s <= MAX_TIMEOUT_S:
             raise ValueError(f"timeout_s must be above 0 and at most {MAX_TIMEOUT_S:.0f}")
         tls = ssl.create_default_context(cafile=ca)
-        self._nodes = [Node(url, tls) for url in ([urls] if isinstance(urls, str) else urls)]
+        servers, database = split_urls(as_list(urls), database)
+        self._prefix = "" if database is None else data_prefix(database)
+        self._nodes = [Node(url, tls) for url in servers]
         if not self._nodes:
             raise ValueError("urls must name at least one node")
         self._retries = Retries(self._nodes, attempt_timeout_s)
@@ -136,7 +145,10 @@ class Client:
             self._remember(event.get("index", 0))
             return to_event(event)
 
-        return self._follow(Feed(lambda _: (changes_path(names, conditions, after, rows), None), take), silence_s)
+        def request(_: Deadline) -> tuple[str, None]:
+            return self._prefix + changes_path(names, conditions, after, rows), None
+
+        return self._follow(Feed(request, take), silence_s)
 
     def live(self, sql: str, params: Params = None, *, silence_s: float = SILENCE_S) -> Subscription[Rows]:
         """The rows of a SELECT, and again whenever they have changed. Results in between may be left out."""
@@ -155,7 +167,7 @@ class Client:
             return _whole_rows({**event, "rows": [map(from_column, row) for row in event["rows"]]}, "Add a LIMIT.")
 
         def request(deadline: Deadline) -> tuple[str, bytes]:
-            return "/v1/live", _to_body(self._reading(sql, params), deadline)
+            return self._prefix + "/v1/live", _to_body(self._reading(sql, params), deadline)
 
         return self._follow(Feed(request, take), silence_s)
 
@@ -173,10 +185,65 @@ class Client:
         request = Call("/v1/undo", body if index is None else {**body, "index": index}, json.loads)
         return to_undo(self._call(request, Deadline(self._timeout_s)) if dry_run else self._write_once(request, key))
 
+    def for_database(self, name: str) -> Client:
+        """A client of another database, which shares the connections and options of this one. It sends no request."""
+        other = copy.copy(self)
+        other._prefix = data_prefix(name)
+        return other
+
+    def list_databases(self) -> list[Database]:
+        """All databases that you may see, by name."""
+        path = f"/v1/databases?limit={PAGE_DATABASES}"
+        pages = [self._manage(path)]
+        while pages[-1]["next"] is not None:
+            pages.append(self._manage(f"{path}&after={pages[-1]['next']}"))
+        return [to_database(each) for page in pages for each in page["databases"]]
+
+    def get_database(self, name: str) -> Database:
+        """Raises an Error with the reason "unknown_database" if there is none that you may see."""
+        return to_database(self._manage(database_path(name)))
+
+    def create_database(self, name: str, *, max_bytes: int | None = None) -> Database:
+        """Creates an empty database. Raises an Error with the reason "database_exists" if the name is taken.
+
+        If the outcome of that error is "unknown", an earlier attempt of this call may have created it.
+        """
+        return to_database(self._manage(database_path(name), PUT, {"max_bytes": max_bytes}))
+
+    def fork_database(self, name: str, source: str, *, at: str | int | datetime.datetime | None = None,
+                      max_bytes: int | None = None, copy_timeout_s: float = MAX_TIMEOUT_S) -> Database:
+        """Creates a database as a copy of `source`, and otherwise works like `create_database`.
+
+        at              a time or a `log_index`, to copy from the server's continuous backup
+        copy_timeout_s  takes the place of `attempt_timeout_s`
+        """
+        body = {"from": checked_name(source), "at": to_point_in_time(at), "max_bytes": max_bytes}
+        return to_database(self._manage(database_path(name), PUT, body, copy_timeout_s))
+
+    def delete_database(self, name: str) -> None:
+        """Deletes it on all nodes. Raises an Error with the reason "unknown_database" if there is none."""
+        try:
+            self._manage(database_path(name), DELETE)
+        except Error as error:
+            # Then an earlier attempt has probably deleted it, and it is gone in any case.
+            if (error.reason, error.outcome) != ("unknown_database", "unknown"):
+                raise
+
     def close(self) -> None:
         """Closes idle connections, which otherwise happens by itself."""
         for node in self._nodes:
             node.close()
+
+    def _manage(self, path: str, change: Method | None = None, fields: Mapping[str, Any] | None = None,
+                attempt_timeout_s: float | None = None) -> Any:
+        body = None if fields is None else to_json({name: each for name, each in fields.items() if each is not None})
+
+        def attempt(node: Node, deadline: Deadline) -> Any:
+            own = deadline if attempt_timeout_s is None else Deadline(attempt_timeout_s)
+            with node.post(path, self._headers, body, own, change=change) as response:
+                return response.json(bytes if change == DELETE else json.loads)
+
+        return self._retries.run(attempt, Deadline(self._timeout_s))
 
     def _follow(self, feed: Feed[T], silence_s: float) -> Subscription[T]:
         return Subscription(feed, self._retries, self._headers, timeout_s=self._timeout_s,
@@ -230,7 +297,7 @@ class Client:
 
     def _post(self, node: Node, path: str, request: Mapping[str, Any], headers: Mapping[str, str],
               deadline: Deadline) -> contextlib.AbstractContextManager[Response]:
-        return node.post(path, {**self._headers, **headers}, _to_body(request, deadline), deadline)
+        return node.post(self._prefix + path, {**self._headers, **headers}, _to_body(request, deadline), deadline)
 
     def _remember(self, index: int) -> None:
         with self._lock:

@@ -13,6 +13,7 @@ class Error(Exception):
     """A call has failed.
 
     code          why, for programs: "sql_error", for example, or "connection_failed" without a response
+    reason        tells errors of one code apart: "unknown_database", for example, or None
     detail        why, for people
     outcome       of a write: "not_applied", or "unknown" if it may have been applied, or still may be
     retryable     whether the same call may succeed later; it has been repeated until its deadline
@@ -30,9 +31,10 @@ class Error(Exception):
     def __init__(self, code: str, detail: str, *, outcome: str = "not_applied", retryable: bool = False,
                  status: int | None = None, statement: int | None = None, params_index: int | None = None,
                  constraint: str | None = None, table: str | None = None, columns: list[str] | None = None,
-                 request_id: str | None = None, oldest_index: int | None = None) -> None:
+                 request_id: str | None = None, oldest_index: int | None = None, reason: str | None = None) -> None:
         super().__init__(code, detail)
         self.code = code
+        self.reason = reason
         self.detail = detail
         self.outcome = outcome
         self.retryable = retryable
@@ -80,7 +82,7 @@ def error_of(status: int, problem: Any, retry_after_s: int = 0) -> Error:
     """The error that a response describes."""
     if isinstance(problem, dict) and "code" in problem:
         known = ("code", "detail", "outcome", "retryable", "status", "statement", "params_index",
-                 "constraint", "table", "columns", "request_id", "oldest_index")
+                 "constraint", "table", "columns", "request_id", "oldest_index", "reason")
         error = KINDS.get(problem["code"], Error)(**{name: problem[name] for name in known if name in problem})
         if isinstance(error, UndoConflict):
             error.conflicts, error.conflicts_total = problem["conflicts"], problem["conflicts_total"]

@@ -11,7 +11,7 @@ import socket
 import ssl
 import time
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 from .errors import UNTRUSTED, Error, error_of
@@ -22,6 +22,13 @@ CHUNK_BYTES = 1 << 16
 DATA = b"data:"
 # Servers close a connection that has been idle for a minute.
 MAX_IDLE_S = 30.0
+
+
+class Method(NamedTuple):
+    """Of a request that changes something, with the status of its success."""
+
+    name: str
+    status: int
 
 
 class Deadline:
@@ -124,25 +131,27 @@ class Node:
 
     @contextlib.contextmanager
     def post(self, path: str, headers: Mapping[str, str], body: bytes | None, deadline: Deadline,
-             on_connected: Callable[[socket.socket], None] | None = None) -> Iterator[Response]:
+             on_connected: Callable[[socket.socket], None] | None = None,
+             change: Method | None = None) -> Iterator[Response]:
         """A response with status 200, to be read inside of `with`. Raises an Error for any other, and if none comes.
 
-        Without a body, the request is a GET.
+        Without a body, the request is a GET. A `change` has another method, and another status.
         """
+        method, status = change or ("GET" if body is None else "POST", 200)
         connection = response = None
         outcome = "not_applied"
         try:
             connection = self._take_idle() or self._connect(deadline)
             if on_connected is not None:
                 on_connected(connection.sock)
-            if "Idempotency-Key" in headers:
+            if "Idempotency-Key" in headers or change is not None:
                 outcome = "unknown"
             connection.sock.settimeout(deadline.next_timeout_s())
             # A server that refuses a large body may close its side before it has read everything.
             with contextlib.suppress(BrokenPipeError):
-                connection.request("GET" if body is None else "POST", self._prefix + path, body, dict(headers))
+                connection.request(method, self._prefix + path, body, dict(headers))
             response = Response(connection, deadline)
-            if response.status != 200:
+            if response.status != status:
                 raise response.error()
             yield response
         except ssl.SSLCertVerificationError as error:

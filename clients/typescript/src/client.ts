@@ -1,3 +1,6 @@
+import {
+  checkedName, type CreateOptions, type Database, databasePath, dataPrefix, type ForkOptions, splitUrls,
+} from './databases.js';
 import { QuorateError } from './errors.js';
 import {
   type ChangeEvent, type ChangeRow, changesPath, type RawResult, type SubscribeOptions, toEvent, toUndo, type Undo,
@@ -17,6 +20,9 @@ const MAX_SERVER_MS = 120_000;
 // Changes nothing, and takes an idempotency key.
 const NOTHING = { path: '/v1/transactions', body: { statements: [{ sql: 'SELECT 1' }] } };
 const EVENTS = { Accept: 'text/event-stream' };
+const PUT = { method: 'PUT', status: 201 };
+const DELETE = { method: 'DELETE', status: 204 };
+const PAGE_DATABASES = 1000;
 
 interface Call {
   path: string;
@@ -25,6 +31,8 @@ interface Call {
 }
 
 export interface Options {
+  /** The one to read and write; unless given, that in the URLs, or 'main'. */
+  database?: string;
   /** To log in, or else `user` and `password`. */
   token?: string;
   user?: string;
@@ -69,14 +77,16 @@ export interface Result<T = Row> {
 
 /** Reads and writes on whichever node can serve it. One is enough for a program. */
 export class Client {
-  readonly #retries: Retries;
+  readonly #options: Options;
+  #retries: Retries;
+  #prefix: string;
   readonly #headers: Record<string, string> = { 'Content-Type': 'application/json' };
   readonly #timeoutMs: number;
   readonly #attemptTimeoutMs: number;
   readonly #consistency: string;
   #index = 0;
 
-  /** @param urls those of all nodes */
+  /** @param urls those of all nodes. They may all end in /db/NAME */
   constructor(urls: string | readonly string[], options: Options = {}) {
     const { token, user, password = '', timeoutMs = 30_000, attemptTimeoutMs = 10_000 } = options;
     if (!(timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS)) {
@@ -84,7 +94,10 @@ export class Client {
     }
     const origins = [urls].flat().map((url) => new URL(url).href.replace(/\/$/, ''));
     if (origins.length === 0) throw new RangeError('urls must name at least one node');
-    this.#retries = new Retries(origins, attemptTimeoutMs);
+    const { servers, prefix } = splitUrls(origins, options.database);
+    this.#options = { ...options, database: undefined };
+    this.#prefix = prefix;
+    this.#retries = new Retries(servers, attemptTimeoutMs);
     this.#timeoutMs = timeoutMs;
     this.#attemptTimeoutMs = attemptTimeoutMs;
     this.#consistency = options.consistency ?? 'linearizable';
@@ -162,7 +175,7 @@ export class Client {
     let after = options.after;
     return this.#follow(options, {
       request: (url, timeoutMs) =>
-        ({ url: url + changesPath(options, after), headers: { ...this.#headers, ...EVENTS }, timeoutMs }),
+        ({ url: url + this.#prefix + changesPath(options, after), headers: { ...this.#headers, ...EVENTS }, timeoutMs }),
       take: (event) => {
         after = event.position ?? after;
         this.#remember(event.index ?? 0);
@@ -198,6 +211,63 @@ export class Client {
     const request = { path: '/v1/undo', body: { transaction_id: transactionId, ...more }, parse: fromJsonWithRows };
     if (more.dry_run) return toUndo(await this.#call(request, new Deadline(this.#timeoutMs)));
     return toUndo(await this.#writeOnce(request, key));
+  }
+
+  /** A client of another database, with the nodes and options of this one. It sends no request. */
+  forDatabase(name: string): Client {
+    const other = new Client(this.#retries.urlsInOrder(), this.#options);
+    other.#prefix = dataPrefix(name);
+    other.#retries = this.#retries;
+    other.#index = this.#index;
+    return other;
+  }
+
+  /** All databases that you may see, by name. */
+  async listDatabases(): Promise<Database[]> {
+    const path = `/v1/databases?limit=${PAGE_DATABASES}`;
+    const all: Database[] = [];
+    for (let page = await this.#manage(path); ; page = await this.#manage(`${path}&after=${page.next}`)) {
+      all.push(...page.databases);
+      if (page.next === null) return all;
+    }
+  }
+
+  /** Throws an error with the reason 'unknown_database' if there is none that you may see. */
+  async getDatabase(name: string): Promise<Database> {
+    return this.#manage(databasePath(name));
+  }
+
+  /**
+   * Creates an empty database. Throws an error with the reason 'database_exists' if the name is taken. If its outcome is
+   * 'unknown', an earlier attempt of this call may have created it.
+   */
+  async createDatabase(name: string, options: CreateOptions = {}): Promise<Database> {
+    return this.#manage(databasePath(name), { change: PUT, body: JSON.stringify(options) });
+  }
+
+  /** Creates a database as a copy of `source`, and otherwise works like `createDatabase`. */
+  async forkDatabase(name: string, source: string, options: ForkOptions = {}): Promise<Database> {
+    const { copyTimeoutMs = MAX_TIMEOUT_MS, ...more } = options;
+    // JSON would make null of an invalid Date.
+    if (more.at !== undefined && Number.isNaN(more.at.valueOf())) throw new RangeError('at is not a valid time');
+    const body = JSON.stringify({ from: checkedName(source), ...more });
+    return this.#manage(databasePath(name), { change: PUT, body, timeoutMs: copyTimeoutMs });
+  }
+
+  /** Deletes it on all nodes. Throws an error with the reason 'unknown_database' if there is none. */
+  async deleteDatabase(name: string): Promise<void> {
+    try {
+      await this.#manage(databasePath(name), { change: DELETE }, () => undefined);
+    } catch (error) {
+      // Then an earlier attempt has probably deleted it, and it is gone in any case.
+      const isGone = error instanceof QuorateError && error.reason === 'unknown_database' && error.outcome === 'unknown';
+      if (!isGone) throw error;
+    }
+  }
+
+  #manage(path: string, request: Partial<Request> = {}, parse: typeof fromJson = JSON.parse): Promise<any> {
+    return this.#retries.run(new Deadline(this.#timeoutMs), (url, timeoutMs) =>
+      post({ url: url + path, headers: this.#headers, timeoutMs, ...request }, parse));
   }
 
   #follow<T>({ silenceMs }: FollowOptions, feed: Feed<T>): Subscription<T> {
@@ -246,7 +316,7 @@ export class Client {
   #request(url: string, path: string, request: object, timeoutMs: number, headers: Record<string, string>): Request {
     const timeout_ms = Math.min(Math.ceil(timeoutMs * SERVER_SHARE), MAX_SERVER_MS);
     const body = toJson({ ...request, timeout_ms });
-    return { url: url + path, headers: { ...this.#headers, ...headers }, body, timeoutMs };
+    return { url: url + this.#prefix + path, headers: { ...this.#headers, ...headers }, body, timeoutMs };
   }
 
   #remember(index: number): void {

@@ -6,6 +6,8 @@ export const UNTRUSTED = 'untrusted_certificate';
 export interface Problem {
   /** For programs: 'version_conflict', for example, or 'connection_failed' without a response. */
   code: string;
+  /** Tells errors of one code apart: 'unknown_database', for example. */
+  reason?: string;
   /** For people. */
   detail: string;
   /** Of a write: 'unknown' if it may have been applied, or still may be. */

@@ -8,6 +8,8 @@ export interface Request {
   headers: Record<string, string>;
   body?: string;
   timeoutMs: number;
+  /** Of a request that changes something: another method, and the status of its success. */
+  change?: { method: string; status: number };
 }
 
 const IS_ABOUT_CERTIFICATE = /CERT|SIGNATURE/;
@@ -73,9 +75,10 @@ async function* readLines(
   }
 }
 
-async function send({ url, headers, body }: Request, { signal }: AbortController): Promise<Response> {
-  const response = await fetch(url, { method: body === undefined ? 'GET' : 'POST', headers, body, signal });
-  if (response.status === 200) return response;
+async function send({ url, headers, body, change }: Request, { signal }: AbortController): Promise<Response> {
+  const method = change?.method ?? (body === undefined ? 'GET' : 'POST');
+  const response = await fetch(url, { method, headers, body, signal });
+  if (response.status === (change?.status ?? 200)) return response;
   const { status } = response;
   const text = await response.text();
   const retryAfterS = Number(response.headers.get('Retry-After'));
@@ -105,7 +108,7 @@ function cutOff(request: Request): QuorateError {
   return connectionFailed(request, new Error('the result was cut off'));
 }
 
-function connectionFailed({ url, headers }: Request, cause: any): QuorateError {
+function connectionFailed({ url, headers, change }: Request, cause: any): QuorateError {
   const reason = cause.cause?.code ?? cause.message;
   if (IS_ABOUT_CERTIFICATE.test(reason)) {
     const detail = `The certificate of ${new URL(url).origin} is not trusted: ${reason}.`;
@@ -115,7 +118,7 @@ function connectionFailed({ url, headers }: Request, cause: any): QuorateError {
   return new QuorateError({
     code: 'connection_failed',
     detail: `No complete response from ${new URL(url).origin}: ${reason}.`,
-    outcome: isSent && 'Idempotency-Key' in headers ? 'unknown' : 'not_applied',
+    outcome: isSent && ('Idempotency-Key' in headers || change !== undefined) ? 'unknown' : 'not_applied',
     retryable: true,
   }, cause);
 }

@@ -1,4 +1,5 @@
 export { Client, type Options, type Result, type Statement, type TransactionOptions } from './client.js';
+export type { CreateOptions, Database, ForkOptions } from './databases.js';
 export { type Problem, QuorateError } from './errors.js';
 export type {
   Change, ChangeEvent, ChangeRow, DefinitionEvent, Json, ProgressEvent, RestoreEvent, RowsEvent, SubscribeOptions,
