@@ -1,15 +1,18 @@
 // Users with their rights, and tokens.
 import { useState } from "./preact_hooks.js";
 import { get, passwordLogin, request } from "./api.js";
+import { inMain } from "./chosen_database.js";
+import { DatabaseRoles, tablesText } from "./database_roles.js";
 import { FormDialog, html, Loading, Note, ProblemBox, useLoaded } from "./ui.js";
 
 const ROLES = {
   none: "no table, except those below",
   read: "read all tables",
   write: "read and change all tables",
-  admin: "everything, also users and nodes",
+  admin: "everything, also users, nodes and all databases",
 };
 const RIGHTS = ["none", "read", "write"];
+const MAX_NAMED_ROLES = 3;
 const DAY_S = 86_400;
 const LIFETIMES = { "30": "30 days", "90": "90 days", "365": "a year", "": "until it is revoked" };
 
@@ -21,7 +24,7 @@ function TableRights({ rights, tables, onChange }) {
   const set = (i, next) => onChange(rights.map((right, j) => (i === j ? next : right)));
   return html`
     <fieldset>
-      <legend>Other rights to single tables</legend>
+      <legend>Other rights to single tables of main</legend>
       ${rights.map(([table, right], i) => html`
         <div class="pair">
           <input aria-label="Table" list="tables" value=${table} required
@@ -44,8 +47,11 @@ function UserDialog({ user, isFirst, tables, onClose, onDone }) {
   const [role, setRole] = useState(user?.role ?? (isFirst ? "admin" : "read"));
   const [password, setPassword] = useState("");
   const [rights, setRights] = useState(Object.entries(user?.tables ?? {}));
+  const [roles, setRoles] = useState(Object.entries(user?.databases ?? {}));
   const save = async (signal) => {
     const json = { role, tables: Object.fromEntries(rights), limits: user?.limits, password: password || undefined };
+    // Servers of release 0.3 refuse the field.
+    if (user?.databases || roles.length > 0) json.databases = Object.fromEntries(roles);
     await request("PUT", `/v1/users/${encodeURIComponent(name)}`, { json, signal });
     await onDone({ name, password });
   };
@@ -57,7 +63,7 @@ function UserDialog({ user, isFirst, tables, onClose, onDone }) {
       <label>Name
         <input value=${name} readonly=${user !== null} required pattern="[A-Za-z0-9_.@\\-]+" maxlength="64"
                autocomplete="off" autocapitalize="none" onInput=${(event) => setName(event.target.value)} /></label>
-      <label>May
+      <label>May, in main
         <select value=${role} disabled=${isFirst} onChange=${(event) => setRole(event.target.value)}>
           ${Object.entries(ROLES).map(([each, text]) => html`<option value=${each}>${each}: ${text}</option>`)}
         </select>
@@ -65,12 +71,20 @@ function UserDialog({ user, isFirst, tables, onClose, onDone }) {
       <label>${passwordLabel}
         <input type="password" value=${password} minlength="8" required=${isFirst} autocomplete="new-password"
                onInput=${(event) => setPassword(event.target.value)} /></label>
-      ${role !== "admin" && html`<${TableRights} rights=${rights} tables=${tables} onChange=${setRights} />`}
+      ${role !== "admin" && html`
+        <${TableRights} rights=${rights} tables=${tables} onChange=${setRights} />
+        <${DatabaseRoles} roles=${roles} onChange=${setRoles} />`}
     <//>`;
 }
 
-const rightsText = ({ role, tables }) =>
-  [role, ...Object.entries(tables).map(([table, right]) => `${table}: ${right}`)].join(", ");
+const roleText = (given) => [given.role, tablesText(given)].filter(Boolean).join(", ");
+
+function rightsText(user) {
+  const roles = Object.entries(user.databases ?? {});
+  const named = roles.slice(0, MAX_NAMED_ROLES).map(([name, given]) => `in ${name}: ${roleText(given)}`);
+  const rest = roles.length > MAX_NAMED_ROLES ? [`in ${roles.length - MAX_NAMED_ROLES} more`] : [];
+  return [roleText(user), ...named, ...rest].join("; ");
+}
 
 // --- tokens ---
 
@@ -128,7 +142,7 @@ const Listing = ({ label, titles, children }) => html`
 
 async function readAccounts(signal) {
   const [{ users }, { tokens }, { tables }] =
-    await Promise.all([get("/v1/users", signal), get("/v1/tokens", signal), get("/v1/tables", signal)]);
+    await Promise.all([get("/v1/users", signal), get("/v1/tokens", signal), get(inMain("/v1/tables"), signal)]);
   return { users, tokens, tables: tables.map(({ name }) => name) };
 }
 

@@ -1,4 +1,5 @@
-// Sends requests to the server that the page came from, as the user who is logged in.
+// Sends requests to the server that the page came from, as the user who is logged in, and to the chosen database.
+import { inDatabase } from "./chosen_database.js";
 import { parseJson, toJson } from "./values.js";
 
 const RETRY_TIME_MS = 15_000;
@@ -71,7 +72,7 @@ export async function send(method, path, { headers = {}, body, signal } = {}) {
   const used = login;
   let response;
   try {
-    response = await fetch(path, {
+    response = await fetch(inDatabase(path), {
       method,
       body,
       signal,
@@ -120,7 +121,7 @@ export function newKey() {
   return `console-${bytes.map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
 }
 
-const pause = (time_ms, signal) =>
+export const pause = (time_ms, signal) =>
   new Promise((resolve, reject) => {
     const timer = setTimeout(resolve, time_ms);
     signal?.addEventListener("abort", () => {

@@ -1,11 +1,13 @@
 // The frame of the console: logging in, finding out what the user may do, and the page that the address names.
 import { render } from "./preact.js";
 import { useEffect, useState } from "./preact_hooks.js";
-import { currentLogin, get, passwordLogin, Problem, setLogin, tokenLogin, whenRefused } from "./api.js";
+import { currentLogin, get, passwordLogin, Problem, send, setLogin, tokenLogin, whenRefused } from "./api.js";
 import { html, Loading, Note, ProblemBox, useAction } from "./ui.js";
 import { isBrowserExact } from "./values.js";
 import { Accounts } from "./accounts.js";
 import { Backup } from "./backup.js";
+import { addressIn, database, isValidDatabase, MAIN } from "./chosen_database.js";
+import { Databases } from "./databases.js";
 import { History } from "./history.js";
 import { Overview } from "./overview.js";
 import { clearHistory, Sql } from "./sql.js";
@@ -18,6 +20,8 @@ const PAGES = [
   { path: "history", title: "History", page: History, needs: (session) => !session.isPostgres },
   { path: "users", title: "Users", page: Accounts, needs: (session) => session.isAdmin && !session.isPostgres },
   { path: "backup", title: "Backup", page: Backup, needs: (session) => !session.isPostgres },
+  // The switcher in the header leads there.
+  { path: "databases", title: "Databases", page: Databases, needs: (session) => !session.isPostgres, isHidden: true },
 ];
 
 // The address is #/PAGE/NAME?OPTION=VALUE.
@@ -27,8 +31,20 @@ function readAddress() {
   return { page: page || "overview", name: name && decodeURIComponent(name), options: new URLSearchParams(options) };
 }
 
+// With --database-domain, the host NAME.DOMAIN serves that database without a prefix, and refuses any other.
+async function followHost() {
+  const label = /^([\w-]+)\..*[a-z]/.exec(location.hostname)?.[1];
+  if (database !== MAIN || !label) return;
+  const isRefused = (name) => send("GET", `/db/${name}/v2`).then(() => false, (problem) => problem.status === 400);
+  if (!await isRefused(MAIN) || await isRefused(label)) return;
+  location.replace(addressIn(label, location.hash.slice(2)));
+  // Nothing may be shown as main until the page has gone.
+  await new Promise(() => {});
+}
+
 // What the user may do. No request tells it, but only an admin may list the users.
 async function readSession() {
+  await followHost();
   const cluster = await get("/v1/cluster");
   const isPostgres = cluster.nodes.some((node) => node.engine === "postgres");
   let users = [];
@@ -39,7 +55,10 @@ async function readSession() {
     if (!(problem instanceof Problem) || problem.code === "unauthenticated") throw problem;
     isAdmin = problem.code !== "not_permitted";
   }
-  return { cluster, isPostgres, isAdmin, hasUsers: !isAdmin || users.length > 0, login: currentLogin() };
+  // An admin of main is one of the cluster. Only an admin of the database may look at its VACUUM.
+  const isDatabaseAdmin = isAdmin || (database !== MAIN && await get("/v1/vacuum").then(() => true, () => false));
+  const hasUsers = !isAdmin || users.length > 0;
+  return { cluster, isPostgres, isAdmin, isDatabaseAdmin, hasUsers, login: currentLogin() };
 }
 
 function Login({ reason, onLogin }) {
@@ -84,8 +103,13 @@ function Header({ session, current, onLogout }) {
   return html`
     <header class="top">
       <a class="brand" href="#/overview">Quorate</a>
+      ${!session.isPostgres && html`
+        <a class="button switcher" href="#/databases" aria-label=${`Switch database, now ${database}`}
+           title=${`Database ${database}`} aria-current=${current === "databases" ? "page" : undefined}>
+          <span>${database}</span>
+        </a>`}
       <nav aria-label="Pages">
-        ${PAGES.filter(({ needs }) => !needs || needs(session)).map(({ path, title }) => html`
+        ${PAGES.filter(({ needs, isHidden }) => !isHidden && (!needs || needs(session))).map(({ path, title }) => html`
           <a href=${`#/${path}`} aria-current=${path === current ? "page" : undefined}>${title}</a>`)}
       </nav>
       <div class="who">
@@ -136,7 +160,7 @@ function App() {
   }, []);
   useEffect(() => {
     const title = PAGES.find(({ path }) => path === address.page)?.title;
-    document.title = `${address.name ?? title ?? "Not found"} – Quorate`;
+    document.title = `${address.name ?? title ?? "Not found"} – ${database === MAIN ? "" : `${database} – `}Quorate`;
   }, [address]);
 
   if (refusal) return html`<${Login} reason=${refusal.reason} onLogin=${logIn} />`;
@@ -155,7 +179,11 @@ function App() {
     </main>`;
 }
 
-render(isBrowserExact ? html`<${App} />` : html`
+const Console = () => (isValidDatabase ? html`<${App} />` : html`
+  <main><${Note}>No database can have the name in this address.${" "}
+    <a href=${addressIn(MAIN, "databases")}>Choose a database</a><//></main>`);
+
+render(isBrowserExact ? html`<${Console} />` : html`
   <main><${Note}>This browser is too old for the console. Use Chrome 114, Firefox 135, Safari 18.4 or
     later.<//></main>`,
   document.body);

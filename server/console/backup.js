@@ -1,6 +1,7 @@
 // The database as a file, and back.
 import { useState } from "./preact_hooks.js";
 import { get, request, saveAs, send } from "./api.js";
+import { database, inDatabase, MAIN } from "./chosen_database.js";
 import { FormDialog, html, plural, ProblemBox, useAction, useLoaded } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -23,12 +24,12 @@ function Download({ session }) {
   return html`
     <section class="card">
       <h2>Back up</h2>
-      <p>Saves all tables as one SQLite file, as of one moment. Writes continue meanwhile.</p>
+      <p>Saves all tables of ${database} as one SQLite file, as of one moment. Writes continue meanwhile.</p>
       <div class="actions">
         ${session.login ? html`
           <button type="button" class="is-main" onClick=${download}
                   disabled=${isBusy}>Download a backup</button>` : html`
-          <a class="button is-main" href="/v1/backup" download>Download a backup</a>`}
+          <a class="button is-main" href=${inDatabase("/v1/backup")} download>Download a backup</a>`}
         ${isBusy && html`<button type="button" onClick=${stop}>Stop</button><span role="status">Downloading…</span>`}
       </div>
       <${ProblemBox} problem=${problem} />
@@ -50,7 +51,7 @@ function Restore() {
   return html`
     <section class="card">
       <h2>Restore</h2>
-      <p>Replaces the content of all nodes with that of a backup or of any other SQLite file.</p>
+      <p>Replaces the database ${database} on all nodes with a backup or any other SQLite file.</p>
       <label>File<input type="file" onChange=${(event) => setFile(event.target.files[0] ?? null)} /></label>
       <div class="actions">
         <button type="button" class="is-dangerous" disabled=${!file || !value}
@@ -60,11 +61,11 @@ function Restore() {
         <div class="message is-good" role="status">Restored ${formatBytes(done.bytes)} at index ${done.index}.</div>`}
     </section>
     ${isAsking && html`
-      <${FormDialog} title="Replace everything?" action="Replace everything" isDangerous phrase="replace"
-                     onSubmit=${restore} onClose=${() => setAsking(false)}>
+      <${FormDialog} title=${`Replace everything in ${database}?`} action="Replace everything" isDangerous
+                     phrase="replace" onSubmit=${restore} onClose=${() => setAsking(false)}>
         <p>${nameTables(value.tables)}</p>
         <p>Their place is taken by ${file.name} (${formatBytes(file.size)}). Users and tokens stay.</p>
-        <p>All nodes stop serving for about a second.</p>
+        <p>${database === MAIN ? "All nodes stop serving for about a second." : "The other databases keep serving."}</p>
         <p>Download a backup first if you may want to go back.</p>
       <//>`}`;
 }
@@ -72,4 +73,4 @@ function Restore() {
 export const Backup = ({ session }) => html`
   <h1>Backup</h1>
   <${Download} session=${session} />
-  ${session.isAdmin ? html`<${Restore} />` : html`<p class="quiet">Only an admin can restore.</p>`}`;
+  ${session.isDatabaseAdmin ? html`<${Restore} />` : html`<p class="quiet">Only an admin can restore.</p>`}`;

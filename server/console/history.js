@@ -122,9 +122,10 @@ export function History({ session, address }) {
     <${Unreachable} live=${live} session=${session} />
     <${ProblemBox} problem=${problem} onRetry=${reload} />
     ${!settings && !problem && html`<${Loading} what="the history" />`}
-    ${settings && html`<${HistorySettings} settings=${settings} canChange=${session.isAdmin} onChanged=${reload} />`}
+    ${settings && html`
+      <${HistorySettings} settings=${settings} canChange=${session.isDatabaseAdmin} onChanged=${reload} />`}
     ${settings && !isOn && html`
-      <${Note}>${session.isAdmin ? "No table has a history. Switch it on in the settings,"
+      <${Note}>${session.isDatabaseAdmin ? "No table has a history. Switch it on in the settings,"
                                  : "No table that you may read has a history. An admin can switch it on,"}
         ${" "}to see who changed which rows and to undo mistakes.<//>`}
     ${isOn && table !== null && html`

@@ -115,6 +115,6 @@ export function Unreachable({ live, session }) {
       <p>${live.detail ?? "The node that it came from does not respond."} The page keeps trying.</p>
       ${others.length > 0 && html`
         <p class="links">Open it on another node: ${others.map(({ id, url }) => html`
-          <a href=${`${url}/console${location.hash}`} rel="noreferrer">${id}</a>`)}</p>`}
+          <a href=${`${url}/console${location.search}${location.hash}`} rel="noreferrer">${id}</a>`)}</p>`}
     </div>`;
 }

@@ -2,6 +2,7 @@
 import { useEffect, useState } from "./preact_hooks.js";
 import { get, request, send } from "./api.js";
 import { BackupState } from "./backup_state.js";
+import { database } from "./chosen_database.js";
 import { FormDialog, html, Loading, Note, plural, ProblemBox } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -148,7 +149,7 @@ function ChangeDialog({ change, cluster, onClose, onReport }) {
     <${FormDialog} title="Compare all copies?" action="Compare" onClose=${onClose} onSubmit=${async (signal) => {
       onReport(await request("POST", "/v1/cluster/verify", { json: { timeout_ms: 120_000 }, signal }));
     }}>
-      <p>Every node reads all of its tables. Writes continue, but disks are busy meanwhile.</p>
+      <p>Every node reads all tables of ${database}. Writes continue, but disks are busy meanwhile.</p>
     <//>`;
 }
 

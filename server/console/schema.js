@@ -14,7 +14,11 @@ import { isNumber, valueText } from "./values.js";
  *
  * @typedef {{name: string, kind: string, versioned: boolean, columns: Column[]}} Table
  * @typedef {Record<string, unknown>} Row
- * @typedef {{isAdmin: boolean, isPostgres: boolean, cluster: {nodes: {id: string, url?: string}[]}}} Session
+ * @typedef {object} Session
+ * @property {boolean} isAdmin Of the cluster.
+ * @property {boolean} isDatabaseAdmin Of the chosen database.
+ * @property {boolean} isPostgres
+ * @property {{nodes: {id: string, url?: string}[]}} cluster
  */
 
 /** @type {(name: string, options?: URLSearchParams) => string} */

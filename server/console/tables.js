@@ -22,7 +22,7 @@ const selectAll = (table) => `SELECT * FROM ${quoted(table.name)}`;
 
 // No request tells whether a user may write to a table, but a write that is undone and changes nothing does.
 async function readRights(session, table, signal) {
-  if (session.isAdmin) return { canWrite: true };
+  if (session.isDatabaseAdmin) return { canWrite: true };
   try {
     await request("POST", "/v1/scripts?dry_run=true", {
       body: `DELETE FROM ${quoted(table.name)} WHERE 1 = 0`, headers: { "Content-Type": "application/sql" }, signal,
@@ -154,7 +154,7 @@ function Table({ session, table, tables, options, onImport, onRedefined }) {
       </div>
       <div class="actions">
         ${history.value && html`
-          <${TableHistory} table=${table.name} settings=${history.value} canChange=${session.isAdmin}
+          <${TableHistory} table=${table.name} settings=${history.value} canChange=${session.isDatabaseAdmin}
                            onChanged=${history.reload} />`}
         ${rights?.canWrite && table.kind === "table" && html`
           <button type="button" onClick=${onImport}>Import rows…</button>`}

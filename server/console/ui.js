@@ -64,6 +64,7 @@ export function ProblemBox({ problem, onRetry, children }) {
       <strong>${problem.title ?? "Unexpected error"}</strong>
       <p>${problem.detail ?? String(problem)}</p>
       ${problem.code === "not_permitted" && html`<p>Ask an admin if you need this right.</p>`}
+      ${problem.reason === "unknown_database" && html`<p><a href="#/databases">Choose a database</a></p>`}
       ${OUTCOME[problem.outcome] && html`<p>${OUTCOME[problem.outcome]}</p>`}
       ${children}
       ${problem.type && html`
