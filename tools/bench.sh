@@ -11,10 +11,10 @@ command_bench() {
     table) set -- --table "${@:2}" ;;
     curves) set -- --curves "${@:2}" ;;
     compare) set -- --compare "${@:2}" ;;
-    history)
+    history | databases)
       commit=$(git describe --always --dirty 2>/dev/null || echo unknown)
       build release quorate quorate-bench
-      exec build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" --history "${@:2}"
+      exec build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" "--$1" "${@:2}"
       ;;
     dump | large | turns | vectors)
       install_packages "${TEST_PACKAGES[@]}"

@@ -33,6 +33,11 @@ add_library(bench_kit STATIC
   work/work.cpp
   event_feed.cpp
   history.cpp
+  databases/databases.cpp
+  databases/many.cpp
+  databases/neighbours.cpp
+  databases/spread.cpp
+  databases/tenants.cpp
   running_server.cpp
   competitors/peer_target.cpp
   competitors/key_value.cpp
@@ -79,7 +84,8 @@ if(TARGET quorate)
   set(smoke_of_curves --curves)
   set(smoke_of_compare --compare $<TARGET_FILE:quorate> --with io-threads=1 --loads UUID)
   set(smoke_of_history --history --subscribers 100)
-  foreach(kind IN ITEMS work table curves compare history)
+  set(smoke_of_databases --databases)
+  foreach(kind IN ITEMS work table curves compare history databases)
     add_test(NAME bench_smoke_of_${kind}
              COMMAND quorate-bench --quick ${smoke_of_${kind}} --server $<TARGET_FILE:quorate>
              --folder ${CMAKE_CURRENT_BINARY_DIR}/smoke)

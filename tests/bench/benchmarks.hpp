@@ -42,6 +42,11 @@ struct BenchOptions {
   std::vector<std::string> flags;
   // Idle subscribers in the benchmark of the history.
   std::size_t subscribers = 10'000;
+  // Databases only: the parts to measure, or all if empty; how many small databases; and the size
+  // of the one that is vacuumed or repaired.
+  std::vector<std::string> parts;
+  std::size_t tenants = 10'000;
+  std::uint64_t busy_mb = 2'000;
   // Port of a running server on 127.0.0.1.
   std::uint16_t load_port = 0;
   std::uint64_t load_transactions = 200'000;
@@ -68,6 +73,10 @@ bool measure_instructions(const BenchOptions& options);
 // Measures what the history of rows and idle subscribers cost, on clusters that take turns as in
 // measure_work(), and how soon a subscriber has a write.
 bool measure_history(const BenchOptions& options);
+
+// Measures what thousands of databases cost, the rates on many of them, and how much a busy one
+// delays the others. A goal that is missed only shows in the table.
+bool measure_databases(const BenchOptions& options);
 
 // Inserts load_transactions rows through the server at load_port, one per transaction. Prints a
 // line of JSON each second and at the end: the operations and errors so far, and the longest time

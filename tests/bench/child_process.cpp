@@ -51,9 +51,13 @@ class FileActions {
 }  // namespace
 
 ChildProcess::ChildProcess(const std::vector<std::string>& command, fs::path output)
-    : output_path_(std::move(output)) {
+    : command_(command), output_path_(std::move(output)) {
+  start_again();
+}
+
+void ChildProcess::start_again() {
   std::vector<std::string> arguments{"setpriv", "--pdeathsig", "KILL"};
-  arguments.insert(arguments.end(), command.begin(), command.end());
+  arguments.insert(arguments.end(), command_.begin(), command_.end());
   std::vector<char*> pointers;
   for (std::string& argument : arguments) pointers.push_back(argument.data());
   pointers.push_back(nullptr);
@@ -61,7 +65,8 @@ ChildProcess::ChildProcess(const std::vector<std::string>& command, fs::path out
   const int error =
       ::posix_spawnp(&pid_, pointers[0], actions.get(), nullptr, pointers.data(), environ);
   if (error != 0)
-    throw std::system_error(error, std::generic_category(), "cannot start " + command.at(0));
+    throw std::system_error(error, std::generic_category(), "cannot start " + command_.at(0));
+  ended_ = false;
 }
 
 ChildProcess::~ChildProcess() {

@@ -35,8 +35,11 @@ class ChildProcess {
   bool stop(int signal = SIGTERM);
   // Kills the process and waits until it is gone.
   void kill();
+  // Runs the same command again. Precondition: the process has ended.
+  void start_again();
 
  private:
+  std::vector<std::string> command_;
   std::filesystem::path output_path_;
   pid_t pid_ = -1;
   int status_ = 0;

@@ -110,6 +110,7 @@ class LoadRun {
     for (std::uint64_t number = 0; !is_over() || LoadClock::now() >= end_; ++number) {
       const auto due = start_ + std::chrono::duration_cast<LoadClock::duration>(
                                     static_cast<double>(number) * interval);
+      if (options_.ends_early && options_.ends_early()) end_ = std::min(end_, LoadClock::now());
       if (due >= end_) break;
       if (due > LoadClock::now()) {
         timer.expires_at(due);

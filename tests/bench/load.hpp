@@ -79,6 +79,8 @@ struct LoadOptions {
   bool waits_for_last = false;
   // Stop after this many operations.
   std::uint64_t operations = std::numeric_limits<std::uint64_t>::max();
+  // Open loop: if given, the run ends as soon as this returns true.
+  std::function<bool()> ends_early = {};
   // If not 0, operations are also counted in slots of this length.
   std::chrono::milliseconds slot{0};
   // Receives the results so far, and the longest time without a correct response since the last

@@ -10,6 +10,24 @@
 
 namespace {
 
+CLI::Option* add_databases_options(CLI::App& app, quorate::bench::BenchOptions& options) {
+  CLI::Option* const databases =
+      app.add_flag("--databases")->description("What many databases cost instead");
+  app.add_option("--parts", options.parts,
+                 "Just these, with commas: many, inserts, transfers, lock, vacuum, repair")
+      ->delimiter(',')
+      ->needs(databases);
+  app.add_option("--tenants", options.tenants, "How many small databases the part `many` creates")
+      ->check(CLI::Range(1, 99'000))
+      ->needs(databases)
+      ->capture_default_str();
+  app.add_option("--busy-mb", options.busy_mb, "Of the database that is vacuumed, or repaired")
+      ->check(CLI::Range(1, 1'000'000))
+      ->needs(databases)
+      ->capture_default_str();
+  return databases;
+}
+
 int run(int argc, char** argv) {
   quorate::bench::BenchOptions options;
   long run_time_ms = options.run_time.count();
@@ -64,6 +82,7 @@ int run(int argc, char** argv) {
       ->check(CLI::Range(1, 100'000))
       ->needs(history)
       ->capture_default_str();
+  CLI::Option* const databases = add_databases_options(app, options);
   CLI::Option* const load = app.add_option(
       "--load", options.load_port, "Insert rows through the server that runs at this port instead");
   app.add_option("--transactions", options.load_transactions, "How many")->capture_default_str();
@@ -84,11 +103,14 @@ int run(int argc, char** argv) {
   options.run_time = std::chrono::milliseconds(options.quick ? 100 : run_time_ms);
   options.warm_up = std::chrono::milliseconds(options.quick ? 0 : warm_up_ms);
   if (options.quick) options.rounds = 1;
+  if (options.quick && app.count("--tenants") == 0) options.tenants = 20;
+  if (options.quick && app.count("--busy-mb") == 0) options.busy_mb = 2;
   bool (*benchmark)(const quorate::bench::BenchOptions&) = quorate::bench::measure_work;
   if (want_table) benchmark = quorate::bench::measure_speed;
   if (want_curves) benchmark = quorate::bench::measure_curves;
   if (cpu->count() > 0) benchmark = quorate::bench::measure_instructions;
   if (want_history) benchmark = quorate::bench::measure_history;
+  if (databases->count() > 0) benchmark = quorate::bench::measure_databases;
   return benchmark(options) ? 0 : 1;
 }
 

@@ -29,6 +29,8 @@ struct ClientPlan {
   std::size_t connections = 1;
   // If not empty, Quorate gets it over TLS.
   std::string token = {};
+  // Quorate only: /db/NAME, or empty for `main`.
+  std::string prefix = {};
 };
 
 // These return null if the system has no such form.

@@ -80,7 +80,9 @@ class HttpClient : public Workload {
 // bodies of all.
 class InteractiveConnection : public HttpConnection {
  public:
-  using HttpConnection::HttpConnection;
+  InteractiveConnection(const boost::asio::any_io_executor& executor, std::uint16_t port,
+                        const std::string& prefix)
+      : HttpConnection(executor, port), path_(prefix + "/v1/transactions/interactive") {}
 
   boost::asio::awaitable<Response> exchange(std::string_view lines) override {
     bodies_.clear();
@@ -89,7 +91,7 @@ class InteractiveConnection : public HttpConnection {
       const std::string body =
           line.empty() ? fmt::format(R"({{{}"commit":true}})", state)
                        : fmt::format(R"({{{}"statements":[{}]}})", state, std::string_view(line));
-      set_request(request_, "/v1/transactions/interactive", "json", "", body);
+      set_request(request_, path_, "json", "", body);
       const Response response = co_await HttpConnection::exchange(request_);
       if (response.status != 200) co_return response;
       bodies_ += response.body;
@@ -103,6 +105,7 @@ class InteractiveConnection : public HttpConnection {
   }
 
  private:
+  std::string path_;
   std::string request_;
   std::string bodies_;
 };
@@ -115,7 +118,7 @@ class QuorateClient : public HttpClient {
                                               std::uint16_t port) override {
     if (client_.form == Form::stream) return std::make_unique<StreamConnection>(executor, port);
     if (client_.form == Form::statements)
-      return std::make_unique<InteractiveConnection>(executor, port);
+      return std::make_unique<InteractiveConnection>(executor, port, client_.prefix);
     return std::make_unique<HttpConnection>(executor, port, !client_.token.empty());
   }
 
@@ -124,7 +127,7 @@ class QuorateClient : public HttpClient {
     const bool is_stream = client_.form == Form::stream;
     for (std::size_t line = 0; line < (is_stream ? kStreamLines : 1); ++line) append_next(sent);
     if (client_.form == Form::statements) return sent.request = body_;
-    set_request(sent.request, sent.writes == 0 ? "/v1/query" : "/v1/transactions",
+    set_request(sent.request, sent.writes == 0 ? query_path_ : write_path_,
                 is_stream ? "x-ndjson" : "json", client_.token, body_);
     return sent.request;
   }
@@ -143,6 +146,9 @@ class QuorateClient : public HttpClient {
     }
     if (is_list) body_.replace(body_.size() - 1, 1, "]}\n");
   }
+
+  const std::string query_path_ = client_.prefix + "/v1/query";
+  const std::string write_path_ = client_.prefix + "/v1/transactions";
 };
 
 class RqliteClient : public HttpClient {
