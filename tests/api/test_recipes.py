@@ -1,10 +1,11 @@
 """The README, the tour, the recipes and the guides are true: every command for curl runs, and prints what the page says."""
 
+import os
 import re
 import subprocess
 
 import pytest
-from conftest import ROOT
+from conftest import BINARY, ROOT
 
 PAGE = ROOT / "docs/curl.md"
 GUIDES = ["transactions", "queries", "rows", "loading", "history"]
@@ -47,6 +48,13 @@ def test_every_recipe(make_server, tmp_path):
 @pytest.mark.parametrize("guide", GUIDES)
 def test_the_examples_of_a_guide(guide, make_server, tmp_path):
     check_recipes(ROOT / f"docs/{guide}.md", make_server(), tmp_path)
+
+
+def test_the_guide_to_databases(make_server, tmp_path, monkeypatch):
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/quorate").symlink_to(BINARY)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
+    check_recipes(ROOT / "docs/databases.md", make_server("--backup-to", tmp_path / "backups"), tmp_path)
 
 
 def follow(page, server, tmp_path):

@@ -12,7 +12,6 @@
 #include <thread>
 #include <utility>
 
-#include "core/cluster/database_info.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
@@ -136,9 +135,7 @@ Result<JsonTree> ApiClient::put_file(const std::string& path, const std::string&
 }
 
 std::string ApiClient::url_of(std::string_view path) const {
-  // Servers of release 0.3 serve `main` only without a prefix.
-  const bool is_plain =
-      options.database.empty() || options.database == kMainName || is_route_of_cluster(path);
+  const bool is_plain = options.database.empty() || is_route_of_cluster(path);
   return url() + (is_plain ? "" : "/db/" + url_encoded(options.database)) + std::string(path);
 }
 
