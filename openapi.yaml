@@ -68,6 +68,8 @@ info:
     **Logging in.** On a server that only its own machine can reach, nobody has to log in until there are users or a
     node has an admin token. Then, and always on other servers,
     requests need a token (`Authorization: Bearer TOKEN`) or a user's name and password (Basic).
+    A database in which a user has no role looks like one that does not exist. A client who has a role in some databases
+    only gets 403 for `/metrics`, and no details from `GET /v1/cluster`.
     Users, their rights and their tokens are the same on all nodes. `/healthz`, `/readyz`, `/problems` and this document
     are open to everybody.
 
@@ -1822,7 +1824,7 @@ paths:
     put:
       tags: [History]
       operationId: putHistory
-      x-permission: admin
+      x-permission: database_admin
       summary: Switch the history of tables on or off
       description: |
         Members that are left out stay as they are. The history of a table begins when it is switched on.
@@ -2545,7 +2547,7 @@ paths:
     post:
       tags: [History]
       operationId: postUndoRows
-      x-permission: admin
+      x-permission: database_admin
       summary: Reverse changes that were read from a backup
       description: |
         What `quorate undo --from` sends for tables without a history. The body has the changes to reverse, as blocks of the
@@ -3213,9 +3215,11 @@ paths:
     get:
       tags: [Databases]
       operationId: getDatabases
-      x-permission: admin
+      x-permission: login
       summary: List the databases
-      description: Returns a page of databases in the order of their names' bytes, with `main` in its place.
+      description: |
+        Returns a page of the databases in which the client has a role, in the order of their names' bytes, with `main` in
+        its place.
       parameters:
         - name: limit
           in: query
@@ -3269,7 +3273,7 @@ paths:
     get:
       tags: [Databases]
       operationId: getDatabase
-      x-permission: admin
+      x-permission: login
       summary: Describe a database
       description: Returns the database with its size on the leader.
       parameters:
@@ -3532,8 +3536,8 @@ paths:
       x-permission: admin
       summary: Create or replace a user
       description: |
-        Replaces everything that is known about the user. Only the password stays if the request has none. The change
-        holds on every node from the returned index on.
+        Replaces everything that is known about the user. Only `password` and `databases` stay if the request lacks
+        them. The change holds on every node from the returned index on.
 
         The first user must be an admin with a password, because from then on everybody has to log in. There must
         always be an admin who can, unless the server has an `admin-token-file`.
@@ -3567,6 +3571,8 @@ paths:
           $ref: '#/components/responses/Unauthenticated'
         '403':
           $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
         '413':
           $ref: '#/components/responses/TooLarge'
         '415':
@@ -3624,7 +3630,7 @@ paths:
     put:
       tags: [Access]
       operationId: putPassword
-      x-permission: user
+      x-permission: login
       summary: Change a user's password
       description: |
         Changes the password and nothing else. The old one stops working, and the user's tokens stay valid.
@@ -3644,6 +3650,93 @@ paths:
       responses:
         '200':
           $ref: '#/components/responses/User'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/users/{name}/databases/{database}:
+    put:
+      tags: [Access]
+      operationId: putGrant
+      x-permission: admin
+      summary: Set a user's permissions in a database
+      description: |
+        Replaces what the user may do in this database, and changes nothing else. The grant ends when the database is
+        deleted, so a later database of the same name does not have it.
+      parameters:
+        - $ref: '#/components/parameters/UserName'
+        - $ref: '#/components/parameters/GrantDatabase'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/Grant'
+            example: {role: write, tables: {invoices: read}}
+      responses:
+        '200':
+          $ref: '#/components/responses/Grant'
+        '201':
+          $ref: '#/components/responses/Grant'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+    delete:
+      tags: [Access]
+      operationId: deleteGrant
+      x-permission: admin
+      summary: Remove a user's permissions in a database
+      description: From then on, the database looks to the user as if it did not exist, unless they are an admin of the cluster.
+      parameters:
+        - $ref: '#/components/parameters/UserName'
+        - $ref: '#/components/parameters/GrantDatabase'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          $ref: '#/components/responses/Removed'
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':
@@ -3718,8 +3811,8 @@ paths:
       x-permission: admin
       summary: Create a token
       description: |
-        Creates a token that acts for a user, with all of their rights. The response is the only place where it is ever
-        shown.
+        Creates a token that acts for a user, with all of their permissions, or only with those in one `database`. The
+        response is the only place where it is ever shown.
       parameters:
         - $ref: '#/components/parameters/RequestId'
       requestBody:
@@ -4123,7 +4216,7 @@ paths:
     post:
       tags: [Cluster]
       operationId: postClusterVerify
-      x-permission: admin
+      x-permission: database_admin
       summary: Compare the content of all nodes
       description: |
         Reads all content of every node as of one index, while writes go on, and compares it table by table. This reads
@@ -4188,7 +4281,7 @@ paths:
     get:
       tags: [Cluster]
       operationId: getVacuum
-      x-permission: admin
+      x-permission: database_admin
       summary: Show how far VACUUM has come
       description: Reports on a `POST /v1/vacuum` that this server is working on.
       parameters:
@@ -4223,7 +4316,7 @@ paths:
     post:
       tags: [Cluster]
       operationId: postVacuum
-      x-permission: admin
+      x-permission: database_admin
       summary: Rebuild the database without its free pages
       description: |
         Runs `VACUUM` on all nodes, for up to six hours. Reads go on meanwhile. Other writes wait, and fail if their timeout
@@ -4340,7 +4433,7 @@ paths:
     post:
       tags: [Backup]
       operationId: postRestore
-      x-permission: admin
+      x-permission: database_admin
       summary: Make a file the content of all nodes
       description: |
         Puts a database file of the storage engine, such as GET /v1/backup gives, in the place of everything that the
@@ -4711,6 +4804,15 @@ components:
         type: string
         pattern: '^[A-Za-z0-9_.-]{1,128}$'
       example: shop
+    GrantDatabase:
+      name: database
+      in: path
+      required: true
+      description: The name of a database other than `main`.
+      schema:
+        type: string
+        pattern: '^[A-Za-z0-9_.-]{1,128}$'
+      example: shop
     UserName:
       name: name
       in: path
@@ -4912,6 +5014,18 @@ components:
         application/problem+json:
           schema:
             $ref: '#/components/schemas/Problem'
+    Grant:
+      description: The user's permissions in the database, as they are now.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/json:
+          schema:
+            $ref: '#/components/schemas/Grant'
+          example: {role: write, tables: {invoices: read}}
     User:
       description: The user, as they are now.
       headers:
@@ -6666,7 +6780,8 @@ components:
       enum: [none, read, write, admin]
       description: |
         What the user may do with all tables that `tables` does not name. `write` includes changing the schema, unless
-        `tables` takes away a right. An `admin` may do everything, such as managing users and nodes, and restoring.
+        `tables` takes away a right. An `admin` may do everything in the database, such as restoring it. An admin of
+        `main` is an admin of the cluster: they also manage users, nodes, webhooks and all other databases.
     UserLimits:
       type: object
       description: Limits of one user, counted by each process. 0 means no limit of their own.
@@ -6694,9 +6809,25 @@ components:
       additionalProperties:
         type: string
         enum: [none, read, write]
+    Grant:
+      type: object
+      description: What a user may do in one database other than `main`.
+      required: [role]
+      properties:
+        role:
+          $ref: '#/components/schemas/Role'
+        tables:
+          $ref: '#/components/schemas/TableRights'
+    Grants:
+      type: object
+      description: |
+        A user's permissions in databases other than `main`, by name. A response has this field only if the user has ever
+        had one. A request without it leaves them as they are.
+      additionalProperties:
+        $ref: '#/components/schemas/Grant'
     User:
       type: object
-      description: A user.
+      description: A user. `role` and `tables` are for the database `main`.
       required: [name, role, tables, has_password, limits]
       properties:
         name:
@@ -6706,6 +6837,8 @@ components:
           $ref: '#/components/schemas/Role'
         tables:
           $ref: '#/components/schemas/TableRights'
+        databases:
+          $ref: '#/components/schemas/Grants'
         has_password:
           type: boolean
           description: Whether the user can log in with a password.
@@ -6796,6 +6929,8 @@ components:
           $ref: '#/components/schemas/Role'
         tables:
           $ref: '#/components/schemas/TableRights'
+        databases:
+          $ref: '#/components/schemas/Grants'
         limits:
           $ref: '#/components/schemas/UserLimits'
         password:
@@ -6836,6 +6971,9 @@ components:
           format: int64
           nullable: true
           description: When it expires, in milliseconds of Unix time; null for never.
+        database:
+          type: string
+          description: The only database that it is good for. Absent if it has no such limit.
     Tokens:
       type: object
       description: All tokens.
@@ -6863,6 +7001,11 @@ components:
           minimum: 1
           maximum: 4294967295
           description: After how many seconds it expires. Without this, never.
+        database:
+          type: string
+          description: |
+            The only database that it is good for. `main` is accepted while the cluster has another database. Without
+            this, the token has all of its user's permissions.
     CreatedToken:
       type: object
       description: A new token.
@@ -6886,6 +7029,9 @@ components:
           format: int64
           nullable: true
           description: When it expires, in milliseconds of Unix time; null for never.
+        database:
+          type: string
+          description: The only database that it is good for. Absent if it has no such limit.
         token:
           type: string
           description: 'What to send as `Authorization: Bearer TOKEN`.'

@@ -36,6 +36,7 @@ add_library(quorate_server STATIC
   access/audit_log.cpp
   access/audit_notes.cpp
   access/authenticator.cpp
+  access/database_roles.cpp
   access/first_admin.cpp
   access/identity.cpp
   access/jwt_claims.cpp
@@ -51,10 +52,15 @@ add_library(quorate_server STATIC
   api/admin/account_changes.cpp
   api/admin/cluster_json.cpp
   api/admin/database_creation.cpp
+  api/admin/database_names.cpp
+  api/admin/database_viewer.cpp
+  api/admin/grant_cleanup.cpp
+  api/admin/grant_json.cpp
   api/admin/handle_accounts.cpp
   api/admin/handle_backup.cpp
   api/admin/handle_cluster.cpp
   api/admin/handle_databases.cpp
+  api/admin/handle_grants.cpp
   api/admin/handle_health.cpp
   api/admin/handle_metrics.cpp
   api/admin/handle_vacuum.cpp

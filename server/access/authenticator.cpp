@@ -7,8 +7,10 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "core/cluster/database_info.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/unix_time.hpp"
+#include "server/access/database_roles.hpp"
 #include "server/access/jwt_verifier.hpp"
 #include "server/access/secrets.hpp"
 #include "server/http/await_result.hpp"
@@ -67,7 +69,22 @@ using TimePoint = std::chrono::steady_clock::time_point;
 // The node that runs a query or a transaction checks the rights again, but what the other requests
 // do depends on this check alone.
 bool must_ask_leader(Permission needed) {
-  return needed == Permission::admin || needed == Permission::all_tables;
+  return is_of_admins(needed) || needed == Permission::all_tables;
+}
+
+// Whether the request is for a database in which its client has no role.
+bool is_for_hidden(const Authenticator::Found& found, const HttpRequest& request,
+                   Permission needed) {
+  if (!found || found->has_role) return false;
+  return request.database_id != kMainDatabase || needed == Permission::user ||
+         needed == Permission::all_tables || needed == Permission::database_admin;
+}
+
+Authenticator::Found unless_hidden(Authenticator::Found found, const HttpRequest& request,
+                                   Permission needed) {
+  if (!is_for_hidden(found, request, needed)) return found;
+  const std::string_view name = request.database_name.empty() ? kMainName : request.database_name;
+  return std::unexpected(problem_response(unknown_database(name), request.context.id));
 }
 
 // `time` is 0 if only too many others want to log in.
@@ -125,6 +142,7 @@ struct Authenticator::RecentLogin {
   // nobody how much of a header is right.
   bool is_of(const HttpRequest& request, std::string_view sent, const KnownAccounts& now) const {
     return now == accounts && is_same(sent, header) && request.client == client &&
+           request.database_id == identity.login->database &&
            std::chrono::steady_clock::now() < until;
   }
 };
@@ -178,15 +196,17 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
     if (must_ask_leader(needed) || (known->version() == 0 && logs_in)) return std::nullopt;
     FirstLook look = identify_among(known, request);
     Found* const found = std::get_if<Found>(&look);
-    return found == nullptr ? std::nullopt : std::optional(std::move(*found));
+    // So may their grant.
+    if (found == nullptr || is_for_hidden(*found, request, needed)) return std::nullopt;
+    return std::move(*found);
   }
   const KnownAccounts own = cluster_.known_accounts();
   const bool knows_of_users = has_users_ || (own && own->version() != 0);
   if (!options_.is_local || knows_of_users || is_settled_) return std::nullopt;
   if (needed == Permission::status) return Identity{.role = UserRole::none, .rights = Rights{}};
   // Without data, it could only pass the request on to nodes that may have an admin token.
-  if (needed == Permission::user && own && needs_no_users() && !logs_in &&
-      !comes_from_afar(request))
+  const bool is_of_users = needed == Permission::user || needed == Permission::login;
+  if (is_of_users && own && needs_no_users() && !logs_in && !comes_from_afar(request))
     return Identity{.role = UserRole::none, .login = Login{}};
   return std::nullopt;
 }
@@ -220,18 +240,20 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
   const auto ask = [this](auto done) { cluster_.latest_accounts(std::move(done)); };
   auto latest = co_await await_result<KnownAccounts>(until, ask);
   asio::steady_timer pause(co_await asio::this_coro::executor);
-  while (!latest && needed == Permission::admin && std::chrono::steady_clock::now() < until) {
+  while (!latest && is_of_admins(needed) && std::chrono::steady_clock::now() < until) {
     pause.expires_after(kLookTime);
     co_await pause.async_wait(asio::use_awaitable);
     latest = co_await await_result<KnownAccounts>(until, ask);
   }
-  if (!latest && needed == Permission::admin) co_return std::unexpected(unknown_users(request));
+  if (!latest && is_of_admins(needed)) co_return std::unexpected(unknown_users(request));
   if (latest && (*latest)->version() > known->version()) known = *latest;
   FirstLook look = identify_among(known, request);
-  if (auto* given = std::get_if<PasswordLogin>(&look))
-    co_return co_await check_password(known, request, std::move(*given));
+  if (auto* given = std::get_if<PasswordLogin>(&look)) {
+    Found checked = co_await check_password(known, request, std::move(*given));
+    co_return unless_hidden(std::move(checked), request, needed);
+  }
   if (const auto* why = std::get_if<Refusal>(&look)) co_return refuse(request, *why);
-  co_return std::get<Found>(std::move(look));
+  co_return unless_hidden(std::get<Found>(std::move(look)), request, needed);
 }
 
 Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& accounts,
@@ -269,33 +291,20 @@ Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& acco
                                                 request.context.id, outcome_unseen(request))));
 }
 
-// The client has proved to be this user. `credential` says how.
+// The client has proved to be this user, or to have this JWT. `credential` says how. Other nodes
+// see only the login, and check it again like any other.
 Authenticator::FirstLook Authenticator::log_in(const KnownAccounts& accounts, Login login,
                                                std::string_view credential,
                                                const HttpRequest& request,
-                                               std::chrono::milliseconds recent) {
-  const std::string name = login.user;
-  return log_in_as(name, accounts, std::move(login), credential, request, recent);
-}
-
-// The client goes by `name`, and has the rights and limits of the login's user. Other nodes see
-// only the login, and check it again like any other.
-Authenticator::FirstLook Authenticator::log_in_as(const std::string& name,
-                                                  const KnownAccounts& accounts, Login login,
-                                                  std::string_view credential,
-                                                  const HttpRequest& request,
-                                                  std::chrono::milliseconds recent) {
-  const User* found = accounts->users().find(login.user);
-  if (found == nullptr)
-    return Refusal{.user = login.user, .detail = "There is no user " + login.user + "."};
-  const User& user = *found;
-  note_login(request, name, credential, name == user.name ? "" : user.name);
-  login.accounts_version = accounts->version();
-  Identity identity{.user = name,
-                    .role = user.role,
-                    .rights = user.rights(),
-                    .limits = user.limits,
-                    .login = std::move(login)};
+                                               std::chrono::milliseconds recent,
+                                               SharedValue<JwtLogin> jwt) {
+  const std::string given = login.user;
+  Result<Identity> found = identity_in(*accounts, std::move(login), std::move(jwt),
+                                       request.database_id, request.database_name);
+  if (!found) return Refusal{.user = given, .detail = found.error().message};
+  Identity& identity = *found;
+  const std::string_view user = identity.login->user;
+  note_login(request, identity.user, credential, identity.user == user ? "" : user);
   request.login = std::make_shared<const RecentLogin>(
       RecentLogin{.accounts = accounts,
                   .header = std::string(request.headers.find("Authorization")),
@@ -310,14 +319,17 @@ Authenticator::FirstLook Authenticator::check_token(const KnownAccounts& account
                                                     const HttpRequest& request) {
   // Two dots set the parts of a JWT apart, and Quorate's own tokens have none.
   if (options_.jwt && text.contains('.')) {
-    const Result<JwtLogin> login = options_.jwt->check(text);
+    Result<JwtLogin> login = options_.jwt->check(text);
     if (!login) return Refusal{.user = "", .detail = login.error().message};
-    if (!is_user_name(login->user)) {
+    if (request.database_id == kMainDatabase && !login->refusal_in_main.empty())
+      return Refusal{.user = "", .detail = login->refusal_in_main};
+    const std::string user = login->person.user;
+    if (!is_user_name(user)) {
       return Refusal{.user = "",
-                     .detail = "No user can have the name " + login->user +
+                     .detail = "No user can have the name " + user +
                                ". Give such tokens a role with --jwt-role."};
     }
-    return log_in_as(login->name, accounts, {.user = login->user}, "jwt", request, kRecentTime);
+    return log_in(accounts, {.user = user}, "jwt", request, kRecentTime, std::move(*login));
   }
   const std::string kWrong = "The token is wrong, or has expired or been revoked.";
   const std::optional<TokenText> given = parse_token(text);

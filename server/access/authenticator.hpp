@@ -1,4 +1,5 @@
-// Finds out who sends a request, from its Authorization header. Thread-safe.
+// Finds out who sends a request, from its Authorization header, and what they may do in its
+// database. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -44,7 +45,8 @@ class Authenticator {
   // All arguments must outlive it.
   Authenticator(Cluster& cluster, const AuditLog& audit, AccessOptions options);
 
-  // Holds the response to send if the request may not go on: 401, or 429 after many failures.
+  // Holds the response to send if the request may not go on: 401, 429 after many failures, or 404
+  // if the client has no role in its database.
   using Found = std::expected<Identity, HttpResponse>;
 
   // Returns nullopt if it has to wait. Most requests do not.
@@ -86,10 +88,8 @@ class Authenticator {
   boost::asio::awaitable<KnownAccounts> accounts();
   FirstLook identify_among(const KnownAccounts& accounts, const HttpRequest& request);
   FirstLook log_in(const KnownAccounts& accounts, Login login, std::string_view credential,
-                   const HttpRequest& request, std::chrono::milliseconds recent = kRecentTime);
-  FirstLook log_in_as(const std::string& name, const KnownAccounts& accounts, Login login,
-                      std::string_view credential, const HttpRequest& request,
-                      std::chrono::milliseconds recent);
+                   const HttpRequest& request, std::chrono::milliseconds recent = kRecentTime,
+                   SharedValue<JwtLogin> jwt = {});
   boost::asio::awaitable<void> wait_for_key(const HttpRequest& request);
   FirstLook check_token(const KnownAccounts& accounts, std::string_view text,
                         const HttpRequest& request);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/database_info.hpp"
 #include "server/json/json_tree.hpp"
 
 namespace quorate {
@@ -51,27 +52,32 @@ Result<void> check_audience(const JsonTree& claims, const std::string& audience)
                       ".");
 }
 
-// Returns "ro" or "rw". `p` lists namespaces for each kind of access. Older tokens have the access
-// in `a` and the namespace in `id`; what they do not restrict, they allow.
-Result<std::string> libsql_access(const JsonTree& claims, const std::string& audience) {
-  const std::string name = audience.empty() ? "default" : audience;
-  const auto elsewhere = [&] {
-    return wrong_claims("The token gives no access to the namespace " + name + ".");
-  };
-  if (claims.contains("aud")) {
-    if (auto meant = check_audience(claims, name); !meant) return fail(meant);
-  }
+// "ro" or "rw", by namespace.
+using NamespaceAccess = std::map<std::string, std::string>;
+
+// `p` lists namespaces for each kind of access. Older tokens have the access in `a` and the
+// namespace in `id`. Without either, the token is for `own`, the namespace that stands for `main`.
+Result<NamespaceAccess> libsql_access(const JsonTree& claims, const std::string& own) {
+  NamespaceAccess found;
   if (const JsonTree& scopes = claim_at(claims, "p"); !scopes.is_null()) {
     for (const std::string kind : {"rw", "rwa", "ro", "roa"}) {
-      if (claim_has(claim_at(scopes, kind + ".ns"), name)) return kind.substr(0, 2);
+      // A single text is iterated like a list with it.
+      const JsonTree& names = claim_at(scopes, kind + ".ns");
+      if (names.is_object()) continue;
+      for (const JsonTree& name : names) {
+        if (name.is_string()) found.emplace(name.get<std::string>(), kind.substr(0, 2));
+      }
     }
-    return elsewhere();
+    return found;
   }
-  if (const JsonTree& id = claim_at(claims, "id"); !id.is_null() && id != name) return elsewhere();
+  const JsonTree& id = claim_at(claims, "id");
+  if (!id.is_null() && !id.is_string()) return found;
   const JsonTree& access = claim_at(claims, "a");
-  if (access.is_null()) return "rw";
-  if (access == "ro" || access == "rw") return access.get<std::string>();
-  return wrong_claims("The token's claim a must be ro or rw.");
+  if (!access.is_null() && access != "ro" && access != "rw")
+    return wrong_claims("The token's claim a must be ro or rw.");
+  found.emplace(id.is_null() ? own : id.get<std::string>(),
+                access.is_null() ? "rw" : access.get<std::string>());
+  return found;
 }
 
 bool has_role(const JsonTree& claims, const JwtRole& role) {
@@ -90,7 +96,7 @@ bool is_subject(const std::string& text) {
   return !text.empty() && text.size() <= kMaxSubjectBytes && std::ranges::none_of(text, is_control);
 }
 
-Result<JwtLogin> choose_user(const JsonTree& claims, const JwtOptions& options) {
+Result<JwtPerson> choose_user(const JsonTree& claims, const JwtOptions& options) {
   const JsonTree& claim = claim_at(claims, options.user_claim);
   const bool is_nameless = options.format == JwtFormat::libsql && claim.is_null();
   const std::string subject = claim.is_string() ? claim.get<std::string>() : "";
@@ -98,13 +104,61 @@ Result<JwtLogin> choose_user(const JsonTree& claims, const JwtOptions& options) 
     return wrong_claims("The token has no claim " + options.user_claim +
                         " with a text of 1 to 255 bytes and no control characters.");
   }
-  if (options.roles.empty()) return JwtLogin{.name = subject, .user = subject};
+  if (options.roles.empty()) return JwtPerson{.name = subject, .user = subject};
   const auto role =
       std::ranges::find_if(options.roles, [&](const auto& each) { return has_role(claims, each); });
   if (role == options.roles.end())
     return wrong_claims("The token is valid, but its claims match no --jwt-role.");
-  return JwtLogin{.name = is_nameless ? "libsql:" + role->user : "jwt:" + subject,
-                  .user = role->user};
+  return JwtPerson{.name = is_nameless ? "libsql:" + role->user : "jwt:" + subject,
+                   .user = role->user};
+}
+
+Result<JwtLogin> oidc_login(const JsonTree& claims, const JwtOptions& options) {
+  if (auto meant = check_audience(claims, options.audience); !meant) return fail(meant);
+  const Result<JwtPerson> person = choose_user(claims, options);
+  if (!person) return fail(person);
+  JwtLogin login{.person = *person};
+  if (options.database_claim.empty()) return login;
+  const JsonTree& claim = claim_at(claims, options.database_claim);
+  login.is_limited = !claim.is_null();
+  for (const JsonTree& name : claim) {
+    if (claim.is_object() || !name.is_string()) {
+      return wrong_claims("The token's claim " + options.database_claim +
+                          " must be the name of a database, or a list of names.");
+    }
+    login.databases.emplace(name.get<std::string>(), *person);
+  }
+  return login;
+}
+
+// The kind of access, and so the user, may differ between namespaces.
+Result<JwtLogin> libsql_login(JsonTree claims, const JwtOptions& options) {
+  const std::string own = options.audience.empty() ? "default" : options.audience;
+  if (claims.contains("aud")) {
+    if (auto meant = check_audience(claims, own); !meant) return fail(meant);
+  }
+  const Result<NamespaceAccess> namespaces = libsql_access(claims, own);
+  if (!namespaces) return fail(namespaces);
+  JwtLogin login{.is_limited = true,
+                 .refusal_in_main = "The token gives no access to the namespace " + own + "."};
+  const bool is_nameless = claim_at(claims, options.user_claim).is_null();
+  for (const auto& [name, access] : *namespaces) {
+    claims["a"] = access;
+    Result<JwtPerson> person = choose_user(claims, options);
+    if (name == own) {
+      login.is_limited = !person;
+      login.refusal_in_main = person ? "" : person.error().message;
+      if (person) login.person = std::move(*person);
+    } else if (person && name != kMainName && check_database_name(name)) {
+      // Tenants must not use up each other's limits.
+      if (is_nameless) person->name += ':' + name;
+      login.databases.emplace(name, std::move(*person));
+    }
+  }
+  if (!login.is_limited) return login;
+  if (login.databases.empty()) return wrong_claims(login.refusal_in_main);
+  login.person = login.databases.begin()->second;
+  return login;
 }
 
 }  // namespace
@@ -125,15 +179,10 @@ Result<JwtLogin> login_of_claims(const SignedToken& token, const JwtOptions& opt
     return wrong_claims("The token is from another issuer than --jwt-issuer: " + to_text(issuer) +
                         ".");
   }
-  if (is_libsql) {
-    if (token.algorithm.key_type != "OKP") return wrong_claims("libSQL's tokens use EdDSA.");
-    const Result<std::string> access = libsql_access(claims, options.audience);
-    if (!access) return fail(access);
-    claims["a"] = *access;
-  } else if (auto meant = check_audience(claims, options.audience); !meant) {
-    return fail(meant);
-  }
-  Result<JwtLogin> login = choose_user(claims, options);
+  if (is_libsql && token.algorithm.key_type != "OKP")
+    return wrong_claims("libSQL's tokens use EdDSA.");
+  Result<JwtLogin> login =
+      is_libsql ? libsql_login(std::move(claims), options) : oidc_login(claims, options);
   if (login) login->expires_s = expires_s;
   return login;
 }

@@ -300,6 +300,7 @@ boost::asio::awaitable<HttpResponse> Api::respond_by_name(HttpRequest& request) 
 
 boost::asio::awaitable<HttpResponse> Api::respond(HttpRequest& request) const {
   std::optional<HttpResponse> response;
+  request.database_id = request.database->access.id;
   if (request.route->needs != Permission::none) {
     Authenticator& authenticator = services_.process.authenticator;
     const Permission needed = request.route->needs;
@@ -351,6 +352,7 @@ std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Foun
   if (!identity) return std::move(identity.error());
   RequestContext& context = request.context;
   context.user = identity->user;
+  request.is_of_tenant = !identity->cluster_role;
   if (request.database->is_deleted())
     return refusal(request, unknown_database(request.database_name));
   if (auto permitted = check_permission(*identity, request.route->needs); !permitted) {
@@ -417,11 +419,10 @@ void Api::note(const CompletedRequest& answered) const {
   log_request(answered, settings_.now().log_requests);
   end_span(answered);
   const HttpRequest& request = answered.request;
-  const bool changes_cluster = request.route != nullptr &&
-                               (request.route->needs == Permission::admin ||
-                                request.route->path.starts_with("/v1/users/")) &&
-                               request.method != HttpMethod::get &&
-                               request.method != HttpMethod::head;
+  const bool changes_cluster =
+      request.route != nullptr &&
+      (is_of_admins(request.route->needs) || request.route->path.starts_with("/v1/users/")) &&
+      request.method != HttpMethod::get && request.method != HttpMethod::head;
   if (changes_cluster) services_.process.authenticator.note_change(request, answered.response);
 }
 

@@ -19,7 +19,8 @@ ADMIN = "an-admin-token-that-tests-use"
 PASSWORD = "correct horse battery staple"
 ROLES = ("none", "read", "write", "admin")
 # The least role that each permission takes.
-LEAST = {"none": None, "user": "none", "status": "none", "all_tables": "read", "admin": "admin"}
+LEAST = {"none": None, "user": "none", "status": "none", "all_tables": "read", "admin": "admin",
+         "login": "none", "database_admin": "admin"}
 
 
 def bearer(token):

@@ -32,6 +32,10 @@ boost::asio::awaitable<void> wait_until(Condition is_met, Deadline deadline) {
 
 }  // namespace
 
+std::unexpected<Error> no_user(const std::string& name) {
+  return fail(ErrorCode::not_found, "There is no user " + name + ".");
+}
+
 boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Cluster& cluster,
                                                               const CoreLimits& limits) {
   SharedAccounts known;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 
 #include "core/cluster/accounts.hpp"
 #include "core/cluster/cluster_config.hpp"
@@ -22,6 +23,9 @@ boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Cluster& clu
 // Also asks the leader for changes that this process has not seen yet.
 boost::asio::awaitable<Result<SharedAccounts>> current_accounts(Cluster& cluster,
                                                                 const CoreLimits& limits);
+
+// The error for a name that no user has: not_found.
+std::unexpected<Error> no_user(const std::string& name);
 
 enum class ChangePermission : std::uint8_t {
   // The leader checks that the client is still an admin.

@@ -15,6 +15,10 @@ HandlerResult get_tokens(const ClusterServices& services, const HttpRequest& req
 HandlerResult post_token(const ClusterServices& services, const HttpRequest& request);
 HandlerResult delete_token(const ClusterServices& services, const HttpRequest& request);
 
+// handle_grants.cpp
+HandlerResult put_grant(const ClusterServices& services, const HttpRequest& request);
+HandlerResult delete_grant(const ClusterServices& services, const HttpRequest& request);
+
 // handle_cluster.cpp
 HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request);
 HandlerResult put_cluster_mode(const ClusterServices& services, const HttpRequest& request);

@@ -104,6 +104,21 @@ JsonTree to_json(const Health& health, bool legacy_roles) {
   return json;
 }
 
+Health health_for_tenant(Health health) {
+  ClusterStatus& status = health.cluster;
+  status.backup.reset();
+  for (NodeStatus& node : status.nodes) {
+    node.detail.clear();
+    node.digest.clear();
+    node.peer.clear();
+    node.disk_free_bytes = 0;
+  }
+  health.safe_to_stop_node.clear();
+  for (Verdict* verdict : {&health.can_read, &health.can_commit, &health.safe_to_stop})
+    verdict->detail = "The operator of the cluster can see why.";
+  return health;
+}
+
 JsonTree to_json(const VerifyReport& report) {
   JsonTree nodes = JsonTree::array();
   for (const VerifyReport::Node& node : report.nodes) nodes.push_back(to_json(node));

@@ -9,6 +9,8 @@ namespace quorate {
 
 // With `legacy_roles`, the leader is named "master", and a follower "backup".
 JsonTree to_json(const Health& health, bool legacy_roles);
+// Leaves what a client needs to choose a node, and nothing that tells of data, disks or backups.
+Health health_for_tenant(Health health);
 JsonTree to_json(const VerifyReport& report);
 
 }  // namespace quorate

@@ -1,12 +1,15 @@
 // /v1/users[/{name}[/password]] and /v1/tokens[/{id}]
 #include <limits>
+#include <set>
 
 #include "core/util/unix_time.hpp"
 #include "server/access/secrets.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
+#include "server/api/admin/grant_json.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
@@ -22,54 +25,47 @@ constexpr std::int64_t kMaxLimit = std::numeric_limits<std::uint32_t>::max();
 
 // --- the accounts as JSON ---
 
-JsonTree to_json(const User& user) {
-  JsonTree tables = JsonTree::object();
-  for (const auto& [table, access] : user.tables) tables[table] = to_string(access);
-  return {{"name", user.name},
-          {"role", to_string(user.role)},
-          {"tables", std::move(tables)},
-          {"has_password", !user.password_hash.empty()},
-          {"limits",
-           {{"requests_per_second", user.limits.requests_per_second},
-            {"concurrent_requests", user.limits.concurrent_requests},
-            {"statement_time_ms", user.limits.statement_time_ms}}}};
+// Both have the fields of release 0.3 alone, unless databases concern them.
+JsonTree to_json(const User& user, const NamedGrants& grants) {
+  JsonTree json{{"name", user.name},
+                {"role", to_string(user.role)},
+                {"tables", table_access_json(user.tables)},
+                {"has_password", !user.password_hash.empty()},
+                {"limits",
+                 {{"requests_per_second", user.limits.requests_per_second},
+                  {"concurrent_requests", user.limits.concurrent_requests},
+                  {"statement_time_ms", user.limits.statement_time_ms}}}};
+  if (user.has_had_grant) json["databases"] = grants_json(grants);
+  return json;
 }
 
-JsonTree to_json(const Token& token) {
+JsonTree to_json(const Token& token, const DatabaseNames& names) {
   JsonTree json{{"id", token.id},
                 {"user", token.user},
                 {"note", token.note},
                 {"created_ms", token.created_ms}};
   json["expires_ms"] = token.expires_ms == 0 ? JsonTree(nullptr) : JsonTree(token.expires_ms);
+  if (token.database) json["database"] = names.at(*token.database);
   return json;
 }
 
-template <typename Account>
-JsonTree to_json(const PersistentMap<std::string, Account>& all) {
-  JsonTree list = JsonTree::array();
-  all.for_each([&](const std::string&, const Account& each) {
-    list.push_back(to_json(each));
+void add_databases_of(const UserGrants& grants, std::set<DatabaseId>& ids) {
+  grants.for_each([&ids](DatabaseId id, const Grant&) {
+    ids.insert(id);
     return true;
   });
-  return list;
+}
+
+boost::asio::awaitable<Result<NamedGrants>> shown_grants(const ClusterServices& services,
+                                                         UserGrants grants) {
+  std::set<DatabaseId> ids;
+  add_databases_of(grants, ids);
+  const Result<DatabaseNames> names = co_await names_of_databases(services, ids);
+  if (!names) co_return fail(names);
+  co_return named_grants(grants, *names);
 }
 
 // --- requests ---
-
-Result<TableAccess> decode_tables(const JsonPointer& place, JsonValue& value) {
-  Result<JsonValue::Object*> object = expect_object(place, value);
-  if (!object) return fail(object);
-  TableAccess tables;
-  for (JsonMember& member : **object) {
-    const Result<std::string> text = expect_string(place.at(member.name), member.value);
-    if (!text) return fail(text);
-    const std::optional<Access> access = parse_access(*text);
-    if (!access) return malformed(place.at(member.name), "must be none, read or write.");
-    if (!tables.emplace(member.name, *access).second)
-      return malformed(place, "names the table " + member.name + " twice.");
-  }
-  return tables;
-}
 
 Result<UserLimits> decode_limits(const JsonPointer& place, JsonValue& value) {
   Result<JsonValue::Object*> object = expect_object(place, value);
@@ -116,6 +112,8 @@ struct UserRequest {
   User user;
   // Without one, the user keeps the password that there is.
   std::optional<std::string> password;
+  // Without this, the user keeps their grants: earlier clients do not know of them.
+  std::optional<NamedGrants> databases;
 };
 
 Result<UserRequest> decode_user(JsonValue& body) {
@@ -128,18 +126,17 @@ Result<UserRequest> decode_user(JsonValue& body) {
   for (JsonMember& member : **object) {
     const JsonPointer place = root.at(member.name);
     if (member.name == "role") {
-      const Result<std::string> text = expect_string(place, member.value);
-      if (!text) return fail(text);
-      role = parse_role(*text);
-      if (!role) return malformed(place, "must be none, read, write or admin.");
+      store(decode_role(place, member.value), role, error);
     } else if (member.name == "tables") {
-      store(decode_tables(place, member.value), request.user.tables, error);
+      store(decode_table_access(place, member.value), request.user.tables, error);
+    } else if (member.name == "databases") {
+      store(decode_grants(place, member.value), request.databases, error);
     } else if (member.name == "limits") {
       store(decode_limits(place, member.value), request.user.limits, error);
     } else if (member.name == "password") {
       store(decode_password(place, member.value), request.password, error);
     } else {
-      return unknown_field(root, member.name, "role, tables, limits, password");
+      return unknown_field(root, member.name, "role, tables, databases, limits, password");
     }
     if (error) return fail(std::move(*error));
   }
@@ -152,6 +149,7 @@ struct TokenRequest {
   std::string user;
   std::string note;
   std::int64_t expires_in_s = 0;
+  std::optional<std::string> database;
 };
 
 Result<TokenRequest> decode_token(JsonValue& body) {
@@ -168,8 +166,10 @@ Result<TokenRequest> decode_token(JsonValue& body) {
       store(expect_string(place, member.value), request.note, error);
     } else if (member.name == "expires_in_s") {
       store(expect_integer(place, member.value, 1, kMaxLimit), request.expires_in_s, error);
+    } else if (member.name == "database") {
+      store(expect_string(place, member.value), request.database, error);
     } else {
-      return unknown_field(root, member.name, "user, note, expires_in_s");
+      return unknown_field(root, member.name, "user, note, expires_in_s, database");
     }
     if (error) return fail(std::move(*error));
   }
@@ -186,24 +186,51 @@ Result<JsonValue> read_request(const JsonLimits& json_limits, const HttpRequest&
   return read_json(request.body, json_limits);
 }
 
-std::unexpected<Error> no_user(const std::string& name) {
-  return fail(ErrorCode::not_found, "There is no user " + name + ".");
+// Returns the grants with their keys. Error: not_found (unknown_database).
+boost::asio::awaitable<Result<NamedGrants>> grants_for(const ClusterServices& services,
+                                                       std::string user, NamedGrants grants) {
+  std::set<std::string> names;
+  for (const auto& [name, grant] : grants) names.insert(name);
+  const Result<DatabaseIds> ids = co_await ids_of_databases(services, names);
+  if (!ids) co_return fail(ids);
+  for (auto& [name, grant] : grants) {
+    const auto id = ids->find(name);
+    if (id == ids->end()) co_return fail(unknown_database(name));
+    grant.key = {.user = user, .database = id->second};
+  }
+  co_return grants;
+}
+
+// Adds to the change only what differs.
+void replace_grants(const UserGrants& former, const NamedGrants& next, AccountsChange& change) {
+  former.for_each([&change](DatabaseId, const Grant& grant) {
+    return change.grants.emplace(grant.key, std::nullopt).second;
+  });
+  for (const auto& [name, grant] : next) {
+    const Grant* was = former.find(grant.key.database);
+    if (was != nullptr && *was == grant) {
+      change.grants.erase(grant.key);
+    } else {
+      change.grants[grant.key] = grant;
+    }
+  }
 }
 
 // Returns the user, if this client may set their password. A token may expire, and a JWT may only
 // share the user's role, so neither is enough to get a password.
-Result<User> find_for_new_password(const Accounts& accounts, const SharedValue<Login>& login,
+Result<User> find_for_new_password(const Accounts& accounts, const HttpRequest& request,
                                    const std::string& name) {
-  if (login && accounts.version() != 0) {
-    const Result<SharedValue<Rights>> rights = accounts.rights_of(*login);
-    if (!rights) return fail(rights);
-    const bool is_admin = !*rights;
-    if (!is_admin && (login->user != name || login->password.empty())) {
+  const User* user = accounts.users().find(name);
+  if (const SharedValue<Login>& login = request.context.login; login && accounts.version() != 0) {
+    const std::optional<DatabaseRole> in_main = accounts.role_of(*login);
+    const bool is_admin = !request.is_of_tenant && in_main && in_main->role == UserRole::admin;
+    const bool knows_it = user != nullptr && login->user == name && !login->password.empty() &&
+                          user->password_hash.ends_with(login->password);
+    if (!is_admin && !knows_it) {
       return fail(ErrorCode::not_permitted,
                   "To change a password, log in with that password, or as an admin.");
     }
   }
-  const User* user = accounts.users().find(name);
   if (user == nullptr) return no_user(name);
   return *user;
 }
@@ -221,7 +248,19 @@ HandlerResult get_users(const ClusterServices& services, const HttpRequest& requ
   const Result<SharedAccounts> accounts =
       co_await known_accounts(services.process.cluster, services.limits.core);
   if (!accounts) co_return fail(accounts);
-  co_return answer_with({{"users", to_json((*accounts)->users())}});
+  std::set<DatabaseId> ids;
+  (*accounts)->grants().for_each([&ids](const std::string&, const UserGrants& grants) {
+    add_databases_of(grants, ids);
+    return true;
+  });
+  const Result<DatabaseNames> names = co_await names_of_databases(services, ids);
+  if (!names) co_return fail(names);
+  JsonTree users = JsonTree::array();
+  (*accounts)->users().for_each([&](const std::string& name, const User& user) {
+    users.push_back(to_json(user, named_grants((*accounts)->grants_of(name), *names)));
+    return true;
+  });
+  co_return answer_with({{"users", std::move(users)}});
 }
 
 HandlerResult get_user(const ClusterServices& services, const HttpRequest& request) {
@@ -233,7 +272,9 @@ HandlerResult get_user(const ClusterServices& services, const HttpRequest& reque
   if (!accounts) co_return fail(accounts);
   const User* user = (*accounts)->users().find(name);
   if (user == nullptr) co_return no_user(name);
-  co_return answer_with(to_json(*user));
+  const Result<NamedGrants> grants = co_await shown_grants(services, (*accounts)->grants_of(name));
+  if (!grants) co_return fail(grants);
+  co_return answer_with(to_json(*user, *grants));
 }
 
 HandlerResult put_user(const ClusterServices& services, const HttpRequest& request) {
@@ -247,10 +288,17 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
     co_return fail(ErrorCode::malformed_request,
                    "A user's name has 1 to 64 letters, digits, '-', '_', '.' and '@'.");
   }
+  const Result<SharedAccounts> known =
+      co_await known_accounts(services.process.cluster, services.limits.core);
+  if (!known) co_return fail(known);
+  Result<NamedGrants> grants;
+  if (decoded->databases) {
+    grants = co_await grants_for(services, user.name, std::move(*decoded->databases));
+  } else {
+    grants = co_await shown_grants(services, (*known)->grants_of(user.name));
+  }
+  if (!grants) co_return fail(grants);
   if (decoded->password) {
-    const Result<SharedAccounts> known =
-        co_await known_accounts(services.process.cluster, services.limits.core);
-    if (!known) co_return fail(known);
     const User* former = (*known)->users().find(user.name);
     auto hash = co_await services.process.authenticator.hash(
         *decoded->password, former == nullptr ? "" : former->password_hash);
@@ -262,12 +310,15 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
     const User* former = accounts.users().find(user.name);
     is_new = former == nullptr;
     if (!is_new && !decoded->password) user.password_hash = former->password_hash;
-    return AccountsChange{.users = {{user.name, user}}};
+    user.has_had_grant = (!is_new && former->has_had_grant) || !grants->empty();
+    AccountsChange changed{.users = {{user.name, user}}};
+    if (decoded->databases) replace_grants(accounts.grants_of(user.name), *grants, changed);
+    return changed;
   };
   const Result<std::uint64_t> index =
       co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
-  co_return answer_with(to_json(user), *index, is_new ? 201 : 200);
+  co_return answer_with(to_json(user, *grants), *index, is_new ? 201 : 200);
 }
 
 HandlerResult put_password(const ClusterServices& services, const HttpRequest& request) {
@@ -279,12 +330,14 @@ HandlerResult put_password(const ClusterServices& services, const HttpRequest& r
   const Result<SharedAccounts> known =
       co_await current_accounts(services.process.cluster, services.limits.core);
   if (!known) co_return fail(known);
-  Result<User> user = find_for_new_password(**known, request.context.login, name);
+  Result<User> user = find_for_new_password(**known, request, name);
   if (!user) co_return fail(user);
+  const Result<NamedGrants> grants = co_await shown_grants(services, (*known)->grants_of(name));
+  if (!grants) co_return fail(grants);
   const auto hash = co_await services.process.authenticator.hash(*password, user->password_hash);
   if (!hash) co_return fail(hash);
   const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
-    user = find_for_new_password(accounts, request.context.login, name);
+    user = find_for_new_password(accounts, request, name);
     if (!user) return fail(user);
     user->password_hash = *hash;
     return AccountsChange{.users = {{name, *user}}};
@@ -292,7 +345,7 @@ HandlerResult put_password(const ClusterServices& services, const HttpRequest& r
   const Result<std::uint64_t> index = co_await change_accounts(
       services.process, services.limits.core, request, change, ChangePermission::checked_by_change);
   if (!index) co_return fail(index);
-  co_return answer_with(to_json(*user), *index);
+  co_return answer_with(to_json(*user, *grants), *index);
 }
 
 HandlerResult delete_user(const ClusterServices& services, const HttpRequest& request) {
@@ -306,6 +359,7 @@ HandlerResult delete_user(const ClusterServices& services, const HttpRequest& re
       if (token.user == name) removal.tokens.emplace(id, std::nullopt);
       return true;
     });
+    replace_grants(accounts.grants_of(name), {}, removal);
     return removal;
   };
   const Result<std::uint64_t> index =
@@ -320,7 +374,20 @@ HandlerResult get_tokens(const ClusterServices& services, const HttpRequest& req
   const Result<SharedAccounts> accounts =
       co_await known_accounts(services.process.cluster, services.limits.core);
   if (!accounts) co_return fail(accounts);
-  co_return answer_with({{"tokens", to_json((*accounts)->tokens())}});
+  std::set<DatabaseId> ids;
+  (*accounts)->tokens().for_each([&ids](const std::string&, const Token& token) {
+    if (token.database) ids.insert(*token.database);
+    return true;
+  });
+  const Result<DatabaseNames> names = co_await names_of_databases(services, ids);
+  if (!names) co_return fail(names);
+  JsonTree tokens = JsonTree::array();
+  (*accounts)->tokens().for_each([&](const std::string&, const Token& token) {
+    if (!token.database || names->contains(*token.database))
+      tokens.push_back(to_json(token, *names));
+    return true;
+  });
+  co_return answer_with({{"tokens", std::move(tokens)}});
 }
 
 HandlerResult post_token(const ClusterServices& services, const HttpRequest& request) {
@@ -328,6 +395,14 @@ HandlerResult post_token(const ClusterServices& services, const HttpRequest& req
   if (!body) co_return fail(body);
   const Result<TokenRequest> decoded = decode_token(*body);
   if (!decoded) co_return fail(decoded);
+  std::optional<DatabaseId> database;
+  DatabaseNames names;
+  if (decoded->database) {
+    const Result<DatabaseId> id = co_await id_of_database(services, *decoded->database);
+    if (!id) co_return fail(id);
+    database = *id;
+    names.emplace(*id, *decoded->database);
+  }
   const std::string secret = random_secret();
   const std::int64_t now_ms = unix_ms();
   const Token token{
@@ -336,7 +411,8 @@ HandlerResult post_token(const ClusterServices& services, const HttpRequest& req
       .hash = secret_digest(secret),
       .note = decoded->note,
       .created_ms = now_ms,
-      .expires_ms = decoded->expires_in_s == 0 ? 0 : now_ms + 1'000 * decoded->expires_in_s};
+      .expires_ms = decoded->expires_in_s == 0 ? 0 : now_ms + 1'000 * decoded->expires_in_s,
+      .database = database};
   const auto change = [&token](const Accounts& accounts) -> Result<AccountsChange> {
     if (accounts.users().find(token.user) == nullptr) return no_user(token.user);
     return AccountsChange{.tokens = {{token.id, token}}};
@@ -344,7 +420,7 @@ HandlerResult post_token(const ClusterServices& services, const HttpRequest& req
   const Result<std::uint64_t> index =
       co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
-  JsonTree json = to_json(token);
+  JsonTree json = to_json(token, names);
   json["token"] = make_token(token.id, secret);
   co_return answer_with(json, *index, 201);
 }

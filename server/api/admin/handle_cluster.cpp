@@ -91,7 +91,8 @@ HttpResponse changed(std::uint64_t index, const JsonTree& body) {
 HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const Health health = co_await judge_health(services, request.context);
+  Health health = co_await judge_health(services, request.context);
+  if (request.is_of_tenant) health = health_for_tenant(std::move(health));
   co_return HttpResponse{.body = to_text(to_json(health, services.legacy_roles))};
 }
 

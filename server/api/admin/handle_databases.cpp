@@ -5,6 +5,8 @@
 
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/database_creation.hpp"
+#include "server/api/admin/database_viewer.hpp"
+#include "server/api/admin/grant_cleanup.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/backup/backup_catalog.hpp"
 #include "server/http/request_target.hpp"
@@ -102,17 +104,6 @@ Result<CatalogChange> decode_database_patch(const JsonLimits& limits, const Http
   return change;
 }
 
-// The databases that the client may know of.
-struct VisibleDatabases {
-  bool has_main = true;
-  // nullopt: all others.
-  std::optional<std::vector<DatabaseId>> others = {};
-};
-
-VisibleDatabases visible_databases(const ClusterServices&, const HttpRequest&) {
-  return {};
-}
-
 }  // namespace
 
 HandlerResult get_databases(const ClusterServices& services, const HttpRequest& request) {
@@ -123,13 +114,16 @@ HandlerResult get_databases(const ClusterServices& services, const HttpRequest& 
   if (!limit) co_return fail(limit);
   const std::string* const given = request.find_query("after");
   const std::string after = given == nullptr ? "" : *given;
-  const VisibleDatabases visible = visible_databases(services, request);
+  const Result<DatabaseViewer> viewer = co_await DatabaseViewer::of(services, request);
+  if (!viewer) co_return fail(viewer);
+  auto others = co_await viewer->others(services);
+  if (!others) co_return fail(others);
   DatabaseFilter filter{
-      .after = after, .limit = static_cast<std::uint32_t>(*limit), .ids = visible.others};
+      .after = after, .limit = static_cast<std::uint32_t>(*limit), .ids = std::move(*others)};
   Result<DatabasePage> page = co_await read_catalog(services, request, std::move(filter));
   if (!page) co_return fail(page);
   std::vector<DatabaseInfo>& all = page->databases;
-  if (visible.has_main && after < kMainName) {
+  if (viewer->sees_main() && after < kMainName) {
     const DatabaseInfo main = main_of(*page);
     all.insert(std::ranges::upper_bound(all, main.name, {}, &DatabaseInfo::name), main);
   }
@@ -144,14 +138,11 @@ HandlerResult get_databases(const ClusterServices& services, const HttpRequest& 
 HandlerResult get_database(const ClusterServices& services, const HttpRequest& request) {
   const Result<std::string> name = database_in_path(services, request);
   if (!name) co_return fail(name);
+  const Result<DatabaseViewer> viewer = co_await DatabaseViewer::of(services, request);
+  if (!viewer) co_return fail(viewer);
   const Result<DatabaseInfo> info = co_await find_in_catalog(services, request, *name);
   if (!info) co_return fail(info);
-  const VisibleDatabases visible = visible_databases(services, request);
-  const bool is_visible =
-      info->id == kMainDatabase
-          ? visible.has_main
-          : !visible.others || std::ranges::count(*visible.others, info->id) != 0;
-  if (!is_visible) co_return fail(unknown_database(*name));
+  if (!viewer->sees(*info)) co_return fail(unknown_database(*name));
   co_return HttpResponse{.body = to_text(database_json(*info))};
 }
 
@@ -196,6 +187,7 @@ HandlerResult delete_database(const ClusterServices& services, const HttpRequest
   const Result<DatabaseInfo> dropped = co_await change_catalog(services, request, std::move(drop));
   if (!dropped) co_return fail(dropped);
   services.databases.note_deleted(info->id);
+  co_await remove_grants_of_deleted(services, request, info->id);
   co_return HttpResponse{.status = 204};
 }
 

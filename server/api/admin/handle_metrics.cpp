@@ -287,6 +287,11 @@ void append_statements(std::string& out, const StatementTimes& times,
 }  // namespace
 
 HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& request) {
+  if (request.is_of_tenant) {
+    co_return fail(ErrorCode::not_permitted,
+                   "The metrics are about the whole cluster, and this login of user " +
+                       request.context.user + " is limited to some databases.");
+  }
   const Health health = co_await judge_health(services, request.context);
   HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
   std::string& out = response.body;

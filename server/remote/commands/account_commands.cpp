@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 
+#include "core/cluster/database_info.hpp"
 #include "core/util/ascii.hpp"
 #include "server/access/secrets.hpp"
 #include "server/remote/client/client_command.hpp"
@@ -38,18 +39,49 @@ int finish(const Result<JsonTree>& answer, const std::function<void(const JsonTr
   return EXIT_SUCCESS;
 }
 
-void print_user(const JsonTree& user) {
-  std::cout << on_one_line(user.value("name", "")) << ": " << user.value("role", "");
-  for (const auto& [table, access] : user["tables"].items())
+// The database that a command is about; empty for `main`.
+std::string further_database(const AccountFlags& flags) {
+  const std::string& name = flags.server.options.database;
+  return name == kMainName ? "" : name;
+}
+
+// Returns the user's role and tables in a database, or null.
+JsonTree permissions_in(const JsonTree& user, const std::string& database) {
+  if (database.empty()) return user;
+  const auto all = user.find("databases");
+  return all == user.end() ? JsonTree() : all->value(database, JsonTree());
+}
+
+void print_permissions(const JsonTree& permissions) {
+  std::cout << permissions.value("role", "");
+  for (const auto& [table, access] : permissions["tables"].items())
     std::cout << ", " << on_one_line(table) << "=" << access.get<std::string>();
+}
+
+void print_grant(const std::string& user, const std::string& database, const JsonTree& grant) {
+  std::cout << on_one_line(user) << " in " << on_one_line(database) << ": ";
+  print_permissions(grant);
+  std::cout << "\n";
+}
+
+void print_user(const JsonTree& user) {
+  std::cout << on_one_line(user.value("name", "")) << ": ";
+  print_permissions(user);
   for (const auto& [name, limit] : user["limits"].items()) {
     if (limit != 0) std::cout << ", " << name << " " << limit;
   }
   std::cout << (user.value("has_password", false) ? "\n" : ", no password\n");
+  if (!user.contains("databases")) return;
+  for (const auto& [database, grant] : user["databases"].items())
+    print_grant(user.value("name", ""), database, grant);
 }
 
 std::string path_of(const std::string& collection, const std::string& name) {
   return "/v1/" + collection + "/" + boost::urls::encode(name, boost::urls::unreserved_chars);
+}
+
+std::string path_of_grant(const AccountFlags& flags) {
+  return path_of("users", flags.name) + "/databases/" + url_encoded(further_database(flags));
 }
 
 // A right may be given before there is a table. More often, the name is wrong.
@@ -103,55 +135,96 @@ Result<JsonTree> tables_after(const AccountFlags& flags, const JsonTree& kept) {
   return tables;
 }
 
-int set_user(AccountFlags& flags) {
-  const bool keeps_rights = flags.role.empty();
-  if (keeps_rights && flags.tables.empty() && flags.limits.empty()) {
-    if (flags.has_password) return set_password(flags);
-    return report_failure("Give --role, --table, --password or a limit.");
-  }
-  const std::string path = path_of("users", flags.name);
-  const Result<JsonTree> former = flags.server.send("GET", path);
-  if (!former && former.error().code != ErrorCode::not_found)
-    return report_failure(former.error().message);
-  if (!former && keeps_rights)
-    return report_failure(former.error().message + " A new user needs --role.");
-  const Result<JsonTree> tables =
-      tables_after(flags, keeps_rights ? (*former)["tables"] : JsonTree::object());
-  if (!tables) return report_failure(tables.error().message);
-  JsonTree body{{"role", keeps_rights ? former->value("role", "") : flags.role}};
-  body["tables"] = *tables;
+// Sends the user with these permissions in `main`, and with the limits and password of the command.
+Result<JsonTree> send_user(AccountFlags& flags, JsonTree body, const Result<JsonTree>& former) {
   body["limits"] = former ? (*former)["limits"] : JsonTree::object();
   for (const auto& [name, limit] : flags.limits) body["limits"][name] = limit;
   if (flags.has_password) {
     const Result<std::string> password = read_password(flags.name);
-    if (!password) return report_failure(password.error().message);
+    if (!password) return fail(password);
     body["password"] = *password;
   }
-  const int status = finish(flags.server.send("PUT", path, body), print_user);
+  return flags.server.send("PUT", path_of("users", flags.name), body);
+}
+
+// A new user gets the grant in the same change, and so is never one of the cluster.
+int set_grant(AccountFlags& flags, const JsonTree& grant, const Result<JsonTree>& former) {
+  const std::string database = further_database(flags);
+  if (!former) {
+    JsonTree body{{"role", "none"}};
+    body["databases"][database] = grant;
+    return finish(send_user(flags, std::move(body), former), print_user);
+  }
+  const int status = finish(flags.server.send("PUT", path_of_grant(flags), grant),
+                            [&](const JsonTree& set) { print_grant(flags.name, database, set); });
+  if (status != EXIT_SUCCESS || (flags.limits.empty() && !flags.has_password)) return status;
+  const JsonTree kept{{"role", (*former)["role"]}, {"tables", (*former)["tables"]}};
+  return finish(send_user(flags, kept, former), [](const JsonTree&) {});
+}
+
+int set_user(AccountFlags& flags) {
+  const bool keeps_rights = flags.role.empty();
+  // Limits and the password belong to no database.
+  const bool keeps_all = keeps_rights && flags.tables.empty();
+  if (keeps_all && flags.limits.empty()) {
+    if (flags.has_password) return set_password(flags);
+    return report_failure("Give --role, --table, --password or a limit.");
+  }
+  if (keeps_all) flags.server.options.database.clear();
+  const Result<JsonTree> former = flags.server.send("GET", path_of("users", flags.name));
+  if (!former && former.error().code != ErrorCode::not_found)
+    return report_failure(former.error().message);
+  if (!former && keeps_rights)
+    return report_failure(former.error().message + " A new user needs --role.");
+  const std::string database = further_database(flags);
+  JsonTree before = former ? permissions_in(*former, database) : JsonTree();
+  if (before.is_null()) before = {{"role", "none"}, {"tables", JsonTree::object()}};
+  const Result<JsonTree> tables =
+      tables_after(flags, keeps_rights ? before["tables"] : JsonTree::object());
+  if (!tables) return report_failure(tables.error().message);
+  JsonTree after{{"role", keeps_rights ? before.value("role", "") : flags.role}};
+  after["tables"] = *tables;
+  const int status = database.empty() ? finish(send_user(flags, after, former), print_user)
+                                      : set_grant(flags, after, former);
   if (status != EXIT_SUCCESS) return status;
-  if (former) warn_of_lifted((*former)["tables"], *tables);
+  warn_of_lifted(before["tables"], *tables);
   warn_of_names(flags, *tables);
   return status;
 }
 
 int list_users(AccountFlags& flags) {
-  return finish(flags.server.send("GET", "/v1/users"), [](const JsonTree& answer) {
-    for (const JsonTree& user : answer["users"]) print_user(user);
+  const std::string database = flags.is_database_explicit ? further_database(flags) : "";
+  return finish(flags.server.send("GET", "/v1/users"), [&database](const JsonTree& answer) {
+    for (const JsonTree& user : answer["users"]) {
+      if (database.empty()) {
+        print_user(user);
+      } else if (const JsonTree grant = permissions_in(user, database); !grant.is_null()) {
+        print_grant(user.value("name", ""), database, grant);
+      }
+    }
   });
 }
 
 int create_token(AccountFlags& flags) {
   JsonTree body{{"user", flags.name}, {"note", flags.note}};
   if (flags.expires_in_s != 0) body["expires_in_s"] = flags.expires_in_s;
-  return finish(flags.server.send("POST", "/v1/tokens", body),
-                [](const JsonTree& token) { std::cout << token.value("token", "") << "\n"; });
+  if (flags.is_database_explicit || !further_database(flags).empty())
+    body["database"] = flags.server.options.database;
+  return finish(flags.server.send("POST", "/v1/tokens", body), [&flags](const JsonTree& token) {
+    if (token.contains("database") && !flags.is_database_explicit)
+      std::cerr << "quorate: the token is good only for " << further_database(flags) << "\n";
+    std::cout << token.value("token", "") << "\n";
+  });
 }
 
 int list_tokens(AccountFlags& flags) {
-  return finish(flags.server.send("GET", "/v1/tokens"), [](const JsonTree& answer) {
+  return finish(flags.server.send("GET", "/v1/tokens"), [&flags](const JsonTree& answer) {
     for (const JsonTree& token : answer["tokens"]) {
+      const std::string database = token.value("database", "");
+      if (flags.is_database_explicit && database != flags.server.options.database) continue;
       std::cout << token.value("id", "") << " " << on_one_line(token.value("user", "")) << " "
                 << on_one_line(token.value("note", ""));
+      if (!database.empty()) std::cout << " (only " << on_one_line(database) << ")";
       if (token["expires_ms"].is_number()) {
         const std::time_t expires = token["expires_ms"].get<std::int64_t>() / 1'000;
         std::cout << " (until " << std::put_time(std::gmtime(&expires), "%F %T UTC") << ")";
@@ -167,12 +240,35 @@ int remove(AccountFlags& flags, const std::string& collection, const std::string
   });
 }
 
+// The environment must not decide whether a user goes, or only one of their grants.
+int remove_user(AccountFlags& flags) {
+  const std::string database = further_database(flags);
+  if (database.empty() && !flags.is_database_explicit) return remove(flags, "users", flags.name);
+  if (database.empty()) {
+    return report_failure("To take away the permissions in main, use: quorate user set " +
+                          flags.name + " --role none");
+  }
+  if (!flags.is_database_explicit) {
+    return report_failure("The environment names the database " + database + ". Give --database " +
+                          database + " to take away the permissions there, or name no database " +
+                          "to remove the user.");
+  }
+  return finish(flags.server.send("DELETE", path_of_grant(flags)), [&](const JsonTree&) {
+    std::cout << "removed " << flags.name << " from " << database << "\n";
+  });
+}
+
+// `database_help` is that of --database. Empty: the command has no such option.
 CLI::App& add_account_command(CLI::App& parent, const std::string& name,
                               const std::string& description, std::function<int()>& chosen,
-                              std::function<int(AccountFlags&)> run, FlagsPtr flags) {
-  return add_client_command(
+                              std::function<int(AccountFlags&)> run, FlagsPtr flags,
+                              const std::string& database_help = "") {
+  const auto add = database_help.empty() ? add_client_command : add_data_command;
+  CLI::App& command = add(
       parent, name, description, chosen, [run = std::move(run), flags] { return run(*flags); },
       flags);
+  if (!database_help.empty()) command.get_option("--database")->description(database_help);
+  return command;
 }
 
 }  // namespace
@@ -181,14 +277,18 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& user = *app.add_subcommand("user", "Decide who may use a cluster, and for what");
   user.require_subcommand(1);
   add_account_command(user, "list", "List the users", chosen, list_users,
-                      std::make_shared<AccountFlags>());
+                      std::make_shared<AccountFlags>(),
+                      "List only the permissions in this database.");
   const auto set_flags = std::make_shared<AccountFlags>();
-  CLI::App& set =
-      add_account_command(user, "set", "Create or change a user", chosen, set_user, set_flags);
+  CLI::App& set = add_account_command(
+      user, "set", "Create or change a user", chosen, set_user, set_flags,
+      "The database that --role and --table are for. By default, QUORATE_DATABASE, or else main, "
+      "whose admins are admins of the cluster.");
   set.add_option("name", set_flags->name, "The user's name.")->type_name("NAME")->required();
   set.add_option("--role", set_flags->role,
                  "What they may do with all tables: none, read or write; an admin may do "
-                 "everything. It replaces all their permissions, also those of an earlier --table. "
+                 "everything. It replaces all their permissions in the database, also those of an "
+                 "earlier --table. "
                  "Required for a new user.")
       ->type_name("ROLE");
   set.add_option("--table", set_flags->tables,
@@ -209,9 +309,8 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   add_limit("--concurrent-requests", "concurrent_requests", "How many may run at once.");
   add_limit("--statement-time-ms", "statement_time_ms", "How long each statement may run.");
   const auto removed = std::make_shared<AccountFlags>();
-  add_account_command(
-      user, "remove", "Remove a user and their tokens", chosen,
-      [](AccountFlags& flags) { return remove(flags, "users", flags.name); }, removed)
+  add_account_command(user, "remove", "Remove a user and their tokens", chosen, remove_user,
+                      removed, "Take away only their permissions in this database.")
       .add_option("name", removed->name, "The user's name.")
       ->type_name("NAME")
       ->required();
@@ -220,10 +319,13 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
       *app.add_subcommand("token", "Create, list and revoke tokens that act for a user");
   token.require_subcommand(1);
   add_account_command(token, "list", "List the tokens", chosen, list_tokens,
-                      std::make_shared<AccountFlags>());
+                      std::make_shared<AccountFlags>(),
+                      "List only the tokens that are limited to this database.");
   const auto created = std::make_shared<AccountFlags>();
   CLI::App& create = add_account_command(token, "create", "Create a token, and print it once",
-                                         chosen, create_token, created);
+                                         chosen, create_token, created,
+                                         "The only database that it is good for. By default, "
+                                         "QUORATE_DATABASE, or else all of the user's.");
   create.add_option("user", created->name, "The user for whom it acts.")
       ->type_name("USER")
       ->required();

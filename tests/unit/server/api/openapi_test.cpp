@@ -39,8 +39,10 @@ std::string_view to_string(Permission permission) {
   switch (permission) {
     case Permission::none: return "none";
     case Permission::status: return "status";
+    case Permission::login: return "login";
     case Permission::user: return "user";
     case Permission::all_tables: return "all_tables";
+    case Permission::database_admin: return "database_admin";
     case Permission::admin: return "admin";
   }
   return "";

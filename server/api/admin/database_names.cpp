@@ -1,0 +1,80 @@
+#include "server/api/admin/database_names.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "server/api/handler_tools.hpp"
+#include "server/http/await_result.hpp"
+#include "server/http/problem.hpp"
+
+namespace quorate {
+namespace {
+
+boost::asio::awaitable<Result<DatabasePage>> page_of_leader(const ClusterServices& services,
+                                                            DatabaseFilter filter) {
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  if (!directory) co_return fail(directory);
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&](Database::Callback<DatabasePage> done) {
+    (*directory)->list_databases(std::move(filter), {.deadline = deadline}, std::move(done));
+  };
+  co_return co_await await_result<DatabasePage>(deadline, std::move(start));
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<DatabaseNames>> names_of_databases(const ClusterServices& services,
+                                                                 const std::set<DatabaseId>& ids) {
+  DatabaseNames names;
+  if (ids.contains(kMainDatabase)) names.emplace(kMainDatabase, kMainName);
+  for (auto next = ids.upper_bound(kMainDatabase); next != ids.end();) {
+    std::vector<DatabaseId> asked;
+    while (next != ids.end() && asked.size() < kMaxDatabasesInPage) asked.push_back(*next++);
+    DatabaseFilter filter{.limit = kMaxDatabasesInPage, .ids = std::move(asked)};
+    Result<DatabasePage> page = co_await page_of_leader(services, std::move(filter));
+    if (!page) co_return fail(page);
+    for (DatabaseInfo& info : page->databases) names.emplace(info.id, std::move(info.name));
+  }
+  co_return names;
+}
+
+// What this process knows is confirmed a page at a time, so that many names take few calls.
+boost::asio::awaitable<Result<DatabaseIds>> ids_of_databases(const ClusterServices& services,
+                                                             const std::set<std::string>& names) {
+  DatabaseIds ids;
+  if (names.empty()) co_return ids;
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  if (!directory) co_return fail(directory);
+  std::set<DatabaseId> known;
+  for (const std::string& name : names) {
+    if (const auto info = (*directory)->known_database(name)) known.insert(info->id);
+  }
+  const Result<DatabaseNames> confirmed = co_await names_of_databases(services, known);
+  if (!confirmed) co_return fail(confirmed);
+  for (const auto& [id, name] : *confirmed) ids.emplace(name, id);
+  for (const std::string& name : names) {
+    if (ids.contains(name)) continue;
+    DatabaseFilter filter{.name = name};
+    const Result<DatabasePage> page = co_await page_of_leader(services, std::move(filter));
+    if (!page) co_return fail(page);
+    if (!page->databases.empty()) ids.emplace(name, page->databases.front().id);
+  }
+  co_return ids;
+}
+
+boost::asio::awaitable<Result<DatabaseId>> id_of_database(const ClusterServices& services,
+                                                          const std::string& name) {
+  if (auto valid = check_database_name(name); !valid) co_return fail(valid);
+  const bool is_main = name == kMainName;
+  DatabaseFilter filter{.name = is_main ? "" : name};
+  const Result<DatabasePage> page = co_await page_of_leader(services, std::move(filter));
+  if (!page) co_return fail(page);
+  if (!page->databases.empty()) co_return is_main ? kMainDatabase : page->databases.front().id;
+  if (!is_main) co_return fail(unknown_database(name));
+  // Until a further database is created, members may be of a release that knows no such limit.
+  co_return fail(ErrorCode::malformed_request,
+                 "A token can be limited to main only while the cluster has another database. "
+                 "Create one first.");
+}
+
+}  // namespace quorate

@@ -1,0 +1,103 @@
+#include "server/api/admin/grant_json.hpp"
+
+#include <optional>
+#include <utility>
+
+#include "core/cluster/database_info.hpp"
+#include "server/json/request_fields.hpp"
+
+namespace quorate {
+
+Result<UserRole> decode_role(const JsonPointer& place, JsonValue& value) {
+  const Result<std::string> text = expect_string(place, value);
+  if (!text) return fail(text);
+  if (const std::optional<UserRole> role = parse_role(*text)) return *role;
+  return malformed(place, "must be none, read, write or admin.");
+}
+
+Result<TableAccess> decode_table_access(const JsonPointer& place, JsonValue& value) {
+  Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  TableAccess tables;
+  for (JsonMember& member : **object) {
+    const Result<std::string> text = expect_string(place.at(member.name), member.value);
+    if (!text) return fail(text);
+    const std::optional<Access> access = parse_access(*text);
+    if (!access) return malformed(place.at(member.name), "must be none, read or write.");
+    if (!tables.emplace(member.name, *access).second)
+      return malformed(place, "names the table " + member.name + " twice.");
+  }
+  return tables;
+}
+
+Result<Grant> decode_grant(const JsonPointer& place, JsonValue& value) {
+  Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  Grant grant;
+  std::optional<UserRole> role;
+  std::optional<Error> error;
+  for (JsonMember& member : **object) {
+    if (member.name == "role") {
+      store(decode_role(place.at(member.name), member.value), role, error);
+    } else if (member.name == "tables") {
+      store(decode_table_access(place.at(member.name), member.value), grant.tables, error);
+    } else {
+      return unknown_field(place, member.name, "role, tables");
+    }
+    if (error) return fail(std::move(*error));
+  }
+  if (!role) return malformed(place, "needs the field \"role\".");
+  grant.role = *role;
+  return grant;
+}
+
+Result<NamedGrants> decode_grants(const JsonPointer& place, JsonValue& value) {
+  Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  NamedGrants grants;
+  for (JsonMember& member : **object) {
+    if (auto valid = check_name_for_grant(member.name); !valid)
+      return malformed(place.at(member.name), "cannot be used. " + valid.error().message);
+    Result<Grant> grant = decode_grant(place.at(member.name), member.value);
+    if (!grant) return fail(grant);
+    grants.emplace(member.name, std::move(*grant));
+  }
+  return grants;
+}
+
+Result<void> check_name_for_grant(const std::string& name) {
+  if (name != kMainName) return check_database_name(name);
+  return fail(
+      ErrorCode::malformed_request,
+      "The permissions in main are the user's own \"role\" and \"tables\". An admin there is "
+      "an admin of the cluster.");
+}
+
+JsonTree table_access_json(const TableAccess& tables) {
+  JsonTree json = JsonTree::object();
+  for (const auto& [table, access] : tables) json[table] = to_string(access);
+  return json;
+}
+
+JsonTree grant_json(const Grant& grant) {
+  return {{"role", to_string(grant.role)}, {"tables", table_access_json(grant.tables)}};
+}
+
+// Appends, because the object keeps its order, and so would search all members for each name.
+JsonTree grants_json(const NamedGrants& grants) {
+  JsonTree::object_t members;
+  members.reserve(grants.size());
+  for (const auto& [name, grant] : grants) members.emplace_back(name, grant_json(grant));
+  return members;
+}
+
+NamedGrants named_grants(const UserGrants& grants, const DatabaseNames& names) {
+  NamedGrants named;
+  grants.for_each([&](DatabaseId id, const Grant& grant) {
+    if (const auto name = names.find(id); name != names.end()) named.emplace(name->second, grant);
+    return true;
+  });
+  return named;
+}
+
+}  // namespace quorate
