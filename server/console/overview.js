@@ -18,7 +18,11 @@ const words = (name) => name.replaceAll("_", " ");
 
 // Bytes of log by node; only of the nodes in the process that answers.
 async function readLogSizes(signal) {
-  const text = await (await send("GET", "/metrics", { signal })).text();
+  // A user who has only some databases gets no metrics.
+  const text = await send("GET", "/metrics", { signal }).then((response) => response.text(), (problem) => {
+    if (problem.code === "not_permitted") return "";
+    throw problem;
+  });
   const samples = text.matchAll(/^quorate_node_log_bytes\{node="([^"]+)"\} (\d+)/gm);
   return Object.fromEntries([...samples].map(([, node, bytes]) => [node, Number(bytes)]));
 }
