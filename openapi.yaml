@@ -3313,6 +3313,11 @@ paths:
         a witness returns 503. A file is checked like that of POST /v1/restore. Each process forks or imports four
         databases at once; further requests wait for up to 10 s.
 
+        With `at`, the fork is rebuilt from the continuous backup, on any process that has `--backup-to`. For a recent
+        point, the request waits for the backup's next round. A point in the future, or a server without a backup, gets
+        400. A point that the backup does not cover gets 404, with the reason `unknown_database` if no database had the
+        name then.
+
         A taken name gets 409. But if the same request with the same `Idempotency-Key` has created that database, the
         response is 201 again. The key is remembered for as long as the database exists.
 
@@ -6892,7 +6897,17 @@ components:
         from:
           type: string
           pattern: '^[A-Za-z0-9_.-]{1,128}$'
-          description: The database to fork.
+          description: The database to fork. With `at`, the one that had this name then, even if it has been deleted since.
+        at:
+          description: >-
+            Fork `from` as it was at this index of the log, or at this time of RFC 3339. A time without a fraction
+            includes all of its second.
+          oneOf:
+            - type: integer
+              format: int64
+              minimum: 1
+            - type: string
+              format: date-time
         max_bytes:
           type: integer
           format: int64

@@ -122,19 +122,31 @@ add_library(quorate_server STATIC
   backup/backup_health.cpp
   backup/backup_keeper.cpp
   backup/backup_key.cpp
+  backup/backup_point.cpp
+  backup/backup_reader.cpp
   backup/backup_restore.cpp
   backup/backup_store.cpp
   backup/backup_watch.cpp
   backup/content_chain.cpp
+  backup/database_list.cpp
+  backup/database_rebuilder.cpp
+  backup/database_replay.cpp
+  backup/database_restore.cpp
   backup/directory_store.cpp
+  backup/entry_spool.cpp
   backup/log_cutter.cpp
+  backup/manifest_content.cpp
+  backup/manifest_keeper.cpp
   backup/own_timeline.cpp
+  backup/past_database.cpp
   backup/restore_check.cpp
   backup/restore_upload.cpp
+  backup/restored_node.cpp
   backup/s3_store.cpp
   backup/snapshot_parts.cpp
   backup/timeline_claim.cpp
   backup/timeline_fit.cpp
+  backup/unfinished_writes.cpp
   cli/backup_commands.cpp
   cli/backup_difference.cpp
   cli/backup_history.cpp

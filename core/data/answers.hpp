@@ -111,6 +111,8 @@ struct BackupReport {
   std::uint64_t checked_index = 0;
   // Why a later check failed; empty if none did.
   std::string check_failure = {};
+  // The directory in the backup that it adds to; empty if that is not decided yet.
+  std::string timeline = {};
 };
 
 struct ClusterStatus {

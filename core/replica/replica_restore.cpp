@@ -137,8 +137,14 @@ void ReplicaRestore::maintain() {
 
 Result<void> ReplicaRestore::replace_database(const Entry& entry, const RestoreEnd& end) {
   held_.release();
-  if (auto prepared = store_.prepare_replacement(); !prepared) return prepared;
-  auto meta = engine_.read_meta();
+  return make_replacement(entry, end, cluster_.mode, engine_, files_, store_);
+}
+
+Result<void> make_replacement(const Entry& entry, const RestoreEnd& end,
+                              std::optional<ConsistencyMode> mode, EngineReplica& engine,
+                              EngineFiles& files, SnapshotStore& store) {
+  if (auto prepared = store.prepare_replacement(); !prepared) return prepared;
+  auto meta = engine.read_meta();
   if (!meta) return fail(meta);
   ClusterMeta next = **meta;
   next.applied = entry.position();
@@ -147,9 +153,10 @@ Result<void> ReplicaRestore::replace_database(const Entry& entry, const RestoreE
   if (const auto clock_us = clock_of_restore(*entry.payload);
       clock_us && end.is_base && !end.is_switch)
     next.clock_us = clock_after(next.clock_us, *clock_us);
-  const WriteReceipt receipt{.index = entry.index, .term = entry.term, .mode = cluster_.mode};
-  return store_.complete_replacement(files_, next, outcomes_of(end, receipt),
-                                     end.is_base ? ContentFormat::pages : ContentFormat::rows);
+  const WriteReceipt receipt{
+      .index = entry.index, .term = entry.term, .mode = mode.value_or(next.mode)};
+  return store.complete_replacement(files, next, outcomes_of(end, receipt),
+                                    end.is_base ? ContentFormat::pages : ContentFormat::rows);
 }
 
 }  // namespace quorate

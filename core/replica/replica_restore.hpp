@@ -22,6 +22,12 @@
 
 namespace quorate {
 
+// Makes the store's complete snapshot of the file that this entry ends, which must be whole. `mode`
+// is the cluster's; nullopt for the one in the meta. Errors: those of the store.
+Result<void> make_replacement(const Entry& entry, const RestoreEnd& end,
+                              std::optional<ConsistencyMode> mode, EngineReplica& engine,
+                              EngineFiles& files, SnapshotStore& store);
+
 class ReplicaRestore final : public RestoreGate {
  public:
   ReplicaRestore(const NodeRuntime& node, const ClusterState& cluster, WriteRouter& router,

@@ -255,6 +255,7 @@ void fields(auto& visit, Like<NodeStatus> auto& m) {
 void fields(auto& visit, Like<BackupReport> auto& m) {
   visit(m.index, m.complete_ms, m.due_ms, m.failure, m.checked_ms, m.checked_index,
         m.check_failure);
+  if (visit.version() >= 20) visit(m.timeline);
 }
 void fields(auto& visit, Like<ClusterStatus> auto& m) {
   visit(m.cluster_id, m.mode, m.term, m.commit_index);

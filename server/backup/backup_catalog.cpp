@@ -8,6 +8,7 @@
 #include <ranges>
 #include <sstream>
 
+#include "core/cluster/database_info.hpp"
 #include "core/wire/chunk_compression.hpp"
 
 namespace quorate {
@@ -17,6 +18,7 @@ namespace {
 constexpr std::size_t kMostBytes = 5UL * 1024 * 1024 * 1024;
 constexpr std::string_view kOpenLog = "open";
 constexpr const char* kCopyMark = "-copy-";
+constexpr std::string_view kDatabasesMark = "-databases";
 
 // With leading zeros, so that names are in the order of their numbers.
 std::string digits(std::uint64_t number) {
@@ -31,20 +33,34 @@ std::uint64_t number_in(std::string_view text) {
   return number;
 }
 
-void add(BackupCatalog& catalog, const std::string& name) {
+std::vector<std::string_view> words_of_file_name(std::string_view name) {
   std::vector<std::string_view> words;
   for (const auto word : std::views::split(name, '-')) words.emplace_back(word);
+  return words;
+}
+
+void add(BackupCatalog& catalog, const std::string& name) {
+  std::vector<std::string_view> words = words_of_file_name(name);
+  const bool is_marked = name.ends_with(kDatabasesMark);
+  if (is_marked) words.pop_back();
   if (words.size() == 5 && words[0] == "snapshot") {
     catalog.snapshots.push_back({.index = number_in(words[1]),
                                  .time_ms = static_cast<std::int64_t>(number_in(words[2])),
                                  .parts = number_in(words[3]),
-                                 .digest = parse_digest(words[4])});
+                                 .digest = parse_digest(words[4]),
+                                 .has_databases = is_marked});
+  }
+  if (words.size() == 4 && words[0] == "manifest") {
+    catalog.manifests.push_back({.index = number_in(words[1]),
+                                 .time_ms = static_cast<std::int64_t>(number_in(words[2])),
+                                 .log_after = number_in(words[3])});
   }
   if (words.size() == 5 && words[0] == "log") {
     catalog.logs.push_back({.first = number_in(words[1]),
                             .last = number_in(words[2]),
                             .time_ms = static_cast<std::int64_t>(number_in(words[3])),
-                            .digest = parse_digest(words[4])});
+                            .digest = parse_digest(words[4]),
+                            .changes_catalog = is_marked});
     if (words[4] == kOpenLog) catalog.logs.back().digest.reset();
   }
   if (words.size() == 3 && words[0] == "check") {
@@ -76,27 +92,65 @@ std::string pack(std::string_view bytes) {
 std::string name_of(const BackupSnapshot& snapshot) {
   return "snapshot-" + digits(snapshot.index) + "-" +
          digits(static_cast<std::uint64_t>(snapshot.time_ms)) + "-" + digits(snapshot.parts) + "-" +
-         to_string(snapshot.digest);
+         to_string(snapshot.digest) + std::string(snapshot.has_databases ? kDatabasesMark : "");
 }
 
 std::string name_of_part(const BackupSnapshot& snapshot, std::uint64_t number) {
-  return "part-" + digits(snapshot.index) + "-" +
+  std::string start;
+  if (snapshot.database != kMainDatabase)
+    start = std::string(kDatabasesDirectory) + database_id_text(snapshot.database) + "-";
+  return start + "part-" + digits(snapshot.index) + "-" +
          digits(static_cast<std::uint64_t>(snapshot.time_ms)) + "-" + digits(number);
 }
 
 std::string name_of(const BackupLog& log) {
   return "log-" + digits(log.first) + "-" + digits(log.last) + "-" +
          digits(static_cast<std::uint64_t>(log.time_ms)) + "-" +
-         (log.digest ? to_string(*log.digest) : std::string(kOpenLog));
+         (log.digest ? to_string(*log.digest) : std::string(kOpenLog)) +
+         std::string(log.changes_catalog ? kDatabasesMark : "");
+}
+
+std::string name_of(const BackupManifest& manifest) {
+  return "manifest-" + digits(manifest.index) + "-" +
+         digits(static_cast<std::uint64_t>(manifest.time_ms)) + "-" + digits(manifest.log_after);
+}
+
+std::optional<std::int64_t> time_of_database_part(std::string_view name) {
+  const std::vector<std::string_view> words = words_of_file_name(name);
+  if (!name.starts_with(kDatabasesDirectory) || words.size() != 5 || words[1] != "part")
+    return std::nullopt;
+  return static_cast<std::int64_t>(number_in(words[3]));
 }
 
 std::string name_of(const BackupCheck& check) {
   return "check-" + digits(check.index) + "-" + digits(static_cast<std::uint64_t>(check.time_ms));
 }
 
-std::vector<BackupLog> BackupCatalog::logs_after(const BackupSnapshot& snapshot) const {
+bool BackupCatalog::has_databases() const {
+  return !manifests.empty() || std::ranges::any_of(snapshots, &BackupSnapshot::has_databases) ||
+         std::ranges::any_of(logs, &BackupLog::changes_catalog);
+}
+
+std::vector<BackupManifest> BackupCatalog::all_manifests() const {
+  std::vector<BackupManifest> all;
+  for (const BackupSnapshot& each : snapshots) {
+    if (each.has_databases) continue;
+    all.push_back({.index = each.index,
+                   .time_ms = each.time_ms,
+                   .log_after = each.index,
+                   .is_stored = false});
+  }
+  all.insert(all.end(), manifests.begin(), manifests.end());
+  return all;
+}
+
+Index BackupCatalog::reach_from(Index index) const {
+  const std::vector<BackupLog> chain = logs_after(index);
+  return chain.empty() ? index : chain.back().last;
+}
+
+std::vector<BackupLog> BackupCatalog::logs_after(Index end) const {
   std::vector<BackupLog> chain;
-  Index end = snapshot.index;
   // Two leaders may have written overlapping parts.
   for (const BackupLog& log : logs) {
     if (log.last <= end || log.first > end + 1) continue;
@@ -182,6 +236,7 @@ Result<std::vector<BackupCatalog>> read_catalogs(BackupStore& store) {
       return std::ranges::count(catalog.snapshots, part.time_ms, &BackupSnapshot::time_ms) != 0;
     });
     std::ranges::sort(catalog.checks, {}, &BackupCheck::time_ms);
+    std::ranges::sort(catalog.manifests, {}, &BackupManifest::time_ms);
     all.push_back(std::move(catalog));
   }
   return all;

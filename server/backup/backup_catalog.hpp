@@ -6,7 +6,12 @@
 //   CLUSTER/log-FIRST-LAST-TIME-DIGEST        entries, and the digest of the content after the last
 //   CLUSTER/log-FIRST-LAST-TIME-open          entries that count only once such a file follows
 //   CLUSTER/check-INDEX-TIME                  a restore of this index has passed its check
+//   CLUSTER/manifest-INDEX-TIME-AFTER         the databases besides `main`, and their snapshots
+//   CLUSTER/databases/ID-part-...             a part of such a snapshot
 //   CLUSTER/keeper                            who may add files (server/backup/timeline_claim.hpp)
+//
+// Snapshots and digests are those of `main`. A snapshot's name ends in `-databases` if the cluster
+// has had others, and that of a log if it changes their catalog. Release 0.3 ignores such files.
 //
 // TIME is in milliseconds since 1970. Nothing later is in the file. CLUSTER names a timeline, which
 // is one history of a cluster. The first has the cluster's id, and the others a timeline_name().
@@ -31,6 +36,10 @@ struct BackupSnapshot {
   // Of the content.
   Digest digest = {};
   bool has_all_parts = true;
+  DatabaseId database = kMainDatabase;
+  // For `main`: only a manifest tells which other databases there are. The snapshot's own position
+  // may then be lower than `index`, if all entries in between are of those.
+  bool has_databases = false;
 };
 
 struct BackupLog {
@@ -39,6 +48,17 @@ struct BackupLog {
   std::int64_t time_ms = 0;
   // nullopt if the file is open (server/backup/log_cutter.hpp).
   std::optional<Digest> digest;
+  bool changes_catalog = false;
+};
+
+// Names a ManifestContent (server/backup/manifest_content.hpp). With the log after `log_after`, it
+// restores each of its databases at `index` or later.
+struct BackupManifest {
+  Index index = 0;
+  std::int64_t time_ms = 0;
+  Index log_after = 0;
+  // False if it only stands for a snapshot of `main` from before there were other databases.
+  bool is_stored = true;
 };
 
 // A part that belongs to no snapshot, because an upload or a removal did not end.
@@ -56,6 +76,9 @@ std::string name_of(const BackupSnapshot& snapshot);
 std::string name_of_part(const BackupSnapshot& snapshot, std::uint64_t number);
 std::string name_of(const BackupLog& log);
 std::string name_of(const BackupCheck& check);
+std::string name_of(const BackupManifest& manifest);
+// Returns the TIME in a name of name_of_part() for another database than `main`, else nullopt.
+std::optional<std::int64_t> time_of_database_part(std::string_view name);
 inline std::string name_of(const StrayPart& part) {
   return part.name;
 }
@@ -68,9 +91,19 @@ struct BackupCatalog {
   // In the order of their times.
   std::vector<BackupCheck> checks = {};
   std::vector<StrayPart> strays = {};
+  std::vector<BackupManifest> manifests = {};
 
+  // Whether the cluster has had other databases than `main`.
+  bool has_databases() const;
+  // Returns the manifests, also those that are not stored, in the order of their times.
+  std::vector<BackupManifest> all_manifests() const;
   // The parts of the log that follow the snapshot without a gap. The last one is not open.
-  std::vector<BackupLog> logs_after(const BackupSnapshot& snapshot) const;
+  std::vector<BackupLog> logs_after(const BackupSnapshot& snapshot) const {
+    return logs_after(snapshot.index);
+  }
+  std::vector<BackupLog> logs_after(Index end) const;
+  // The last index of those, or the given one if there are none.
+  Index reach_from(Index index) const;
   // The end of what can be restored without a gap: where to go on. Empty if there is no snapshot.
   struct End {
     Index index = 0;

@@ -29,7 +29,8 @@ class BackupHealth {
   // The outcome of an attempt to bring the backup up to date.
   void note_success();
   void note_failure(const Error& error);
-  // See BackupReport. The index is shown with the next of the other calls.
+  // See BackupReport. The index and the timeline are shown with the next of the other calls.
+  void note_timeline(const std::string& name) { report_.timeline = name; }
   void note_index(Index index) { report_.index = index; }
   void note_complete(std::int64_t time_ms);
 

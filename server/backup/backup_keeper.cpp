@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/catalog/catalog.hpp"
 #include "core/storage/backed_up.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/util/unix_time.hpp"
@@ -12,8 +13,6 @@ namespace quorate {
 namespace {
 
 constexpr std::int64_t kPatienceMs = 10'000;
-// A snapshot that failed, perhaps for lack of space, is tried again after this time at the latest.
-constexpr std::chrono::milliseconds kLongestSnapshotPause = std::chrono::minutes(10);
 // Until then, another leader may still be uploading the snapshot of a part.
 constexpr std::chrono::milliseconds kStrayTime = std::chrono::hours(24);
 // How often a process looks whether it is its turn to keep the backup.
@@ -36,6 +35,14 @@ LogCutter::Target applied_by(const NodeConfig& node, const NodeStatus& status,
           .now_ms = now_ms};
 }
 
+// Whether the cluster has had other databases than `main`.
+Result<bool> has_had_databases(RunningCluster& cluster) {
+  if (cluster.databases() == nullptr) return false;
+  const std::shared_ptr<const Catalog> known = cluster.databases()->known_catalog();
+  if (!known) return fail(ErrorCode::node_unavailable, "This node has no list of the databases.");
+  return *known != Catalog(known->position());
+}
+
 }  // namespace
 
 BackupKeeper::BackupKeeper(RunningCluster& cluster, std::unique_ptr<BackupStore> store,
@@ -44,6 +51,7 @@ BackupKeeper::BackupKeeper(RunningCluster& cluster, std::unique_ptr<BackupStore>
       store_(std::move(store)),
       options_(std::move(options)),
       timeline_(*store_, cluster.config()),
+      manifests_(*store_, cluster.databases(), options_.every),
       health_(options_.every),
       check_(options_, cluster.config().nodes.front().database),
       watch_([this](const std::vector<BackupCatalog>& all) { timeline_.announce(all); }),
@@ -73,6 +81,7 @@ void BackupKeeper::run(const std::stop_token& stop) {
   }
   check_.stop();
   failed_snapshot_.reset();
+  manifests_.forget();
   attempt([this] { return keep_last_writes(); });
   const std::lock_guard lock(mutex_);
   has_finished_ = true;
@@ -84,6 +93,10 @@ bool BackupKeeper::pause(const std::stop_token& stop) {
   const bool is_failing = BackupHealth::is_failing();
   const auto until = std::chrono::steady_clock::now() + options_.every;
   std::unique_lock lock(mutex_);
+  if (manifests_.take_progress() && !is_failing) {
+    is_backup_awaited() = false;
+    return is_finishing_;
+  }
   for (;;) {
     const auto look_at = std::min(until, std::chrono::steady_clock::now() + kKeeperLookTime);
     if (wake_.wait_until(lock, stop, look_at, [this] { return is_finishing_; })) return true;
@@ -106,6 +119,8 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
     health_.note_failure(done.error());
   else if (failed_snapshot_)
     health_.note_failure(failed_snapshot_->error);
+  else if (manifests_.failure())
+    health_.note_failure(manifests_.failure()->error);
   else if (catalog_)
     health_.note_success();
   else if (!leads_)
@@ -122,8 +137,9 @@ void BackupKeeper::check_restore() {
   } else if (result) {
     health_.note_failed_check(result->error());
     watch_.distrust();
+    manifests_.distrust();
   }
-  if (catalog_ && !catalog_->snapshots.empty())
+  if (catalog_ && !catalog_->snapshots.empty() && !manifests_.is_awaited(*catalog_))
     check_.start_if_due(catalog_->cluster_id, health_.checked_ms());
 }
 
@@ -170,6 +186,7 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
     if (node == nullptr && !status.leader.empty()) timeline_.note_followed(status.term);
     check_.stop();
     failed_snapshot_.reset();
+    manifests_.forget();
     // If the majority is lost, nobody else will add what this node has decided last.
     const Result<void> kept =
         catalog_ && status.leader.empty() ? keep_rest(status) : Result<void>();
@@ -211,7 +228,7 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
   if (is_unfinished && now_ms - unfinished_since_ms_ < kPatienceMs) return {};
   if (is_unfinished || (!kept && kept.error().code == ErrorCode::not_found)) {
     // The backup could not be written for too long, or the log is damaged.
-    kept = take_snapshot(stop);
+    kept = take_snapshot(stop, leader.applied_index);
     if (kept) {
       spdlog::warn(
           "backup: the log no longer has everything after index {}, so no moment between that and "
@@ -222,9 +239,23 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
   }
   if (!kept) return kept;
   backed_up_to() = log_.closed_end();
-  health_.note_index(log_.closed_end());
+  if (!manifests_.is_awaited(*catalog_)) health_.note_index(log_.closed_end());
   if (auto looked = look_for_damage(); !looked) return looked;
+  note_kept(now_ms);
+  kept = keep_snapshot(node, now_ms, stop);
+  if (kept) keep_manifest(node, now_ms, stop);
+  return kept;
+}
+
+// Reports that all databases can be restored up to the end of the log, if they can.
+void BackupKeeper::note_kept(std::int64_t now_ms) {
+  if (manifests_.is_awaited(*catalog_)) return;
+  health_.note_index(log_.closed_end());
   if (!needs_snapshot_) health_.note_complete(now_ms);
+}
+
+Result<void> BackupKeeper::keep_snapshot(const NodeConfig& node, std::int64_t now_ms,
+                                         const std::stop_token& stop) {
   if (!needs_snapshot_ &&
       now_ms - catalog_->snapshots.back().time_ms <= options_.snapshot_every.count()) {
     failed_snapshot_.reset();
@@ -233,12 +264,40 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
   if (failed_snapshot_ && now_ms < failed_snapshot_->next_ms) return {};
   const auto meanwhile = [&] { return keep_log_meanwhile(node); };
   const bool was_needed = std::exchange(needs_snapshot_, false);
-  if (auto taken = take_snapshot(stop, was_needed ? Meanwhile() : meanwhile); !taken) {
+  const Index idle_index = std::min(log_.closed_end(), unfinished_.all_after(kMainDatabase));
+  if (auto taken = take_snapshot(stop, idle_index, was_needed ? Meanwhile() : meanwhile); !taken) {
     needs_snapshot_ |= was_needed;
     return taken;
   }
-  if (was_needed) health_.note_complete(now_ms);
+  if (!was_needed) return {};
+  manifests_.await_another();
+  note_kept(now_ms);
   return {};
+}
+
+void BackupKeeper::keep_manifest(const NodeConfig& node, std::int64_t now_ms,
+                                 const std::stop_token& stop) {
+  const auto until = std::chrono::steady_clock::now() + options_.every;
+  const auto is_over = [&] {
+    const std::lock_guard lock(mutex_);
+    return stop.stop_requested() || is_finishing_ || is_backup_awaited() ||
+           std::chrono::steady_clock::now() >= until;
+  };
+  const auto put = [&](SnapshotParts& parts, BackupSnapshot& snapshot) {
+    return put_parts(parts, snapshot, stop, [&] { return keep_log_meanwhile(node); });
+  };
+  const auto add = [this](const std::string& name, const std::string& bytes) {
+    return add_file(name, [&] { return write_file(*store_, *catalog_, name, bytes); });
+  };
+  const bool was_awaited = manifests_.is_awaited(*catalog_);
+  unfinished_.forget_abandoned(now_ms);
+  manifests_.advance({.files = *catalog_,
+                      .log = log_,
+                      .unfinished = unfinished_,
+                      .is_over = is_over,
+                      .put_parts = put,
+                      .add_file = add});
+  if (was_awaited) note_kept(now_ms);
 }
 
 Result<void> BackupKeeper::look_for_damage() {
@@ -270,6 +329,7 @@ Result<void> BackupKeeper::open_catalog(const OwnTimeline::Node& node) {
   if (!opened) return fail(opened);
   catalog_ = std::move(*opened);
   if (!catalog_) return {};
+  health_.note_timeline(catalog_->cluster_id);
   if (const auto end = catalog_->end()) go_on_from(end->index, end->digest);
   if (!catalog_->checks.empty() && catalog_->checks.back().time_ms > health_.checked_ms())
     health_.note_check(catalog_->checks.back());
@@ -277,17 +337,22 @@ Result<void> BackupKeeper::open_catalog(const OwnTimeline::Node& node) {
 }
 
 void BackupKeeper::go_on_from_snapshot() {
+  manifests_.await_another();
   go_on_from(catalog_->snapshots.back().index, catalog_->snapshots.back().digest);
 }
 
 void BackupKeeper::go_on_from(Index end, const Digest& digest) {
   timeline_.note_begun();
   log_.begin_at(end, digest);
+  unfinished_.resume_at(end);
 }
 
 // What was restorable is in another timeline.
 void BackupKeeper::forget_timeline() {
   check_.stop();
+  unfinished_ = {};
+  manifests_.forget();
+  health_.note_timeline(timeline_.name());
   health_.note_check({});
   health_.note_index(0);
   health_.note_complete(0);
@@ -303,22 +368,21 @@ Result<void> BackupKeeper::begin_another(const ClusterStatus& status, const std:
   return taken;
 }
 
-Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile) {
+Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop, Index idle_index,
+                                         const Meanwhile& meanwhile) {
   if (failed_snapshot_ && unix_ms() < failed_snapshot_->next_ms)
     return fail(failed_snapshot_->error);
-  Result<void> taken = add_snapshot(*stream_snapshot_parts(cluster_), stop, meanwhile);
+  Result<void> taken = add_snapshot(*stream_snapshot_parts(cluster_), idle_index, stop, meanwhile);
   if (!taken && needs_copy(taken.error())) {
     spdlog::info("backup: the snapshot is copied first. {}", taken.error().message);
-    taken = add_snapshot(*copy_snapshot_parts(cluster_), stop, meanwhile);
+    taken = add_snapshot(*copy_snapshot_parts(cluster_), idle_index, stop, meanwhile);
   }
   if (taken) {
     failed_snapshot_.reset();
     return {};
   }
   taken.error().message = "A snapshot failed: " + taken.error().message;
-  const auto pause = std::min(failed_snapshot_ ? 2 * failed_snapshot_->pause : 2 * options_.every,
-                              kLongestSnapshotPause);
-  failed_snapshot_ = {.error = taken.error(), .pause = pause, .next_ms = unix_ms() + pause.count()};
+  failed_snapshot_ = FailedSnapshot::after(failed_snapshot_, taken.error(), options_.every);
   return taken;
 }
 
@@ -337,11 +401,21 @@ Result<void> BackupKeeper::add_file(const std::string& name,
   return removed ? held : removed;
 }
 
-Result<void> BackupKeeper::add_snapshot(SnapshotParts& parts, const std::stop_token& stop,
-                                        const Meanwhile& meanwhile) {
+Result<void> BackupKeeper::add_snapshot(SnapshotParts& parts, Index idle_index,
+                                        const std::stop_token& stop, const Meanwhile& meanwhile) {
   const Result<SnapshotPipe::Head> head = parts.head();
   if (!head) return fail(head);
-  BackupSnapshot snapshot{.index = head->index, .time_ms = unix_ms(), .digest = head->digest};
+  const Result<bool> has_databases = has_had_databases(cluster_);
+  if (!has_databases) return fail(has_databases);
+  BackupSnapshot snapshot{.index = head->index,
+                          .time_ms = unix_ms(),
+                          .digest = head->digest,
+                          .has_databases = *has_databases};
+  if (*has_databases && head->index <= log_.closed_end())
+    snapshot.index = std::max(head->index, idle_index);
+  // The next manifest is due once the snapshot is the later of the two, whatever the clocks say.
+  if (!catalog_->manifests.empty())
+    snapshot.time_ms = std::max(snapshot.time_ms, catalog_->manifests.back().time_ms + 1);
   Result<void> taken = put_parts(parts, snapshot, stop, meanwhile);
   if (taken) {
     taken = add_file(name_of(snapshot), [&] {
@@ -391,15 +465,17 @@ Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& st
   if (status.applied_index <= log_.end()) return {};
   if (auto there = check_files(); !there) return there;
   const auto write = [this](const BackupLog& log, std::vector<Entry> entries) -> Result<void> {
-    const std::string bytes = encode(LogFrame{.entries = std::move(entries)});
+    const LogFrame frame{.entries = std::move(entries)};
+    const std::string bytes = encode(frame);
     const auto put = [&] { return write_file(*store_, *catalog_, name_of(log), bytes); };
     if (auto added = add_file(name_of(log), put); !added) return added;
     catalog_->logs.push_back(log);
     if (log.digest) backed_up_to() = log.last;
-    return {};
+    return unfinished_.take(frame.entries, unix_ms());
   };
   const Result<void> cut = log_.cut(applied_by(node, status, now_ms), write);
   needs_snapshot_ |= log_.take_replacement();
+  needs_snapshot_ |= unfinished_.take_loss();
   return cut;
 }
 
@@ -412,15 +488,21 @@ Result<void> BackupKeeper::keep_log_meanwhile(const NodeConfig& node) {
   if (auto kept = keep_log(node, *own, now_ms); !kept)
     return kept.error().code == ErrorCode::node_unavailable ? Result<void>() : kept;
   backed_up_to() = log_.closed_end();
-  health_.note_index(log_.closed_end());
-  if (!needs_snapshot_) health_.note_complete(now_ms);
+  note_kept(now_ms);
   return {};
 }
 
 // Keeps the latest snapshot that is old enough, so that every moment since then can be restored.
 Result<void> BackupKeeper::remove_old(std::int64_t now_ms) {
   std::vector<BackupSnapshot>& snapshots = catalog_->snapshots;
-  while (snapshots.size() > 1 && now_ms - snapshots[1].time_ms > options_.keep.count()) {
+  std::vector<BackupManifest>& manifests = catalog_->manifests;
+  const auto is_old = [&](const auto& file) {
+    return now_ms - file.time_ms > options_.keep.count();
+  };
+  // Until then, the other databases are restored from the log after an earlier snapshot.
+  const bool has_old_manifest = !manifests.empty() && is_old(manifests.front());
+  while (snapshots.size() > 1 && is_old(snapshots[1]) &&
+         (snapshots[0].has_databases || !snapshots[1].has_databases || has_old_manifest)) {
     if (auto removed = remove_snapshot(snapshots.front()); !removed) return removed;
     snapshots.erase(snapshots.begin());
   }
@@ -431,9 +513,14 @@ Result<void> BackupKeeper::remove_old(std::int64_t now_ms) {
     }
     return {};
   };
-  Result<void> removed = remove_first(catalog_->logs, [&](const BackupLog& log) {
-    return !snapshots.empty() && log.last <= snapshots.front().index &&
-           now_ms - snapshots.front().time_ms > options_.keep.count();
+  Result<void> removed =
+      remove_first(manifests, [&](auto&) { return manifests.size() > 1 && is_old(manifests[1]); });
+  if (!removed) return removed;
+  removed = remove_first(catalog_->logs, [&](const BackupLog& log) {
+    if (snapshots.empty() || log.last > snapshots.front().index || !is_old(snapshots.front()))
+      return false;
+    return manifests.empty() ? !snapshots.front().has_databases
+                             : log.last <= manifests.front().log_after;
   });
   if (removed)
     removed = remove_first(catalog_->checks, [&](auto&) { return catalog_->checks.size() > 1; });

@@ -16,9 +16,11 @@
 #include "server/backup/backup_health.hpp"
 #include "server/backup/backup_watch.hpp"
 #include "server/backup/log_cutter.hpp"
+#include "server/backup/manifest_keeper.hpp"
 #include "server/backup/own_timeline.hpp"
 #include "server/backup/restore_check.hpp"
 #include "server/backup/snapshot_parts.hpp"
+#include "server/backup/unfinished_writes.hpp"
 #include "server/cluster/running_cluster.hpp"
 
 namespace quorate {
@@ -35,6 +37,7 @@ class BackupKeeper {
 
   // Any thread. The rest of its state is in backup_report().
   const BackupHealth& health() const { return health_; }
+  const BackupOptions& options() const { return options_; }
 
  private:
   void run(const std::stop_token& stop);
@@ -42,6 +45,10 @@ class BackupKeeper {
   Result<void> keep_up(const std::stop_token& stop);
   Result<void> keep_as_leader(const ClusterStatus& status, const NodeConfig& node,
                               std::int64_t now_ms, const std::stop_token& stop);
+  Result<void> keep_snapshot(const NodeConfig& node, std::int64_t now_ms,
+                             const std::stop_token& stop);
+  void keep_manifest(const NodeConfig& node, std::int64_t now_ms, const std::stop_token& stop);
+  void note_kept(std::int64_t now_ms);
   void check_restore();
   void attempt(const std::function<Result<void>()>& work);
   Result<void> keep_rest(const ClusterStatus& status);
@@ -56,8 +63,10 @@ class BackupKeeper {
   Result<void> look_for_damage();
   // Called between the parts of a snapshot.
   using Meanwhile = std::function<Result<void>()>;
-  Result<void> take_snapshot(const std::stop_token& stop, const Meanwhile& meanwhile = {});
-  Result<void> add_snapshot(SnapshotParts& parts, const std::stop_token& stop,
+  // If the last entry of `main` is not after the backup's end, the snapshot gets `idle_index`.
+  Result<void> take_snapshot(const std::stop_token& stop, Index idle_index = 0,
+                             const Meanwhile& meanwhile = {});
+  Result<void> add_snapshot(SnapshotParts& parts, Index idle_index, const std::stop_token& stop,
                             const Meanwhile& meanwhile);
   Result<void> put_parts(SnapshotParts& parts, BackupSnapshot& snapshot,
                          const std::stop_token& stop, const Meanwhile& meanwhile);
@@ -75,17 +84,14 @@ class BackupKeeper {
   std::optional<BackupCatalog> catalog_;
   bool leads_ = false;
   LogCutter log_;
+  UnfinishedWrites unfinished_;
+  ManifestKeeper manifests_;
   BackupHealth health_;
   RestoreCheck check_;
   BackupWatch watch_;
-  // The latest snapshot is damaged, or may lack a part of a file that has replaced the content.
+  // The latest snapshot is damaged, or may lack a part of a batch or of a restored file.
   bool needs_snapshot_ = false;
-  // The last snapshot failed. The next one waits, twice as long each time.
-  struct FailedSnapshot {
-    Error error;
-    std::chrono::milliseconds pause;
-    std::int64_t next_ms = 0;
-  };
+  // Set if the last snapshot of `main` has failed.
   std::optional<FailedSnapshot> failed_snapshot_;
   // Since when the log's end could not be read. 0: it can.
   std::int64_t unfinished_since_ms_ = 0;

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "core/cluster/database_info.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/file_log_store.hpp"
@@ -13,9 +14,10 @@
 #include "core/util/random_number.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/registry.hpp"
-#include "server/backup/log_cutter.hpp"
+#include "server/backup/database_restore.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/embedded_cluster.hpp"
+#include "server/cluster/node_databases.hpp"
 #include "server/cluster/recovery.hpp"
 
 namespace quorate {
@@ -30,20 +32,6 @@ constexpr std::chrono::milliseconds kPause{50};
 constexpr std::chrono::seconds kFreeingTime{3};
 constexpr const char* kGetSnapshot =
     " If the cluster still exists, restart its leader to get a new snapshot.";
-
-bool is_within(const BackupSnapshot& snapshot, const BackupMoment& moment) {
-  return (!moment.index || snapshot.index <= *moment.index) &&
-         (!moment.time_ms || snapshot.time_ms <= *moment.time_ms);
-}
-
-// Whether the entry came after the moment. Only those that change the content have a time.
-Result<bool> is_later(const Entry& entry, const BackupMoment& moment) {
-  if (moment.index && entry.index > *moment.index) return true;
-  if (!moment.time_ms) return false;
-  const Result<std::int64_t> time_ms = time_ms_of(entry);
-  if (!time_ms) return fail(time_ms);
-  return *time_ms > *moment.time_ms;
-}
 
 // Whether the entry continues a file whose beginning came before the snapshot.
 Result<bool> continues_file(const Entry& entry, bool has_beginning) {
@@ -72,7 +60,7 @@ class Restoring {
   Result<void> read_moment(const BackupMoment& moment, const NodeConfig& node,
                            RestoredNode& restored) {
     for (const BackupSnapshot& snapshot : std::views::reverse(catalog_.snapshots)) {
-      if (!is_within(snapshot, moment)) continue;
+      if (!moment.includes(snapshot.index, snapshot.time_ms)) continue;
       const std::vector<BackupLog> logs = catalog_.logs_after(snapshot);
       // The names show many a gap, before anything is downloaded.
       restored.index = logs.empty() ? snapshot.index : logs.back().last;
@@ -85,7 +73,7 @@ class Restoring {
         if (restored.damage.empty()) restored.damage = content.error().message;
         continue;
       }
-      if (auto begun = begin_cluster(node, restored.cluster_id); !begun) return begun;
+      if (auto begun = begin_restored_cluster(node, restored.cluster_id); !begun) return begun;
       restored.index = snapshot.index;
       restored.digest = snapshot.digest;
       const Result<bool> is_whole = put_log(logs, moment, node, restored);
@@ -108,30 +96,16 @@ class Restoring {
   // Finds the digest of what is restored, and whether the backup reaches the moment.
   Result<void> check_end(const BackupMoment& moment, const BackupSnapshot& snapshot,
                          const std::vector<BackupLog>& logs, RestoredNode& restored) const {
-    const auto known = std::ranges::find_if(catalog_.logs, [&](const BackupLog& log) {
-      return log.last == restored.index && log.digest;
-    });
-    if (known != catalog_.logs.end()) restored.digest = known->digest;
-    if (restored.index != snapshot.index && known == catalog_.logs.end()) restored.digest.reset();
-    const std::int64_t end_ms = logs.empty() ? snapshot.time_ms : logs.back().time_ms;
-    const Index end = logs.empty() ? snapshot.index : logs.back().last;
-    // Times are listed in whole seconds, and the last one that is listed must come back.
-    const bool is_listed = moment.time_ms && *moment.time_ms / 1'000 <= end_ms / 1'000;
-    const bool wants_more =
-        moment.index ? *moment.index > end : restored.index == end && !is_listed;
-    const bool has_later = catalog_.snapshots.back().index > end ||
-                           std::ranges::any_of(catalog_.logs, [end](const BackupLog& log) {
-                             return log.last > end && log.digest;
-                           });
-    if (wants_more && has_later) {
-      return fail(ErrorCode::not_found, "The backup has a gap after " + place_text(end, end_ms) +
-                                            ". --to " + std::to_string(end) +
-                                            " restores what came before it.");
-    }
-    restored.is_after_end = moment.time_ms && *moment.time_ms > end_ms && !has_later;
-    if (!moment.index || *moment.index <= end) return {};
-    return fail(ErrorCode::not_found, "The backup ends earlier, at " + place_text(end, end_ms) +
-                                          ". What was written since follows every few seconds.");
+    const std::optional<Digest> known = digest_at(catalog_, restored.index);
+    if (known || restored.index != snapshot.index) restored.digest = known;
+    const Result<bool> is_after_end =
+        check_reach(catalog_, moment,
+                    {.end = logs.empty() ? snapshot.index : logs.back().last,
+                     .end_ms = logs.empty() ? snapshot.time_ms : logs.back().time_ms,
+                     .restored = restored.index});
+    if (!is_after_end) return fail(is_after_end);
+    restored.is_after_end = *is_after_end;
+    return {};
   }
 
   Result<std::string> read(const std::string& name) {
@@ -205,27 +179,6 @@ class Restoring {
     return true;
   }
 
-  // Gives the content an empty log, as the only node of a new cluster.
-  static Result<void> begin_cluster(const NodeConfig& node, const std::string& cluster_id) {
-    LocalCopy copy{.node = node, .id = node.id};
-    if (auto read = read_meta(copy); !read) return read;
-    if (auto begun = begin_recovery(copy, cluster_id, false); !begun) return begun;
-    const std::vector<LocalCopy> none;
-    const Result<Recovered> finished = finish_recovery(copy, none);
-    return finished ? Result<void>() : fail(finished);
-  }
-
-  static Result<void> read_meta(LocalCopy& copy) {
-    auto engine = open_engine(kEngine, {.uri = copy.node.database});
-    if (!engine) return fail(engine);
-    auto meta = (*engine)->read_meta();
-    if (!meta) return fail(meta);
-    if (!*meta) return fail(ErrorCode::corrupt, "The snapshot belongs to no cluster.");
-    copy.meta = std::move(**meta);
-    copy.log.last = copy.meta.applied;
-    return {};
-  }
-
   BackupStore& store_;
   const BackupCatalog& catalog_;
   const OnRead& on_read_;
@@ -264,32 +217,32 @@ Result<void> apply_log(const NodeConfig& node, const RestoredNode& restored) {
   return fail(ErrorCode::deadline_exceeded, "What was restored did not start in time.");
 }
 
-NodeConfig node_in(const fs::path& folder) {
-  return {.id = "n1",
-          .preferred_leader = true,
-          .database = folder / "data.db",
-          .log = folder / "data.db-log"};
+// Lets a node apply the log, which only works for `main` alone.
+Result<RestoredNode> restore_main(Restoring restoring, const BackupMoment& moment,
+                                  const NodeConfig& node) {
+  Result<RestoredNode> restored = restoring.run(moment, node);
+  if (!restored) return restored;
+  const Result<void> applied = apply_log(node, *restored);
+  return applied ? restored : fail(applied);
 }
 
-// Restores into a new folder, and removes it again after `keep` has taken what it wants.
-Result<RestoredNode> restore_in(const fs::path& folder, Restoring restoring,
-                                const BackupMoment& moment,
-                                const std::function<Result<void>(const NodeConfig&)>& keep) {
+bool is_main_alone(const BackupCatalog& catalog, const std::string& database) {
+  return !catalog.has_databases() && (database.empty() || database == kMainName);
+}
+
+// Restores into a new folder, and removes it again with what `restore` has left there.
+Result<RestoredNode> restore_in(
+    const fs::path& folder, const std::function<Result<RestoredNode>(const NodeConfig&)>& restore) {
   std::error_code error;
   fs::create_directories(folder, error);
   if (error)
     return fail(ErrorCode::io_error,
                 "Cannot create " + folder.string() + ": " + error.message() + ".");
-  const NodeConfig node = node_in(folder);
-  Result<RestoredNode> restored = restoring.run(moment, node);
-  if (restored) {
-    Result<void> done = apply_log(node, *restored);
-    if (done) done = keep(node);
-    if (!done) restored = fail(done);
-  }
+  Result<RestoredNode> restored = restore(restored_node_in(folder));
   // SQLite often reports no more than an I/O error.
   if (!restored && is_database_failure(restored.error().code) &&
-      fs::space(folder, error).available < SpaceReserve::kPlentyBytes) {
+      (restored.error().code == ErrorCode::disk_full ||
+       fs::space(folder, error).available < SpaceReserve::kPlentyBytes)) {
     restored.error().message += " The disk of " + directory_of(folder).string() +
                                 " is nearly full. Free some space, or use another disk.";
   }
@@ -303,7 +256,10 @@ Result<void> move_files(const NodeConfig& from, const NodeConfig& to) {
   // A restore takes long, and a program may have opened the path meanwhile.
   if (auto vacant = check_vacant(to); !vacant) return vacant;
   std::error_code error;
-  fs::rename(from.log, to.log, error);
+  if (fs::exists(from.log)) fs::rename(from.log, to.log, error);
+  for (const auto path_of : {databases_directory_of, catalog_file_of}) {
+    if (!error && fs::exists(path_of(from))) fs::rename(path_of(from), path_of(to), error);
+  }
   for (const char* suffix : std::views::reverse(kDatabaseSuffixes)) {
     if (!error && fs::exists(from.database + suffix))
       fs::rename(from.database + suffix, to.database + suffix, error);
@@ -319,7 +275,8 @@ Result<void> check_vacant(const NodeConfig& node) {
   for (const std::string& file :
        {database, database + "-wal", database + "-journal", database + "-state",
         database + "-state-wal", database + "-state-journal", database + ".quarantined",
-        database + ".beginning", node.log, node.log + ".snapshot", node.log + ".recovered"}) {
+        database + ".beginning", node.log, node.log + ".snapshot", node.log + ".recovered",
+        catalog_file_of(node).string(), databases_directory_of(node).string()}) {
     if (std::error_code absent; fs::exists(fs::symlink_status(file, absent))) {
       return fail(ErrorCode::precondition_failed,
                   file + " exists. Give a path where there is nothing yet.");
@@ -329,19 +286,29 @@ Result<void> check_vacant(const NodeConfig& node) {
 }
 
 Result<RestoredNode> restore_node(BackupStore& store, const BackupCatalog& catalog,
-                                  const BackupMoment& moment, const NodeConfig& node,
-                                  const OnRead& on_read) {
+                                  const BackupMoment& moment, const std::string& database,
+                                  const NodeConfig& node, const OnRead& on_read) {
   const fs::path folder = node.database + ".restoring-" + to_text(random_number());
-  return restore_in(folder, Restoring(store, catalog, on_read), moment,
-                    [&node](const NodeConfig& made) { return move_files(made, node); });
+  return restore_in(folder, [&](const NodeConfig& made) -> Result<RestoredNode> {
+    BackupReader reader(store, catalog, on_read);
+    Result<RestoredNode> restored = is_main_alone(catalog, database)
+                                        ? restore_main({store, catalog, on_read}, moment, made)
+                                        : restore_databases(reader, moment, database, made);
+    if (!restored) return restored;
+    const Result<void> moved = move_files(made, node);
+    return moved ? restored : fail(moved);
+  });
 }
 
 Result<RestoredNode> verify_backup(BackupStore& store, const BackupCatalog& catalog,
-                                   const BackupMoment& moment, const std::string& directory,
-                                   const OnRead& on_read) {
-  return restore_in(fs::path(directory) / ("quorate-verify-" + to_text(random_number())),
-                    Restoring(store, catalog, on_read), moment,
-                    [](const NodeConfig&) { return Result<void>(); });
+                                   const BackupMoment& moment, const std::string& database,
+                                   const std::string& directory, const OnRead& on_read) {
+  const fs::path folder = fs::path(directory) / ("quorate-verify-" + to_text(random_number()));
+  return restore_in(folder, [&](const NodeConfig& made) {
+    BackupReader reader(store, catalog, on_read);
+    return is_main_alone(catalog, database) ? restore_main({store, catalog, on_read}, moment, made)
+                                            : verify_databases(reader, moment, database, made);
+  });
 }
 
 }  // namespace quorate

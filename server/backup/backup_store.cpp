@@ -19,6 +19,13 @@ Result<std::unique_ptr<BackupStore>> open_place(const std::string& where) {
 
 }  // namespace
 
+std::string_view databases_directory_in(std::string_view name) {
+  const std::size_t slash = name.find('/');
+  if (slash == std::string_view::npos || !name.substr(slash + 1).starts_with(kDatabasesDirectory))
+    return {};
+  return name.substr(0, slash + 1 + kDatabasesDirectory.size());
+}
+
 Result<std::unique_ptr<BackupStore>> BackupStore::open(const std::string& where,
                                                        const std::string& key_file) {
   Result<std::unique_ptr<BackupStore>> store = open_place(where);

@@ -14,6 +14,12 @@
 
 namespace quorate {
 
+// In each timeline, the directory with the files of the databases besides `main`.
+inline constexpr std::string_view kDatabasesDirectory = "databases/";
+
+// Returns TIMELINE/databases/ if the name is in such a directory, and else an empty text.
+std::string_view databases_directory_in(std::string_view name);
+
 class BackupStore {
  public:
   virtual ~BackupStore() = default;
@@ -33,7 +39,8 @@ class BackupStore {
   virtual Result<void> put(const std::string& name, std::string_view bytes) = 0;
   // Errors: io_error, not_found.
   virtual Result<std::string> get(const std::string& name) = 0;
-  // Returns the names that begin with this prefix, in order. Errors: io_error.
+  // Returns the names that begin with this prefix, in order. A kDatabasesDirectory has so many that
+  // it is skipped, unless the prefix names it. Errors: io_error.
   virtual Result<std::vector<std::string>> list(const std::string& prefix) = 0;
   // No error if there is no such file. Errors: io_error.
   virtual Result<void> remove(const std::string& name) = 0;

@@ -36,7 +36,15 @@ Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, I
     const std::vector<BackupLog> logs = found->logs_after(snapshot);
     return snapshot.has_all_parts && (logs.empty() ? snapshot.index : logs.back().last) >= end;
   };
-  if (found != listed->end() && !found->snapshots.empty() && reaches_end(found->snapshots.back()))
+  const auto has_manifest = [&] {
+    // One that is older than the snapshot is about to get a successor.
+    if (known.manifests.empty() || known.manifests.back().time_ms < latest.time_ms) return true;
+    return !found->manifests.empty() &&
+           found->manifests.back().time_ms >= known.manifests.back().time_ms &&
+           found->reach_from(found->manifests.back().log_after) >= end;
+  };
+  if (found != listed->end() && !found->snapshots.empty() && reaches_end(found->snapshots.back()) &&
+      has_manifest())
     return {};
   return fail(ErrorCode::not_found, "Files of the backup are missing.");
 }

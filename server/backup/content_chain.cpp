@@ -8,6 +8,7 @@ namespace quorate {
 
 void ContentChain::begin_at(const Digest& digest) {
   digest_ = digest;
+  has_first_part_ = false;
   forget_changes();
 }
 
@@ -17,6 +18,7 @@ bool ContentChain::arrive_at(const Digest& digest) {
 }
 
 Result<void> ContentChain::take(const Entry& entry) {
+  if (entry.database != kMainDatabase) return {};
   if (entry.kind == EntryKind::restore) {
     const auto record = decode_restore(*entry.payload);
     if (!record) return fail(record);
@@ -30,6 +32,9 @@ Result<void> ContentChain::take(const Entry& entry) {
   const auto batch = decode_batch(*entry.payload);
   if (!batch) return fail(batch);
   if (batch->part == 0) forget_changes();
+  has_first_part_ |= batch->part == 0;
+  // A file that ends with an entry of another database may end within a batch of this one.
+  if (!has_first_part_ && batch->is_last) digest_.reset();
   cut_change_ += batch->changes;
   if (!batch->is_cut && !cut_change_.empty()) {
     changes_.add_blob(std::exchange(cut_change_, {}));

@@ -1,5 +1,5 @@
-// Computes from the log what the digest of the content must become, which shows whether a log
-// continues the history of a backup.
+// Computes from the log what the digest of `main` must become, which shows whether a log continues
+// the history of a backup.
 #pragma once
 
 #include <optional>
@@ -18,7 +18,7 @@ class ContentChain {
   // Begins where the content has this digest.
   void begin_at(const Digest& digest);
 
-  // Takes the next entry. Error: corrupt.
+  // Takes the next entry, of any database. Error: corrupt.
   Result<void> take(const Entry& entry);
   // Returns the digest after the last whole transaction; nullopt if it cannot be known.
   const std::optional<Digest>& digest() const { return digest_; }
@@ -37,6 +37,8 @@ class ContentChain {
   ValueDigest changes_;
   std::string cut_change_;
   bool has_changes_ = false;
+  // The first part of a batch has come since begin_at().
+  bool has_first_part_ = false;
   bool was_replaced_ = false;
 };
 

@@ -67,6 +67,11 @@ Result<std::vector<std::string>> DirectoryStore::list(const std::string& prefix)
   fs::recursive_directory_iterator file(directory_, kOptions, error);
   for (; !error && file != fs::recursive_directory_iterator(); file.increment(error)) {
     std::string name = file->path().lexically_relative(directory_).string();
+    if (const std::string inside = name + '/';
+        !prefix.starts_with(databases_directory_in(inside))) {
+      file.disable_recursion_pending();
+      continue;
+    }
     std::error_code gone;
     if (!file->is_regular_file(gone) || !name.starts_with(prefix)) continue;
     if (!name.ends_with(kPartial))

@@ -3,14 +3,16 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/catalog/catalog.hpp"
 #include "core/storage/log_rescue.hpp"
 #include "core/wire/batch_codec.hpp"
 
 namespace quorate {
 namespace {
 
-Result<bool> ends_transaction(const Entry& entry) {
-  if (entry.kind != EntryKind::batch) return true;
+// The batches of several databases may overlap without end, so no file waits for all to finish.
+Result<bool> may_close_file(const Entry& entry) {
+  if (entry.kind != EntryKind::batch || entry.database != kMainDatabase) return true;
   const auto batch = decode_batch(*entry.payload);
   if (!batch) return fail(batch);
   return batch->is_last;
@@ -19,6 +21,11 @@ Result<bool> ends_transaction(const Entry& entry) {
 }  // namespace
 
 Result<std::int64_t> time_ms_of(const Entry& entry) {
+  if (entry.kind == EntryKind::catalog) {
+    const auto change = decode_catalog_change(*entry.payload);
+    if (!change) return fail(change);
+    return change->clock_ms;
+  }
   Result<std::int64_t> clock_us = 0;
   if (entry.kind == EntryKind::restore) clock_us = clock_of_restore(*entry.payload);
   if (entry.kind == EntryKind::batch) {
@@ -57,7 +64,7 @@ Result<void> LogCutter::read(const Target& target, const Write& write) {
     while (pending.bytes >= kBackupFileBytes) {
       if (auto written = write_file(pending, target, false, write); !written) return written;
     }
-    const Result<bool> is_whole = ends_transaction(entry);
+    const Result<bool> is_whole = may_close_file(entry);
     if (!is_whole) return fail(is_whole);
     pending.bytes += entry.bytes();
     pending.entries.push_back(std::move(entry));
@@ -97,10 +104,12 @@ Result<void> LogCutter::write_file(Pending& pending, const Target& target, bool 
   if (is_last && !content_.arrive_at(target.digest))
     return fail(ErrorCode::identity_mismatch, "The cluster has another history than the backup.");
   // Only the last file has everything up to now.
-  const BackupLog log{.first = end_ + 1,
-                      .last = entries.back().index,
-                      .time_ms = is_last ? target.now_ms : time_ms_,
-                      .digest = is_whole ? content_.digest() : std::nullopt};
+  const BackupLog log{
+      .first = end_ + 1,
+      .last = entries.back().index,
+      .time_ms = is_last ? target.now_ms : time_ms_,
+      .digest = is_whole ? content_.digest() : std::nullopt,
+      .changes_catalog = std::ranges::count(entries, EntryKind::catalog, &Entry::kind) != 0};
   if (write) {
     if (auto written = write(log, std::move(entries)); !written) return written;
   }

@@ -1,6 +1,7 @@
 // Cuts what a node's log has decided into files of bounded size for a backup. A file ends between
-// two transactions if it can. Otherwise, and where the digest of the content is not known, it is
-// open: a backup can neither end nor be continued there. Blocks.
+// two transactions of `main` if it can, or with any entry of another database. Otherwise, and where
+// the digest of `main` is not known, it is open: a backup can neither end nor be continued there.
+// A batch may thus span closed files; UnfinishedWrites knows where it begins. Blocks.
 #pragma once
 
 #include <functional>
@@ -49,7 +50,7 @@ class LogCutter {
   struct Pending {
     std::vector<Entry> entries;
     std::size_t bytes = 0;
-    // So many of them end with a whole transaction.
+    // So many of them end where a file can be closed.
     std::size_t whole = 0;
   };
 
@@ -68,7 +69,8 @@ class LogCutter {
   std::optional<Digest> confirmed_;
 };
 
-// Returns the leader's clock in an entry that changes the content, else 0. Error: corrupt.
+// Returns the leader's clock in an entry that changes a database or the catalog, else 0. Error:
+// corrupt.
 Result<std::int64_t> time_ms_of(const Entry& entry);
 
 }  // namespace quorate

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/url/pct_string_view.hpp>
 #include <charconv>
+#include <set>
 #include <thread>
 
 #include "core/util/hex.hpp"
@@ -179,17 +180,37 @@ Result<std::vector<std::string>> S3Store::list(const std::string& prefix) {
     token = *next;
     return {};
   };
+  std::string start_after;
+  std::set<std::string> skipped;
+  const auto is_unwanted = [&prefix](const std::string& name) {
+    return !prefix.starts_with(databases_directory_in(name));
+  };
   for (int page = 0; page < kMostPages; ++page) {
     const std::string query =
         (token.empty() ? "" : "continuation-token=" + aws_encoded(token) + "&") +
         "encoding-type=url&list-type=2&max-keys=" + std::to_string(limits_.page_names) +
-        "&prefix=" + aws_encoded(address_.prefix + prefix);
+        "&prefix=" + aws_encoded(address_.prefix + prefix) +
+        (start_after.empty() ? "" : "&start-after=" + aws_encoded(address_.prefix + start_after));
     if (auto done = send({.url = address_.url + "/?" + query, .max_bytes = kMostPageBytes}, take);
         !done)
       return fail(ErrorCode::io_error, done.error().message);
+    start_after.clear();
+    // A service that ignores start-after begins again, so each directory is skipped only once.
+    if (!token.empty() && !names.empty() && is_unwanted(names.back()) &&
+        std::ranges::is_sorted(names)) {
+      const std::string directory(databases_directory_in(names.back()));
+      if (skipped.insert(directory).second) {
+        // The tilde comes after every character of our names.
+        start_after = directory + '~';
+        token.clear();
+        continue;
+      }
+    }
     if (!token.empty()) continue;
+    std::erase_if(names, is_unwanted);
     // Not every service lists in order.
     std::ranges::sort(names);
+    names.erase(std::ranges::unique(names).begin(), names.end());
     return names;
   }
   return fail(ErrorCode::io_error,

@@ -7,11 +7,14 @@
 #include "core/coordinator/coordinator.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
+#include "core/util/unix_time.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "server/backup/log_cutter.hpp"
 
 namespace quorate {
 namespace {
+
+constexpr std::chrono::milliseconds kLongestSnapshotPause = std::chrono::minutes(10);
 
 std::string snapshot_copy_of(const ClusterConfig& config) {
   return config.nodes.front().database + ".backup-snapshot";
@@ -35,6 +38,9 @@ class StreamedParts final : public SnapshotParts {
       nodes->stream_snapshot(pipe_, has_room_for_copy(cluster.config()));
     else
       pipe_->end(fail(ErrorCode::not_supported, "This database has no snapshots."));
+  }
+  StreamedParts(DatabaseDirectory& databases, DatabaseId id) {
+    databases.stream_snapshot(id, pipe_, false);
   }
   ~StreamedParts() override { pipe_->end(fail(ErrorCode::shutting_down, "The upload ended.")); }
 
@@ -81,6 +87,16 @@ class CopiedParts final : public SnapshotParts {
 
 std::unique_ptr<SnapshotParts> stream_snapshot_parts(RunningCluster& cluster) {
   return std::make_unique<StreamedParts>(cluster);
+}
+
+std::unique_ptr<SnapshotParts> stream_snapshot_parts(DatabaseDirectory& databases, DatabaseId id) {
+  return std::make_unique<StreamedParts>(databases, id);
+}
+
+FailedSnapshot FailedSnapshot::after(const std::optional<FailedSnapshot>& former, Error error,
+                                     std::chrono::milliseconds every) {
+  const auto pause = std::min(2 * (former ? former->pause : every), kLongestSnapshotPause);
+  return {.error = std::move(error), .pause = pause, .next_ms = unix_ms() + pause.count()};
 }
 
 std::unique_ptr<SnapshotParts> copy_snapshot_parts(RunningCluster& cluster) {

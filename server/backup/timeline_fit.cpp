@@ -20,7 +20,8 @@ Result<void> compare_entries(const std::vector<Entry>& stored, const std::string
   auto next = stored.begin();
   const auto compare = [&next](const Entry& own) -> Result<void> {
     const Entry& entry = *next++;
-    if (own.term == entry.term && own.kind == entry.kind && *own.payload == *entry.payload)
+    if (own.term == entry.term && own.kind == entry.kind && own.database == entry.database &&
+        *own.payload == *entry.payload)
       return {};
     return fail(other_history());
   };
@@ -29,7 +30,7 @@ Result<void> compare_entries(const std::vector<Entry>& stored, const std::string
   return read_decided(log_directory, after, after + stored.size(), from, compare);
 }
 
-// The digest covers only the content, so two histories may differ in their users and have the same.
+// The digest covers only `main`, so two histories with other users or databases may have the same.
 // A batch has its leader's clock, which no other history has, so the comparison can stop there.
 Result<void> compare_last_files(BackupStore& store, const BackupCatalog& timeline,
                                 const std::string& log_directory) {

@@ -3,16 +3,20 @@
 #include <spdlog/spdlog.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
 #include <limits>
 #include <memory>
+#include <tuple>
 
 #include "server/backup/backup_restore.hpp"
+#include "server/backup/database_list.hpp"
 #include "server/backup/restore_check.hpp"
 #include "server/cli/backup_history.hpp"
 #include "server/cli/backup_source.hpp"
+#include "server/remote/client/database_choice.hpp"
 
 namespace quorate {
 namespace {
@@ -22,7 +26,7 @@ namespace fs = std::filesystem;
 struct BackupFlags : BackupPlace {
   std::string since;
   std::string table;
-  std::string database;
+  std::string file;
   std::string directory = temporary_directory();
   bool is_for_server = false;
 };
@@ -37,6 +41,41 @@ void warn_of_gaps(const BackupCatalog& catalog) {
     std::cerr << "quorate: The log of cluster " << catalog.cluster_id << " lacks the indexes "
               << first << " to " << last << ".\n";
   }
+}
+
+// `only` is a name, or empty.
+Result<void> print_backed_up_databases(BackupStore& store, const BackupCatalog& catalog,
+                                       const std::string& only) {
+  for (const BackupManifest& manifest : catalog.manifests) {
+    std::cout << "  snapshots of the other databases, of " << time_text(manifest.time_ms)
+              << ", index " << manifest.index << "; every moment up to index "
+              << catalog.reach_from(manifest.log_after) << "\n";
+  }
+  if (!check_key(store, catalog)) {
+    std::cout << "  it has more databases than main, whose names need the key\n";
+    return {};
+  }
+  BackupReader reader(store, catalog);
+  const auto found = list_backed_up_databases(reader, std::numeric_limits<Index>::max());
+  if (!found) return fail(found);
+  std::vector<BackedUpDatabase> databases;
+  for (const auto& [id, database] : *found) {
+    if (only.empty() || only == database.name) databases.push_back(database);
+  }
+  std::ranges::sort(databases, {}, [](const BackedUpDatabase& each) {
+    return std::tie(each.name, each.created_ms);
+  });
+  if (only.empty() || only == kMainName) std::cout << "  database main\n";
+  for (const BackedUpDatabase& database : databases) {
+    std::cout << "  database " << database.name << ", created " << time_text(database.created_ms);
+    if (database.last_index) std::cout << "; deleted after index " << *database.last_index;
+    std::cout << "\n";
+  }
+  return {};
+}
+
+std::string databases_text(std::size_t count) {
+  return std::to_string(count) + (count == 1 ? " more database" : " more databases");
 }
 
 int list_backups(const BackupFlags& flags) {
@@ -66,6 +105,10 @@ int list_backups(const BackupFlags& flags) {
       std::cout << "  restore check passed at " << time_text(catalog.checks.back().time_ms)
                 << ", index " << catalog.checks.back().index << "\n";
     }
+    if (catalog.has_databases()) {
+      if (auto printed = print_backed_up_databases(**store, catalog, flags.database); !printed)
+        status = fail_with(printed.error().message);
+    }
     warn_of_gaps(catalog);
     // The names need no key.
     if (!(*store)->key) continue;
@@ -84,7 +127,7 @@ int show_history(const BackupFlags& flags) {
   const auto shown =
       print_history(*source->store, source->catalog, since->time_ms.value_or(0) / 1'000 * 1'000,
                     source->moment.time_ms.value_or(std::numeric_limits<std::int64_t>::max()),
-                    flags.table, std::cout);
+                    flags.database, flags.table, std::cout);
   if (!shown) return fail_with(shown.error().message);
   warn_of_gaps(source->catalog);
   if (*shown == 0)
@@ -104,41 +147,61 @@ int verify(const BackupFlags& flags) {
   const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);
   const auto restored = show_progress("reading", [&](const OnRead& on_read) {
-    return verify_backup(*source->store, source->catalog, source->moment, flags.directory, on_read);
+    return verify_backup(*source->store, source->catalog, source->moment, flags.database,
+                         flags.directory, on_read);
   });
   if (!restored) return fail_with(restored.error().message);
-  std::cout << "index " << restored->index << " was restored"
-            << (restored->digest ? ", and is equal to what the cluster had\n"
-                                 : "; the cluster's digest of that moment is not known, only every "
-                                   "few seconds\n");
+  std::cout << "index " << restored->index << " was restored";
+  if (!flags.database.empty() && flags.database != kMainName) {
+    std::cout << " for the database " << flags.database << ", whose pages match their checksums\n";
+  } else {
+    std::cout << (restored->digest ? ", and is equal to what the cluster had\n"
+                                   : "; the cluster's digest of that moment is not known, only "
+                                     "every few seconds\n");
+    if (restored->further_databases != 0) {
+      std::cout << "besides main, the pages of " << databases_text(restored->further_databases)
+                << " match their checksums\n";
+    }
+  }
   return restored->damage.empty()
              ? EXIT_SUCCESS
              : fail_with("Restart the cluster's leader to get a new snapshot.");
 }
 
 int restore(const BackupFlags& flags) {
-  const NodeConfig node{.id = "n1",
-                        .preferred_leader = true,
-                        .database = flags.database,
-                        .log = flags.database + "-log"};
+  const NodeConfig node{
+      .id = "n1", .preferred_leader = true, .database = flags.file, .log = flags.file + "-log"};
   if (!fs::path(node.database).has_filename()) return fail_with("--db must name a file.");
   if (auto vacant = check_vacant(node); !vacant) return fail_with(vacant.error().message);
   spdlog::set_level(spdlog::level::off);
   const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);
-  if (const fs::path directory = fs::path(flags.database).parent_path(); !directory.empty()) {
+  if (const fs::path directory = fs::path(flags.file).parent_path(); !directory.empty()) {
     std::error_code error;
     fs::create_directories(directory, error);
     if (error)
       return fail_with("Cannot create " + directory.string() + ": " + error.message() + ".");
   }
   const auto restored = show_progress("restoring", [&](const OnRead& on_read) {
-    return restore_node(*source->store, source->catalog, source->moment, node, on_read);
+    return restore_node(*source->store, source->catalog, source->moment, flags.database, node,
+                        on_read);
   });
   if (!restored) return fail_with(restored.error().message);
-  std::cout << flags.database << " has the content of index " << restored->index
+  if (!flags.database.empty() && flags.database != kMainName) {
+    std::cout << flags.file << " has the database " << flags.database << " as of index "
+              << restored->index << ". Read it with sqlite3, or add it to a cluster: quorate db "
+              << "create NAME --file " << flags.file << "\n";
+    return EXIT_SUCCESS;
+  }
+  std::cout << flags.file << " has the content of index " << restored->index
             << ". Read it with sqlite3, or serve it as a new cluster: quorate serve --db "
-            << flags.database << "\nFor more nodes, add one more --db PATH for each.\n";
+            << flags.file << "\nFor more nodes, add one more --db PATH for each.\n";
+  if (restored->further_databases != 0) {
+    std::cout << "Besides main, that cluster has " << databases_text(restored->further_databases)
+              << ", in " << flags.file << "-databases.\n";
+  } else if (!flags.database.empty() && source->catalog.has_databases()) {
+    std::cout << "It has only main. Without --database, all databases are restored.\n";
+  }
   return EXIT_SUCCESS;
 }
 
@@ -159,6 +222,9 @@ CLI::App& add_command(CLI::App& parent, const std::string& name, const std::stri
                   "QUORATE_BACKUP_KEY_FILE.")
       ->envname("QUORATE_BACKUP_KEY_FILE")
       ->type_name("FILE");
+  command.add_option("--database", flags->database, "Only this database. By default, all of them.")
+      ->type_name("NAME")
+      ->check(database_name_problem);
   command.callback([&chosen, run, flags] { chosen = [run, flags] { return run(*flags); }; });
   return command;
 }
@@ -207,7 +273,7 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
       add_command(app, "restore", "Write a database file as of any moment that a backup covers",
                   chosen, restore, restored);
   add_moment(command, *restored);
-  command.add_option("--db", restored->database, "The database to create. Required.")
+  command.add_option("--db", restored->file, "The database to create. Required.")
       ->type_name("PATH")
       ->required();
 }

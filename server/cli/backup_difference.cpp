@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iostream>
 
+#include "core/cluster/database_info.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/undo/row_difference.hpp"
@@ -40,10 +41,11 @@ std::unexpected<Error> no_such_entry(const OpenBackup& backup, const std::string
   return fail(ErrorCode::not_found, std::move(message));
 }
 
-Result<LoggedEntry> choose_entry(const OpenBackup& backup, const std::string& moment,
+Result<LoggedEntry> choose_entry(const OpenBackup& backup, const std::string& database,
+                                 const std::string& moment,
                                  const std::vector<std::string>& tables) {
   Result<std::vector<LoggedEntry>> entries =
-      find_entries(*backup.store, backup.catalog, backup.moment);
+      find_entries(*backup.store, backup.catalog, backup.moment, database);
   if (!entries) return fail(entries);
   std::erase_if(*entries, [&](const LoggedEntry& entry) {
     return !tables.empty() && std::ranges::none_of(tables, [&entry](const std::string& table) {
@@ -82,12 +84,12 @@ Result<std::vector<std::string>> choose_tables(const LoggedEntry& entry,
   return tables;
 }
 
-Result<void> restore_state(const OpenBackup& backup, Index index,
+Result<void> restore_state(const OpenBackup& backup, const std::string& database, Index index,
                            const std::filesystem::path& file) {
   const NodeConfig node{
       .id = "n1", .preferred_leader = true, .database = file, .log = file.string() + "-log"};
   const Result<RestoredNode> restored = show_progress("restoring", [&](const OnRead& on_read) {
-    return restore_node(*backup.store, backup.catalog, {.index = index}, node, on_read);
+    return restore_node(*backup.store, backup.catalog, {.index = index}, database, node, on_read);
   });
   if (!restored) return fail(restored);
   std::error_code ignored;
@@ -139,7 +141,8 @@ Result<BackupDifference> write_backup_difference(const BackupPlace& place,
   spdlog::set_level(spdlog::level::off);
   const Result<OpenBackup> backup = open_backup(place);
   if (!backup) return fail(backup);
-  const Result<LoggedEntry> entry = choose_entry(*backup, place.to, tables);
+  const std::string database = place.database.empty() ? std::string(kMainName) : place.database;
+  const Result<LoggedEntry> entry = choose_entry(*backup, database, place.to, tables);
   if (!entry) return fail(entry);
   std::cout << line_of(*entry) << std::endl;
   const Result<std::vector<std::string>> chosen = choose_tables(*entry, tables);
@@ -149,8 +152,10 @@ Result<BackupDifference> write_backup_difference(const BackupPlace& place,
             << (tables.empty() ? "all of their rows; --table limits it."
                                : "all of their rows in the chosen tables.")
             << std::endl;
-  Result<void> restored = restore_state(*backup, entry->first - 1, scratch.path() / "before.db");
-  if (restored) restored = restore_state(*backup, entry->index, scratch.path() / "after.db");
+  Result<void> restored =
+      restore_state(*backup, database, entry->first - 1, scratch.path() / "before.db");
+  if (restored)
+    restored = restore_state(*backup, database, entry->index, scratch.path() / "after.db");
   if (!restored) return fail(restored);
   return compare_states(scratch.path(), *chosen, entry->deleted);
 }

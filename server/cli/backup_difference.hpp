@@ -36,8 +36,9 @@ struct BackupDifference {
   std::vector<std::string> left_out;
 };
 
-// BackupPlace::to names the entry. Without `tables`, all that it has changed are compared. Needs
-// room for two copies of the database, and the difference.
+// BackupPlace::to names the entry, which must be of BackupPlace::database, or else of `main`.
+// Without `tables`, all that it has changed are compared. Needs room for two copies of the
+// database, and the difference.
 Result<BackupDifference> write_backup_difference(const BackupPlace& place,
                                                  std::vector<std::string> tables,
                                                  const ScratchDirectory& scratch);

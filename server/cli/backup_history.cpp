@@ -1,12 +1,14 @@
 #include "server/cli/backup_history.hpp"
 
+#include <algorithm>
 #include <cctype>
+#include <iterator>
 
 #include "core/data/changes.hpp"
-#include "core/storage/file_log_store.hpp"
 #include "core/util/ascii.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
+#include "server/backup/database_list.hpp"
 #include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
@@ -113,35 +115,52 @@ Result<LoggedEntry> done_by(const Entry& entry, std::string& changes, const std:
   return done;
 }
 
-// Passes on the entries of the files that are wanted, until `take` returns false.
+// Returns the creation or deletion of a database, if the entry is one.
+Result<LoggedEntry> change_of_catalog(const Entry& entry, const BackedUpDatabase& database) {
+  const Result<CatalogChange> change = decode_catalog_change(*entry.payload);
+  if (!change) return fail(change);
+  LoggedEntry done{.index = entry.index, .first = entry.index, .time_ms = change->clock_ms};
+  if (database.last_index == entry.index - 1)
+    done.text = "the database was deleted";
+  else if (!change->name.empty() && change->kind != CatalogChange::Kind::drop)
+    done.text = "the database was created";
+  return done;
+}
+
+// Passes on the entries of the files that are wanted, until `take` returns false. With `database`,
+// only the entries of those that have had this name.
 template <typename IsWanted, typename Take>
 Result<void> read_entries(BackupStore& store, const BackupCatalog& catalog,
-                          const std::string& table, const IsWanted& is_wanted, const Take& take) {
-  // Of a transaction in several entries.
+                          const std::string& database, const std::string& table,
+                          const IsWanted& is_wanted, const Take& take) {
+  std::vector<BackupLog> logs;
+  std::ranges::copy_if(catalog.logs, std::back_inserter(logs), is_wanted);
+  if (logs.empty()) return {};
+  BackupReader reader(store, catalog);
+  Result<BackedUpDatabases> databases =
+      database == kMainName ? BackedUpDatabases()
+                            : list_backed_up_databases(reader, logs.front().first - 1);
+  if (!databases) return fail(databases);
+  (*databases)[kMainDatabase].name = kMainName;
+  // Of a transaction in several entries, in the format that only `main` can have.
   std::string changes;
-  Index seen = 0;
-  for (const BackupLog& log : catalog.logs) {
-    if (!is_wanted(log)) continue;
-    const Result<std::string> bytes = read_file(store, catalog, name_of(log));
-    if (!bytes) return fail(bytes);
-    const Result<LogFrame> frame = decode_log_frame(0, *bytes);
-    if (!frame) return fail(frame);
-    for (const Entry& entry : frame->entries) {
-      // Two leaders may have written the same entries.
-      if (entry.index <= seen) continue;
-      seen = entry.index;
-      const Result<LoggedEntry> done = done_by(entry, changes, table);
-      if (!done) return fail(done);
-      if (!take(*done)) return {};
-    }
-  }
-  return {};
+  return reader.read(logs, 0, [&](const Entry& entry) -> Result<bool> {
+    const auto own = databases->find(entry.database);
+    if (own == databases->end() || (!database.empty() && own->second.name != database)) return true;
+    Result<LoggedEntry> done = entry.kind == EntryKind::catalog
+                                   ? change_of_catalog(entry, own->second)
+                                   : done_by(entry, changes, table);
+    if (!done) return fail(done);
+    done->database = own->second.name;
+    return take(*done);
+  });
 }
 
 }  // namespace
 
 Result<std::vector<LoggedEntry>> find_entries(BackupStore& store, const BackupCatalog& catalog,
-                                              const BackupMoment& moment) {
+                                              const BackupMoment& moment,
+                                              const std::string& database) {
   const std::int64_t since_ms = moment.time_ms.value_or(0) / 1'000 * 1'000;
   const auto is_wanted = [&](const BackupLog& log) {
     return moment.index ? log.first <= *moment.index && *moment.index <= log.last
@@ -149,7 +168,7 @@ Result<std::vector<LoggedEntry>> find_entries(BackupStore& store, const BackupCa
   };
   std::vector<LoggedEntry> entries;
   const Result<void> read =
-      read_entries(store, catalog, "", is_wanted, [&](const LoggedEntry& done) {
+      read_entries(store, catalog, database, "", is_wanted, [&](const LoggedEntry& done) {
         if (moment.time_ms && done.time_ms >= since_ms + 1'000) return false;
         const bool is_it = moment.index ? done.index == *moment.index : done.time_ms >= since_ms;
         if (is_it && !done.text.empty()) entries.push_back(done);
@@ -161,15 +180,17 @@ Result<std::vector<LoggedEntry>> find_entries(BackupStore& store, const BackupCa
 
 Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catalog,
                                   std::int64_t since_ms, std::int64_t until_ms,
-                                  const std::string& table, std::ostream& out) {
+                                  const std::string& database, const std::string& table,
+                                  std::ostream& out) {
   std::size_t lines = 0;
+  const bool shows_names = database.empty() && catalog.has_databases();
   const auto is_wanted = [since_ms](const BackupLog& log) { return log.time_ms >= since_ms; };
   const Result<void> read =
-      read_entries(store, catalog, table, is_wanted, [&](const LoggedEntry& done) {
+      read_entries(store, catalog, database, table, is_wanted, [&](const LoggedEntry& done) {
         if (done.time_ms > until_ms) return false;
         if (done.time_ms < since_ms || done.text.empty()) return true;
-        out << time_text(done.time_ms) << "  index " << done.index << "  " << on_one_line(done.text)
-            << "\n";
+        out << time_text(done.time_ms) << "  index " << done.index << "  "
+            << (shows_names ? done.database + "  " : "") << on_one_line(done.text) << "\n";
         ++lines;
         return true;
       });

@@ -12,7 +12,7 @@ namespace quorate {
 
 // A log entry that has changed something.
 struct LoggedEntry {
-  // A large one has several parts, from `first` to `index`.
+  // A large one has several parts. Its database is unchanged from before `first` until `index`.
   Index index = 0;
   Index first = 0;
   std::int64_t time_ms = 0;
@@ -23,17 +23,21 @@ struct LoggedEntry {
   bool has_definitions = false;
   // How many rows it has deleted from each table.
   std::map<std::string, std::uint64_t> deleted = {};
+  std::string database = {};
 };
 
-// Returns the one with the moment's index, or those within the second of its time.
+// Returns the one with the moment's index, or those within the second of its time, among the
+// entries of the databases that have had this name.
 Result<std::vector<LoggedEntry>> find_entries(BackupStore& store, const BackupCatalog& catalog,
-                                              const BackupMoment& moment);
+                                              const BackupMoment& moment,
+                                              const std::string& database);
 
 // Prints a line for each log entry that changed something between two times: its time, its index,
-// and how many rows of which tables. With `table`, only those that changed this table. Returns
-// the number of lines.
+// and how many rows of which tables. With `database` or `table`, only those that changed it.
+// Returns the number of lines.
 Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catalog,
                                   std::int64_t since_ms, std::int64_t until_ms,
-                                  const std::string& table, std::ostream& out);
+                                  const std::string& database, const std::string& table,
+                                  std::ostream& out);
 
 }  // namespace quorate

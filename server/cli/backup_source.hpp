@@ -16,6 +16,8 @@ struct BackupPlace {
   std::string cluster_id;
   // An index, or a time in UTC such as 2026-05-01T12:30:00Z. May be empty.
   std::string to;
+  // The name of one database. Empty: all of them.
+  std::string database;
 };
 
 struct OpenBackup {

@@ -41,6 +41,7 @@ Result<JsonTree> undo_from_backup(UndoFlags& flags) {
   const auto scratch = ScratchDirectory::create(flags.directory);
   if (!scratch) return fail(scratch);
   flags.backup.to = flags.target;
+  flags.backup.database = flags.server.options.database;
   const Result<BackupDifference> difference =
       write_backup_difference(flags.backup, flags.tables, **scratch);
   if (!difference) return fail(difference);

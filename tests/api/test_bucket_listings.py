@@ -2,9 +2,10 @@
 
 import urllib.parse
 
-from backups import EVERY, metric, restored_rows, run, wait_for_backup
+from backups import EVERY, metric, restored_rows, run, wait_for_backup, wait_until
 from s3_server import BUCKET, KEY, SECRET, environment_for, s3_server
 from s3_stand_ins import Relay, StrictBucket, refusal
+from test_databases import create
 
 ROWS = "SELECT a FROM t ORDER BY a"
 
@@ -33,6 +34,32 @@ def check_paged_backup(make_server, tmp_path, service):
     return tokens
 
 
+def count_pages_with_databases(make_server, tmp_path, service):
+    """Returns the number of pages that a restore of one of nine databases lists, and that of the other files."""
+    place, environment = f"s3://{BUCKET}/tenants", environment_for(service.url, AWS_S3_PAGE_SIZE="1")
+    server = make_server("--db", tmp_path / "tenants.db", folder="tenants")
+    for number in range(9):
+        create(server, f"d{number}", "CREATE TABLE t (a)", f"INSERT INTO t VALUES ({number})")
+    assert server.stop() == 0
+    sent = []
+    service.fault = sent.append
+    server = make_server("--db", tmp_path / "tenants.db", "--backup-to", place, *EVERY, folder="tenants",
+                         environment=environment)
+    wait_until(server, lambda: metric(server, "quorate_backup_index"))
+    assert server.stop() == 0
+    files = {request.target for request in sent if request.method == "PUT" and "/databases/" not in request.target}
+    sent.clear()
+    assert restored_rows(place, tmp_path / "d.db", ROWS, "--database", "d4", environment=environment) == [[4]]
+    assert sum("/databases/" in request.target.partition("?")[0] for request in sent) == 1
+    return sum("list-type" in request.target for request in sent), len(files)
+
+
+def test_a_service_that_cannot_skip_the_databases_lists_them(make_server, tmp_path):
+    with StrictBucket(BUCKET, KEY, SECRET) as bucket:
+        pages, files = count_pages_with_databases(make_server, tmp_path, bucket)
+    assert pages >= files + 9
+
+
 def test_amazons_signature_covers_a_token_with_reserved_characters(make_server, tmp_path):
     with StrictBucket(BUCKET, KEY, SECRET) as bucket:
         tokens = check_paged_backup(make_server, tmp_path, bucket)
@@ -43,6 +70,8 @@ def test_a_real_server_is_listed_in_pages(make_server, tmp_path):
     (tmp_path / "s3").mkdir()
     with s3_server(tmp_path / "s3") as endpoint, Relay(endpoint) as relay:
         tokens = check_paged_backup(make_server, tmp_path, relay)
+        pages, files = count_pages_with_databases(make_server, tmp_path, relay)
+    assert pages <= files + 2
     assert any(set("+/=") <= set(token) for token in tokens), tokens
 
 

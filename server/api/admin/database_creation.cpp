@@ -7,6 +7,7 @@
 #include "core/util/random_number.hpp"
 #include "server/api/admin/pending_base.hpp"
 #include "server/api/idempotency_header.hpp"
+#include "server/backup/past_database.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"
 
@@ -89,10 +90,25 @@ class DatabaseCreation {
   // The one place that knows where the data of a new database comes from.
   awaitable<Result<void>> make_base(PendingBase& base) {
     if (request_.upload != nullptr) co_return co_await base.receive();
+    if (wanted_.at) co_return co_await copy_from_backup(base);
     const Result<DatabaseInfo> info = co_await find_in_catalog(services_, request_, wanted_.from);
     if (!info) co_return fail(info);
     const ServedDatabases::Handle source = services_.databases.serve(*info);
     co_return co_await base.copy(source->access);
+  }
+
+  awaitable<Result<void>> copy_from_backup(PendingBase& base) {
+    if (!services_.backup_keeper) {
+      co_return fail(ErrorCode::malformed_request,
+                     "\"at\" requires a continuous backup, and this server has no --backup-to. "
+                     "Without \"at\", the database is forked as it is now.");
+    }
+    PendingBase::Writer write = [this](const std::filesystem::path& target) {
+      return copy_past_database(services_.process.cluster, services_.backup_keeper->options(),
+                                {.name = wanted_.from, .moment = *wanted_.at}, target,
+                                [this] { return services_.process.stopping.load(); });
+    };
+    co_return co_await base.make(std::move(write));
   }
 
   awaitable<Result<DatabaseInfo>> fill_and_name(const DatabaseInfo& unnamed, PendingBase& base) {

@@ -4,10 +4,12 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "core/cluster/database_info.hpp"
 #include "server/api/cluster_services.hpp"
+#include "server/backup/backup_point.hpp"
 
 namespace quorate {
 
@@ -15,13 +17,15 @@ struct NewDatabase {
   std::string name;
   // The database to fork. Empty for an empty one, and if the request uploads a file.
   std::string from = {};
+  // If set, `from` is taken from the continuous backup, as it was then.
+  std::optional<BackupMoment> at = {};
   // 0: no limit.
   std::uint64_t max_bytes = 0;
 };
 
 // Returns the database with its size. If an earlier request with the same Idempotency-Key has
 // created it, returns that one. The engine must have a directory. Errors: database_exists,
-// unknown_database (`from`), and those of PendingBase.
+// unknown_database (`from`), and those of PendingBase and copy_past_database().
 boost::asio::awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
                                                              const HttpRequest& request,
                                                              NewDatabase wanted);

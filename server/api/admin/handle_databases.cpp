@@ -9,6 +9,8 @@
 #include "server/api/admin/grant_cleanup.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/backup/backup_catalog.hpp"
+#include "server/history/change_json.hpp"
+#include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
@@ -58,6 +60,24 @@ Result<std::int64_t> expect_size_limit(const JsonPointer& place, JsonValue& valu
   return expect_integer(place, value, 1, kLargestSizeLimit);
 }
 
+// As for `quorate restore --to`, a time without a fraction includes all of its second.
+Result<std::optional<BackupMoment>> expect_point_in_time(const JsonPointer& place,
+                                                         JsonValue& value) {
+  BackupMoment moment{.option = "\"at\":"};
+  if (const std::int64_t* index = value.as<std::int64_t>(); index != nullptr && *index > 0) {
+    moment.index = static_cast<Index>(*index);
+    return moment;
+  }
+  const std::string* const text = value.as<std::string>();
+  const std::optional<std::int64_t> time_us = text ? parse_history_time(*text) : std::nullopt;
+  if (!time_us) {
+    return malformed(place,
+                     "must be an index above 0, or a time such as \"2026-05-01T12:30:00Z\".");
+  }
+  moment.time_ms = *time_us / 1'000 + (text->contains('.') ? 0 : 999);
+  return moment;
+}
+
 Result<NewDatabase> decode_new_database(const ClusterServices& services,
                                         const HttpRequest& request) {
   Result<std::string> name = database_in_path(services, request, {"max_bytes"});
@@ -77,14 +97,17 @@ Result<NewDatabase> decode_new_database(const ClusterServices& services,
       store(expect_string(root.at(member.name), member.value), wanted.from, error);
       if (!error && !check_database_name(wanted.from))
         return malformed(root.at(member.name), "must be the name of a database.");
+    } else if (member.name == "at") {
+      store(expect_point_in_time(root.at(member.name), member.value), wanted.at, error);
     } else if (member.name == "max_bytes") {
       if (*max_bytes != 0) return malformed(root.at(member.name), "is also in the URL.");
       store(expect_size_limit(root.at(member.name), member.value), wanted.max_bytes, error);
     } else {
-      return unknown_field(root, member.name, "from, max_bytes");
+      return unknown_field(root, member.name, "from, at, max_bytes");
     }
     if (error) return fail(std::move(*error));
   }
+  if (wanted.at && wanted.from.empty()) return malformed(root.at("at"), "requires \"from\".");
   return wanted;
 }
 
