@@ -12,6 +12,7 @@ add_library(quorate_core STATIC
   consensus/raft_reads.cpp
   consensus/raft_replication.cpp
   coordinator/coordinator.cpp
+  coordinator/coordinator_databases.cpp
   coordinator/coordinator_forwarding.cpp
   coordinator/coordinator_reads.cpp
   coordinator/coordinator_routing.cpp
@@ -41,8 +42,24 @@ add_library(quorate_core STATIC
   host/cluster_state.cpp
   host/node_accounts.cpp
   host/node_health.cpp
+  host/space_keeper.cpp
   host/stall_watch.cpp
   host/submission.cpp
+  lanes/catalog_changes.cpp
+  lanes/catalog_checkpoints.cpp
+  lanes/catalog_transfer.cpp
+  lanes/delivered_log.cpp
+  lanes/lane.cpp
+  lanes/lane_feed.cpp
+  lanes/lane_opener.cpp
+  lanes/lane_reports.cpp
+  lanes/lane_runtime.cpp
+  lanes/lane_slot.cpp
+  lanes/lane_space.cpp
+  lanes/lane_table.cpp
+  lanes/lanes.cpp
+  lanes/lanes_opening.cpp
+  lanes/node_catalog.cpp
   legacy/base_sender.cpp
   legacy/format_switch.cpp
   legacy/waiting_writes.cpp
@@ -50,6 +67,7 @@ add_library(quorate_core STATIC
   node/cluster_view.cpp
   node/consensus_driver.cpp
   node/consensus_driver_reads.cpp
+  node/database_calls.cpp
   node/db_node.cpp
   node/db_node_opening.cpp
   node/follower_progress.cpp
@@ -59,9 +77,9 @@ add_library(quorate_core STATIC
   node/log_scrubber.cpp
   node/membership_manager.cpp
   node/node.cpp
+  node/node_reads.cpp
   node/node_view.cpp
   node/removal_check.cpp
-  node/space_keeper.cpp
   node/witness_node.cpp
   replica/checkpoints.cpp
   replica/index_repair.cpp
@@ -79,6 +97,7 @@ add_library(quorate_core STATIC
   replica/snapshot_transfer.cpp
   runtime/growing_pool.cpp
   runtime/last_words.cpp
+  runtime/strand.cpp
   runtime/thread_executor.cpp
   runtime/usable_cores.cpp
   sql/sql_lexer.cpp
@@ -126,6 +145,7 @@ add_library(quorate_core STATIC
   writing/former_holder.cpp
   writing/held_batch.cpp
   writing/outcome_lookup.cpp
+  writing/outcome_memory.cpp
   writing/prepare_round.cpp
   writing/recent_outcomes.cpp
   writing/write_admission.cpp
@@ -141,4 +161,4 @@ target_link_libraries(quorate_core PUBLIC Threads::Threads PRIVATE PkgConfig::XX
 # tests/cluster/next_release.cpp replaces these two when it is linked.
 compile_by_directory(quorate_core ALONE util/version.cpp wire/wire_codec.cpp
   TOGETHER "cluster|consensus|coordinator|data|runtime|telemetry|util" "catalog|sql|storage|wire"
-  "host|legacy|node|replica|writing")
+  "host|legacy|replica|writing" "lanes|node")

@@ -89,7 +89,9 @@ Result<void> Catalog::apply(const Entry& entry) {
   change->id = entry.database;
   if (change->kind == CatalogChange::Kind::create) return create(*change);
   if (change->kind == CatalogChange::Kind::update) return update(*change);
-  drop(change->id);
+  const DatabaseRecord* const record = find(change->id);
+  const bool has_name = record != nullptr && !record->info.name.empty();
+  if (change->kind == CatalogChange::Kind::drop || !has_name) drop(change->id);
   return {};
 }
 

@@ -42,6 +42,8 @@ struct CatalogChange {
     // Gives a name to a database that has none, and changes the settings that are given.
     update,
     drop,
+    // Drops it, unless it has a name by now.
+    discard,
   };
 
   Kind kind = Kind::create;

@@ -61,7 +61,8 @@ void MultiDbCoordinator::write(Transaction transaction, WriteOptions options,
                  .bytes = bytes,
                  .deadline_us = to_us(options.deadline),
                  .done = std::move(done),
-                 .context = std::move(options.context)});
+                 .context = std::move(options.context),
+                 .database = options.database});
 }
 
 void MultiDbCoordinator::query(Query query, ReadOptions options, Callback<QueryResponse> done) {
@@ -74,6 +75,7 @@ void MultiDbCoordinator::query(Query query, ReadOptions options, Callback<QueryR
                .done = GuaranteedCallback(std::move(done)),
                .node = std::move(options.node),
                .context = std::move(options.context),
+               .database = options.database,
                .may_read_early = true});
 }
 
@@ -83,24 +85,22 @@ std::optional<Result<QueryResponse>> MultiDbCoordinator::try_fast_query(
   query.login = options.context.login;
   std::optional<Result<QueryResponse>> answer;
   if (options.consistency == ReadConsistency::local) {
-    impl_->with_own_node(options.node, [&](DbNode& own) {
-      answer = own.reads().try_fast_query(query, options.min_index);
+    impl_->with_own_node(options.node, options.database, [&](DbNode& own) {
+      answer = own.reads().try_fast_query(options.database, query, options.min_index);
     });
   } else if (options.consistency == ReadConsistency::leader) {
     impl_->with_own_leader([&](DbNode& leader) {
       const auto leased = leader.leased_index();
       if (leased)
-        answer = leader.reads().try_fast_query(query, std::max(options.min_index, *leased));
+        answer = leader.reads().try_fast_query(options.database, query,
+                                               std::max(options.min_index, *leased));
     });
   }
   return answer;
 }
 
 void MultiDbCoordinator::end_moment(std::uint64_t moment) {
-  const std::shared_lock lock(impl_->slots_mutex);
-  for (const auto& [id, slot] : impl_->slots) {
-    if (slot.data != nullptr) slot.data->reads().end_moment(moment);
-  }
+  impl_->end_moment(kMainDatabase, moment);
 }
 
 void MultiDbCoordinator::open_stream(Query query, ReadOptions options,
@@ -115,7 +115,8 @@ void MultiDbCoordinator::open_stream(Query query, ReadOptions options,
                .deadline_us = to_us(options.deadline),
                .done = GuaranteedCallback(std::move(done)),
                .node = std::move(options.node),
-               .context = std::move(options.context)});
+               .context = std::move(options.context),
+               .database = options.database});
 }
 
 void MultiDbCoordinator::set_mode(ConsistencyMode mode, WriteOptions options,
@@ -152,7 +153,8 @@ void MultiDbCoordinator::verify(WriteOptions options, Callback<VerifyReport> don
                     if (!answer) return done(fail(answer));
                     done(std::get<VerifyReport>(std::move(*answer)));
                   },
-              .context = std::move(options.context)});
+              .context = std::move(options.context),
+              .database = options.database});
 }
 
 void MultiDbCoordinator::find_key(std::string key, WriteOptions options, Callback<KeyState> done) {
@@ -163,25 +165,13 @@ void MultiDbCoordinator::find_key(std::string key, WriteOptions options, Callbac
                     if (!answer) return done(fail(answer));
                     done(std::get<KeyState>(std::move(*answer)));
                   },
-              .context = std::move(options.context)});
+              .context = std::move(options.context),
+              .database = options.database});
 }
 
 void MultiDbCoordinator::backup(std::filesystem::path target, CopyKind kind,
                                 Callback<Position> done) {
-  GuaranteedCallback sure(std::move(done));
-  const bool asked = impl_->with_own_node(
-      {}, [&](DbNode& node) { node.reads().backup(std::move(target), kind, std::move(sure)); });
-  if (!asked)
-    sure(fail(ErrorCode::node_unavailable,
-              "No node of this process has a readable copy at the moment."));
-}
-
-void MultiDbCoordinator::stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields) {
-  const bool asked = impl_->with_own_node(
-      {}, [&](DbNode& node) { node.reads().snapshot_streamer().start(pipe, yields); });
-  if (!asked)
-    pipe->end(fail(ErrorCode::node_unavailable,
-                   "No node of this process has a readable copy at the moment."));
+  impl_->backup(kMainDatabase, std::move(target), kind, std::move(done));
 }
 
 void MultiDbCoordinator::restore(RestoreRecord record, WriteOptions options,
@@ -189,7 +179,8 @@ void MultiDbCoordinator::restore(RestoreRecord record, WriteOptions options,
   impl_->ask({.body = RestoreCall{std::move(record)},
               .deadline_us = to_us(options.deadline),
               .done = answer_index(std::move(done)),
-              .context = std::move(options.context)});
+              .context = std::move(options.context),
+              .database = options.database});
 }
 
 void MultiDbCoordinator::transfer_leadership(NodeId to, WriteOptions options,
@@ -255,7 +246,7 @@ CoreCounts MultiDbCoordinator::counts() const {
 }
 
 std::uint64_t MultiDbCoordinator::applied_index() const {
-  return impl_->applied_index();
+  return impl_->applied_index(kMainDatabase);
 }
 
 // The error is not_supported if a node has caught up, and only the upgrade keeps it from being

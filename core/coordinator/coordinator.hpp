@@ -34,6 +34,10 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
     // Called when a node of this process has answered a call from another process, on any thread.
     // Must not block.
     std::function<void(const ServedCall& call)> on_call_served = {};
+    // See NodeObserver::on_database_down().
+    std::function<void(const NodeId& id, const DatabaseInfo& database, NodeState state,
+                       const Error& why)>
+        on_database_down = {};
     // Tests only.
     std::optional<Rule> broken = {};
   };
@@ -52,7 +56,9 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
                    Callback<std::unique_ptr<QueryStream>> done) override;
   void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) override;
   // See SnapshotStreamer::start().
-  void stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields);
+  void stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields) {
+    stream_snapshot(kMainDatabase, pipe, yields);
+  }
   void restore(RestoreRecord record, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_mode(ConsistencyMode mode, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_accounts(const Accounts& accounts, WriteOptions options,
@@ -105,6 +111,7 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
 
  private:
   struct Routing;
+  class OtherDatabase;
   std::shared_ptr<Routing> impl_;
 };
 

@@ -47,7 +47,8 @@ void MultiDbCoordinator::Routing::send(Sent sent, CallBody body, std::int64_t de
   Call call{.term = sent.term,
             .timeout_us = deadline_us - options.executor.now_us(),
             .body = std::move(body),
-            .context = std::visit([](const auto& what) { return what.context; }, sent.what)};
+            .context = std::visit([](const auto& what) { return what.context; }, sent.what),
+            .database = std::visit([](const auto& what) { return what.database; }, sent.what)};
   const std::shared_lock lock(slots_mutex);
   for (const auto& [node_id, slot] : slots) {
     if (slot.node == nullptr || !slot.node->reaches(to)) continue;

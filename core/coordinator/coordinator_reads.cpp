@@ -23,21 +23,24 @@ void MultiDbCoordinator::Routing::run_on(DbNode& node, PendingQuery pending) {
   const Index min_index = pending.min_index;
   const std::int64_t deadline_us = pending.deadline_us;
   const bool is_stream = pending.is_stream();
+  const DatabaseId database = pending.database;
   auto done = [self = shared_from_this(),
                kept = std::move(pending)]<typename T>(Result<T> answer) mutable {
-    if (answer || answer.error().code != ErrorCode::quarantined)
+    if (answer || !must_read_again(answer.error()))
       return std::get<GuaranteedCallback<T>>(kept.done)(std::move(answer));
     self->later(
         [self, again = std::move(kept)]() mutable { self->read_unless_late(std::move(again)); });
   };
-  is_stream ? node.reads().open_stream(std::move(query), min_index, deadline_us, std::move(done))
-            : node.reads().query(std::move(query), min_index, deadline_us, std::move(done));
+  is_stream
+      ? node.reads().open_stream(database, std::move(query), min_index, deadline_us,
+                                 std::move(done))
+      : node.reads().query(database, std::move(query), min_index, deadline_us, std::move(done));
 }
 
 void MultiDbCoordinator::Routing::PendingQuery::read_early(DbNode& leader) {
   if (!may_read_early || !node.empty()) return;
-  early_index = leader.applied_index();
-  auto answer = leader.reads().try_fast_query(query, min_index);
+  early_index = leader.reads().current_through(database);
+  auto answer = leader.reads().try_fast_query(database, query, min_index);
   if (answer && *answer) early = std::move(**answer);
 }
 
@@ -88,7 +91,9 @@ void MultiDbCoordinator::Routing::read_unless_late(PendingQuery pending) {
 
 void MultiDbCoordinator::Routing::read_on_node(PendingQuery pending) {
   const NodeId wanted = pending.node;
-  if (with_own_node(wanted, [&](DbNode& node) { run_on(node, std::move(pending)); })) return;
+  if (with_own_node(wanted, pending.database,
+                    [&](DbNode& node) { run_on(node, std::move(pending)); }))
+    return;
   if (pending.is_stream()) return pending.refuse(nothing_to_read(pending.node));
   // The leader has confirmed the index, so it can run the query too.
   if (pending.consistency == ReadConsistency::linearizable)
@@ -122,14 +127,35 @@ void MultiDbCoordinator::Routing::read_on_leader(PendingQuery pending) {
              if (!answer) return done(fail(answer));
              done(std::get<QueryResponse>(std::move(*answer)));
            },
-       .context = std::move(pending.context)});
+       .context = std::move(pending.context),
+       .database = pending.database});
 }
 
-std::uint64_t MultiDbCoordinator::Routing::applied_index() const {
+void MultiDbCoordinator::Routing::end_moment(DatabaseId database, std::uint64_t moment) {
+  const std::shared_lock lock(slots_mutex);
+  for (const auto& [id, slot] : slots) {
+    if (slot.data != nullptr) slot.data->reads().end_moment(database, moment);
+  }
+}
+
+void MultiDbCoordinator::Routing::backup(DatabaseId database, std::filesystem::path target,
+                                         CopyKind kind, Callback<Position> done) {
+  GuaranteedCallback sure(std::move(done));
+  const bool asked = with_own_node({}, database, [&](DbNode& node) {
+    node.reads().backup(database, std::move(target), kind, std::move(sure));
+  });
+  if (!asked) sure(fail(nothing_to_read({})));
+}
+
+std::uint64_t MultiDbCoordinator::Routing::applied_index(DatabaseId database) const {
   std::uint64_t index = 0;
   const std::shared_lock lock(slots_mutex);
   for (const auto& [id, slot] : slots) {
-    if (slot.node != nullptr) index = std::max(index, slot.node->applied_index());
+    if (slot.data != nullptr) {
+      index = std::max(index, slot.data->reads().own_index(database));
+    } else if (slot.node != nullptr && slots.size() == 1) {
+      index = slot.node->applied_index();
+    }
   }
   return index;
 }

@@ -1,4 +1,5 @@
 #include "core/coordinator/coordinator_routing.hpp"
+#include "core/util/error_reason.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -53,7 +54,11 @@ void doubt(Submission& submission) {
 bool may_change(const CallBody& body) {
   return std::holds_alternative<ModeCall>(body) || std::holds_alternative<TransferCall>(body) ||
          std::holds_alternative<MemberCall>(body) || std::holds_alternative<RestoreCall>(body) ||
-         std::holds_alternative<AccountsCall>(body);
+         std::holds_alternative<AccountsCall>(body) || std::holds_alternative<CatalogCall>(body);
+}
+
+bool must_read_again(const Error& error) {
+  return error.code == ErrorCode::quarantined || error.reason == ErrorReason::database_not_open;
 }
 
 // Returns the leader of the highest term that is known to a node of this process, if that leader is
@@ -243,15 +248,15 @@ void MultiDbCoordinator::Routing::route(Request request) {
     // A node that goes down may never answer; the request then ends at its deadline. A newer term
     // is no reason to retry, because the node may be about to report what caused it (a leadership
     // transfer).
-    CallBody body = shared->body;
-    const std::int64_t deadline_us = shared->deadline_us;
-    RequestContext context = shared->context;
+    Call call{.timeout_us = shared->deadline_us - options.executor.now_us(),
+              .body = shared->body,
+              .context = shared->context,
+              .database = shared->database};
     const std::uint64_t id = remember(
         {.what = std::move(*shared), .to = leader.id(), .term = std::numeric_limits<Term>::max()});
-    leader.serve(std::move(body), std::move(context), deadline_us,
-                 [self = shared_from_this(), id](Result<CallResponse> answer) {
-                   self->on_reply({.id = id, .answer = std::move(answer)});
-                 });
+    leader.serve(std::move(call), [self = shared_from_this(), id](Result<CallResponse> answer) {
+      self->on_reply({.id = id, .answer = std::move(answer)});
+    });
   });
   if (is_asked || forward(*shared)) return;
   if (!may_wait_until(shared->deadline_us)) {
@@ -282,7 +287,7 @@ void MultiDbCoordinator::Routing::on_answer(Request request, Result<CallResponse
   // A leader that has met a wrong page makes way for another.
   const bool needs_other_leader =
       !answer && (is_no_leader(answer.error()) ||
-                  (answer.error().code == ErrorCode::quarantined && !may_change(request.body)));
+                  (must_read_again(answer.error()) && !may_change(request.body)));
   if (!needs_other_leader || !time_left) return request.done(std::move(answer));
   later([self = shared_from_this(), request = std::move(request)]() mutable {
     self->route(std::move(request));

@@ -42,6 +42,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
     RequestContext context = {};
     // See Submission::lost_in_term.
     Term lost_in_term = 0;
+    DatabaseId database = kMainDatabase;
   };
 
   struct PendingQuery {
@@ -58,6 +59,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
         done;
     std::string node;
     RequestContext context = {};
+    DatabaseId database = kMainDatabase;
     // A fast linearizable query runs on its caller's thread, before the leader is confirmed.
     // Mostly, that result is still the latest afterwards, and no other thread has to run the query.
     bool may_read_early = false;
@@ -100,11 +102,18 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   void read_on_node(PendingQuery pending);
   void run_on(DbNode& node, PendingQuery pending);
   void read_on_leader(PendingQuery pending);
+  void end_moment(DatabaseId database, std::uint64_t moment);
+  void backup(DatabaseId database, std::filesystem::path target, CopyKind kind,
+              Callback<Position> done);
 
   // --- NodeObserver ---
   void on_returned(std::vector<Submission> submissions) override;
   void on_down(const NodeId& id, NodeState state, Error why) override;
   void on_member_call(MemberCall change, std::int64_t deadline_us, DbNode::Answer done) override;
+  void on_database_down(const NodeId& id, const DatabaseInfo& database, NodeState state,
+                        const Error& why) override {
+    if (options.on_database_down) options.on_database_down(id, database, state, why);
+  }
   void on_reply(CallReply reply) override;
   void on_unreachable(const NodeId& node) override;
   void on_call_served(const ServedCall& call) override {
@@ -116,12 +125,16 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   // valid only during the call.
   template <typename Use>
   bool with_own_leader(Use use);
-  // The same with the node `wanted` or, if that is empty, any node that can be read, preferably the
-  // leader.
+  // The same with the node `wanted` or, if that is empty, any node that can read this database,
+  // preferably the leader.
   template <typename Use>
-  bool with_own_node(const std::string& wanted, Use use);
+  bool with_own_node(const std::string& wanted, DatabaseId database, Use use);
   std::optional<std::pair<NodeId, Term>> remote_leader();
-  std::uint64_t applied_index() const;
+  // Returns what `use` makes of the latest catalog in this process, or its default if there is
+  // none.
+  template <typename Use>
+  auto read_latest_catalog(Use use) const;
+  std::uint64_t applied_index(DatabaseId database) const;
   Index known_commit() const;
   ClusterStatus own_status() const;
   ConsistencyMode known_mode() const;
@@ -215,11 +228,18 @@ bool MultiDbCoordinator::Routing::with_own_leader(Use use) {
 }
 
 template <typename Use>
-bool MultiDbCoordinator::Routing::with_own_node(const std::string& wanted, Use use) {
-  if (wanted.empty() && with_own_leader(use)) return true;
+bool MultiDbCoordinator::Routing::with_own_node(const std::string& wanted, DatabaseId database,
+                                                Use use) {
+  bool is_used = false;
+  const auto use_if_it_serves = [&](DbNode& leader) {
+    is_used = database == kMainDatabase || leader.serves(database);
+    if (is_used) use(leader);
+  };
+  if (wanted.empty() && with_own_leader(use_if_it_serves) && is_used) return true;
   const std::shared_lock lock(slots_mutex);
   for (auto& [id, slot] : slots) {
-    if (slot.data == nullptr || !slot.data->serves() || (!wanted.empty() && wanted != id)) continue;
+    if (slot.data == nullptr || !slot.data->serves(database) || (!wanted.empty() && wanted != id))
+      continue;
     use(*slot.data);
     return true;
   }
@@ -232,6 +252,8 @@ Error unanswered();
 // A copy of the submission may have been applied. From now on, a refusal alone does not prove that
 // it was not.
 void doubt(Submission& submission);
+// Whether a read that has failed like this starts over, because its replica is being replaced.
+bool must_read_again(const Error& error);
 // Whether a leader that does not answer such a call may have changed something.
 bool may_change(const CallBody& body);
 

@@ -58,6 +58,10 @@ class Consensus {
   // Reads an entry back from the log. `done` is called on the consensus thread, and not at all if
   // the node stops.
   virtual void read(Index index, std::move_only_function<void(Entry)> done) = 0;
+  // Reads entries from `first` on: at least one, and about 1 MiB. `last` must be committed.
+  // `done` is called like that of read(). Error: not_found, if the log does not have `first`.
+  using EntriesCallback = std::move_only_function<void(Result<std::vector<Entry>>)>;
+  virtual void read_some(Index first, Index last, EntriesCallback done) = 0;
   virtual ConsensusView view() const = 0;
 };
 

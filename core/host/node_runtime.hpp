@@ -32,10 +32,14 @@ class NodeRuntime {
     Transport& transport;
     // Tests only.
     std::optional<Rule> broken;
+    // The database whose replica uses this object. Each one has a writer of its own.
+    DatabaseId database = kMainDatabase;
   };
 
   explicit NodeRuntime(Options options) : options_(std::move(options)) {}
 
+  const Options& options() const { return options_; }
+  DatabaseId database() const { return options_.database; }
   const NodeId& id() const { return options_.id; }
   Instance instance() const { return options_.instance; }
   const std::string& cluster_id() const { return options_.cluster_id; }
@@ -61,8 +65,11 @@ class NodeRuntime {
   // Whether a message that is sent to that node now may arrive.
   bool reaches(const NodeId& node) const { return options_.transport.is_reachable(node); }
   void send(const NodeId& to, MessageBody body) const {
-    options_.transport.send(
-        {.from = id(), .to = to, .body = std::move(body), .instance = instance()});
+    options_.transport.send({.from = id(),
+                             .to = to,
+                             .body = std::move(body),
+                             .instance = instance(),
+                             .database = database()});
   }
 
  private:

@@ -58,6 +58,7 @@ struct Submission {
   std::move_only_function<void(Result<WriteReceipt>)> done = {};
   // Passed along when the submission is forwarded.
   RequestContext context = {};
+  DatabaseId database = kMainDatabase;
 };
 
 // Estimates how many bytes a transaction takes in memory and in the log.

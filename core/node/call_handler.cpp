@@ -3,26 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/node/call_answers.hpp"
 #include "core/node/cluster_view.hpp"
 
 namespace quorate {
 namespace {
-
-// Adapts a callback for any CallResponse to one for a specific type of answer.
-template <typename T>
-auto answer_with(CallHandler::Answer done) {
-  return [done = std::move(done)](Result<T> result) mutable {
-    if (!result) return done(fail(result));
-    done(CallResponse(std::move(*result)));
-  };
-}
-
-auto answer_with_index(CallHandler::Answer done) {
-  return [done = std::move(done)](Result<WriteReceipt> receipt) mutable {
-    if (!receipt) return done(fail(receipt));
-    done(IndexAnswer{receipt->index});
-  };
-}
 
 bool is_for_admins(const CallBody& call) {
   return std::holds_alternative<ModeCall>(call) || std::holds_alternative<VerifyCall>(call) ||
@@ -35,7 +20,8 @@ bool is_for_admins(const CallBody& call) {
 CallHandler::CallHandler(const NodeRuntime& node, const ClusterState& cluster,
                          const NodeAccounts& accounts, ConsensusDriver& driver, WriteRouter& router,
                          NodeObserver& observer, const ViewPublisher& publisher,
-                         MembershipManager& membership, Replica& replica, Transport& transport)
+                         MembershipManager& membership, Replica& replica, NodeReads& reads,
+                         DatabaseCalls& databases, Transport& transport)
     : node_(node),
       cluster_(cluster),
       accounts_(accounts),
@@ -45,11 +31,15 @@ CallHandler::CallHandler(const NodeRuntime& node, const ClusterState& cluster,
       publisher_(publisher),
       membership_(membership),
       replica_(replica),
+      reads_(reads),
+      databases_(databases),
       outbox_(std::make_shared<Outbox>(transport, observer, node.id(), node.instance())) {}
 
-void CallHandler::serve(CallBody call, RequestContext context, std::int64_t deadline_us,
-                        Answer done) {
-  node_.writer().post([this, call = std::move(call), context = std::move(context), deadline_us,
+void CallHandler::serve(Call request, Answer done) {
+  if (DatabaseCalls::takes(request))
+    return databases_.serve({}, std::move(request), std::move(done));
+  node_.writer().post([this, call = std::move(request.body), context = std::move(request.context),
+                       deadline_us = node_.now_us() + request.timeout_us,
                        done = std::move(done)]() mutable {
     if (node_.is_stopped() || !cluster_.leads) return done(fail(not_leader(node_.id())));
     serve_if_permitted(std::move(call), std::move(context), deadline_us, std::move(done));
@@ -59,6 +49,11 @@ void CallHandler::serve(CallBody call, RequestContext context, std::int64_t dead
 bool CallHandler::serve_at_once(const NodeId& from, Call& call) {
   if (std::holds_alternative<ReadIndexCall>(call.body)) {
     serve_read_index(replier(outbox_, from, call, node_.now_us()));
+    return true;
+  }
+  if (DatabaseCalls::takes(call)) {
+    Answer reply = replier(outbox_, from, call, node_.now_us());
+    databases_.serve(from, std::move(call), std::move(reply));
     return true;
   }
   if (!cluster_.leads) return false;
@@ -161,37 +156,13 @@ void CallHandler::serve_as_leader(CallBody call, RequestContext context, std::in
 
 void CallHandler::serve_write(NodeId from, WriteCall call, RequestContext context,
                               std::int64_t deadline_us, Answer done) {
-  call.transaction.forwarded = true;
-  const std::size_t bytes = size_of(call.transaction);
-  router_.submit({.kind = EntryKind::batch,
-                  .transaction = std::move(call.transaction),
-                  .since = call.since,
-                  .sent_after_us = call.sent_after_us,
-                  .place = call.place,
-                  .is_forwarded = true,
-                  .via = std::move(from),
-                  .is_of_client = true,
-                  .bytes = bytes,
-                  .deadline_us = deadline_us,
-                  .done = answer_with<WriteReceipt>(std::move(done)),
-                  .context = std::move(context)});
+  router_.submit(forwarded_write(std::move(from), std::move(call), std::move(context), deadline_us,
+                                 std::move(done)));
 }
 
-// Gives the guarantees of a `leader` read. A linearizable read needs no more here, because its
-// index has been confirmed already.
 void CallHandler::serve_query(QueryCall call, std::int64_t deadline_us, Answer done) {
-  call.query.deadline = deadline_at(deadline_us);
-  const auto run = [this, deadline_us](QueryCall read, Index from, Answer answer) {
-    replica_.reads().query(std::move(read.query), std::max(read.min_index, from), deadline_us,
-                           answer_with<QueryResponse>(std::move(answer)));
-  };
-  if (const auto index = driver_.leased_index())
-    return run(std::move(call), *index, std::move(done));
-  driver_.read_index(
-      [this, run, call = std::move(call), done = std::move(done)](ReadAnswer answer) mutable {
-        if (!answer.confirmed) return done(fail(not_leader(node_.id())));
-        run(std::move(call), answer.index, std::move(done));
-      });
+  reads_.query_as_leader(kMainDatabase, std::move(call), deadline_us,
+                         answer_with<QueryResponse>(std::move(done)));
 }
 
 void CallHandler::serve_read_index(Answer done) {
@@ -215,8 +186,8 @@ void CallHandler::when_current(std::int64_t deadline_us, Answer done,
   driver_.read_index([this, deadline_us, done = std::move(done),
                       then = std::move(then)](ReadAnswer answer) mutable {
     if (!answer.confirmed) return done(fail(not_leader(node_.id())));
-    replica_.reads().when_applied(
-        answer.index, deadline_us,
+    reads_.when_applied(
+        kMainDatabase, answer.index, deadline_us,
         [done = std::move(done), then = std::move(then)](Result<void> reached) mutable {
           if (!reached) return done(fail(reached));
           then(std::move(done));

@@ -15,6 +15,7 @@
 #include "core/host/node_runtime.hpp"
 #include "core/host/write_router.hpp"
 #include "core/node/consensus_driver.hpp"
+#include "core/node/database_calls.hpp"
 #include "core/node/membership_manager.hpp"
 #include "core/node/node.hpp"
 #include "core/node/node_view.hpp"
@@ -29,12 +30,13 @@ class CallHandler {
   CallHandler(const NodeRuntime& node, const ClusterState& cluster, const NodeAccounts& accounts,
               ConsensusDriver& driver, WriteRouter& router, NodeObserver& observer,
               const ViewPublisher& publisher, MembershipManager& membership, Replica& replica,
-              Transport& transport);
+              NodeReads& reads, DatabaseCalls& databases, Transport& transport);
 
   // [any] See DbNode::serve().
-  void serve(CallBody call, RequestContext context, std::int64_t deadline_us, Answer done);
-  // [any] Serves reads without waiting for the writer thread. Returns false for any other call, and
-  // for a query that this node cannot serve as leader; pass those to handle().
+  void serve(Call request, Answer done);
+  // [any] Serves reads and calls for other databases without waiting for the writer thread. Returns
+  // false for any other call, and for a query that this node cannot serve as leader; pass those to
+  // handle().
   bool serve_at_once(const NodeId& from, Call& call);
   void handle(const NodeId& from, Call& call);
   // [any] Counts a write from another node that waits for the writer thread, until the result is
@@ -71,6 +73,8 @@ class CallHandler {
   const ViewPublisher& publisher_;
   MembershipManager& membership_;
   Replica& replica_;
+  NodeReads& reads_;
+  DatabaseCalls& databases_;
   const std::shared_ptr<Outbox> outbox_;
   const std::shared_ptr<std::atomic<std::size_t>> arrivals_ =
       std::make_shared<std::atomic<std::size_t>>(0);

@@ -14,8 +14,8 @@ std::string state_of(const AppliedReport& report, std::uint64_t lag, bool in_con
   switch (report.state) {
     case NodeState::running: {
       // The detail then tells what keeps it from catching up.
-      const bool is_behind =
-          !keeps_up || lag > kCaughtUpLag || (lag != 0 && !report.detail.empty());
+      const bool is_behind = !keeps_up || report.fetches_databases || lag > kCaughtUpLag ||
+                             (lag != 0 && !report.detail.empty());
       return is_behind ? "catching_up" : "running";
     }
     case NodeState::repairing: return "repairing";
@@ -36,7 +36,8 @@ AppliedReport own_report(const NodeView& view) {
           .engine = view.engine_name,
           .engine_version = view.engine_version,
           .api_url = view.api_url,
-          .version = kVersion};
+          .version = kVersion,
+          .fetches_databases = view.fetches_databases};
 }
 
 void add_detail(NodeStatus& node, const std::string& sentence) {

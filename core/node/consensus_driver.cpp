@@ -9,6 +9,8 @@ namespace {
 
 // With this many events queued, messages from other nodes are dropped.
 constexpr std::size_t kMaxWaiting = 100'000;
+// Size of the entries that are read from the log at once.
+constexpr std::size_t kDeliveryBytes = 1024UL * 1024;
 
 }  // namespace
 
@@ -16,7 +18,8 @@ ConsensusDriver::ConsensusDriver(Options options, StoredLog stored)
     : options_(std::move(options)),
       raft_(options_.raft, std::move(stored), options_.log, options_.applied),
       applied_(options_.applied),
-      delivered_(options_.applied),
+      commit_(options_.applied),
+      delivered_(options_.delivered.value_or(options_.applied)),
       room_(options_.log) {}
 
 void ConsensusDriver::start() {
@@ -46,6 +49,22 @@ void ConsensusDriver::read(Index index, std::move_only_function<void(Entry)> don
     }
     try {
       done(raft_.log().read(index, index, 1).front());
+    } catch (const std::exception& failure) {
+      fail_log({.code = ErrorCode::io_error, .message = failure.what()});
+    }
+  });
+}
+
+void ConsensusDriver::read_some(Index first, Index last, EntriesCallback done) {
+  options_.executor.post([this, first, last, done = std::move(done)]() mutable {
+    if (stopped_) return;
+    const RaftLog& log = raft_.log();
+    if (first <= log.base().index || first > log.last_index()) {
+      return done(
+          fail(ErrorCode::not_found, "The log has no entry " + std::to_string(first) + "."));
+    }
+    try {
+      done(log.read(first, std::min(last, log.last_index()), kDeliveryBytes));
     } catch (const std::exception& failure) {
       fail_log({.code = ErrorCode::io_error, .message = failure.what()});
     }
@@ -158,7 +177,8 @@ void ConsensusDriver::step(std::span<const Event> events) {
 
 Result<void> ConsensusDriver::keep_within_disk(std::vector<Event>& events) {
   forget_applied();
-  room_.begin_write(raft_.log().last_index(), outstanding_bytes_);
+  room_.begin_write(raft_.log().last_index(),
+                    outstanding_bytes_ + options_.listener.unapplied_bytes_of_others());
   for (Event& event : events) {
     auto* const received = std::get_if<Received>(&event);
     auto* const request =
@@ -246,18 +266,24 @@ void ConsensusDriver::deliver() {
   if (!options_.delivers) return;
   const Index applied = forget_applied();
   while (delivered_ < commit_) {
-    if (outstanding_bytes_ >= options_.delivery_bytes) {
+    // Once other databases have made room, the next heartbeat continues.
+    if (outstanding_bytes_ + options_.listener.unapplied_bytes_of_others() >=
+        options_.delivery_bytes) {
       delivery_stalled_ = true;
       // If entries were applied in between, applied() did not see the stall and has posted nothing.
       if (applied_ != applied) options_.executor.post([this] { run(); });
       return;
     }
-    Committed committed{.entries = raft_.log().read(delivered_ + 1, commit_, 1024UL * 1024),
+    Committed committed{.entries = raft_.log().read(delivered_ + 1, commit_, kDeliveryBytes),
                         .matches = {}};
-    const std::size_t bytes = bytes_of(committed.entries);
     delivered_ = committed.entries.back().index;
-    outstanding_.emplace_back(delivered_, bytes);
-    outstanding_bytes_ += bytes;
+    std::pair<Index, std::size_t> of_main;
+    for (const Entry& entry : committed.entries) {
+      if (entry.database == kMainDatabase && entry.index > applied)
+        of_main = {entry.index, of_main.second + entry.bytes()};
+    }
+    if (of_main.second != 0) outstanding_.push_back(of_main);
+    outstanding_bytes_ += of_main.second;
     for (const auto& [id, peer] : raft_.peers()) committed.matches[id] = peer.match;
     options_.listener.on_committed(std::move(committed));
   }

@@ -47,6 +47,9 @@ class ConsensusListener {
   // Asked before every step. Returns true if the node's database does not respond, so that another
   // node should lead.
   virtual bool check_stalled() { return false; }
+  // Returns the size of the delivered entries of other databases than `main` that are not applied
+  // yet. ConsensusDriver::applied() says nothing about those.
+  virtual std::size_t unapplied_bytes_of_others() const { return 0; }
 };
 
 class ConsensusDriver final : public Consensus {
@@ -57,8 +60,10 @@ class ConsensusDriver final : public Consensus {
     Transport& transport;
     LogStore& log;
     ConsensusListener& listener;
-    // Entries up to this index are not delivered again.
+    // `main` has applied the entries up to this index.
     Index applied = 0;
+    // Entries up to this index are not delivered again. At most `applied`, which is the default.
+    std::optional<Index> delivered = {};
     // False for a witness, and while the content is being repaired: committed entries are not
     // delivered.
     bool delivers = true;
@@ -88,6 +93,8 @@ class ConsensusDriver final : public Consensus {
   void receive(NodeId from, Instance instance, RaftBody body);
   // [any]
   void read(Index index, std::move_only_function<void(Entry)> done) override;
+  // [any]
+  void read_some(Index first, Index last, EntriesCallback done) override;
   // [any] Reports that the connection to this node was closed.
   void peer_lost(NodeId node);
   // [any] Transfers leadership, if this node is the leader and `to` can take over.
@@ -167,7 +174,7 @@ class ConsensusDriver final : public Consensus {
   // Everything below is used only on the consensus thread.
   Index commit_ = 0;
   Index delivered_ = 0;
-  // Last index and size of each delivery that is not applied yet.
+  // Last index and size of the entries of `main` in each delivery that is not applied yet.
   std::deque<std::pair<Index, std::size_t>> outstanding_;
   std::size_t outstanding_bytes_ = 0;
   Leadership reported_;

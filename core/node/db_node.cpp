@@ -12,6 +12,7 @@ namespace {
 constexpr std::int64_t kSweepUs = 25'000;
 constexpr std::int64_t kReportIntervalUs = 100'000;
 
+constexpr std::int64_t kLeadWhileRepairingUs = 500'000;
 constexpr std::uint64_t kMuchMoreRoomBytes = 16UL * 1024 * 1024;
 
 template <typename... Functions>
@@ -33,6 +34,7 @@ DbNode::~DbNode() {
 
 void DbNode::start() {
   driver_.start();
+  lanes_.start();
   node_.writer().post([this] { sweep(); });
 }
 
@@ -46,10 +48,12 @@ void DbNode::stop() {
   calls_.close();
   cluster_.leads = false;
   driver_.stop();
+  lanes_.stop();
   replica_.stop({.code = ErrorCode::shutting_down, .message = "Node " + id() + " has stopped."});
 }
 
 void DbNode::submit(Submission&& submission) {
+  if (submission.database != kMainDatabase) return lanes_.submit(std::move(submission));
   if (switch_.must_wait(submission)) return switch_.hold(std::move(submission));
   replica_.submit(std::move(submission));
 }
@@ -69,20 +73,35 @@ ClusterStatus DbNode::status() const {
 
 NodeCounts DbNode::counts() const {
   const ConsensusDriver::View consensus = driver_.view();
-  return {.id = id(),
-          .serves = publisher_.serves(),
-          .leads = cluster_.leads,
-          .term = consensus.leadership.term,
-          .commit_index = consensus.commit,
-          .applied_index = replica_.applied_index(),
-          .log_bytes = consensus.log_bytes,
-          .queued_writes = replica_.queued_writes(),
-          .streams = replica_.streams()};
+  NodeCounts counts{
+      .id = id(),
+      .serves = publisher_.serves(),
+      .leads = cluster_.leads,
+      .term = consensus.leadership.term,
+      .commit_index = consensus.commit,
+      .applied_index = replica_.applied_index(),
+      .log_bytes = consensus.log_bytes,
+      .queued_writes = replica_.queued_writes(),
+      .streams = replica_.streams(),
+      .databases = lanes_.catalog().read([](const Catalog& all) { return all.records().size(); }),
+      .lacking_databases = lanes_.table().shortfall().lacking};
+  for (const OpenLane& lane : lanes_.table().all_open()) {
+    ++counts.open_databases;
+    counts.queued_writes += lane->queued_writes();
+    counts.streams += lane->streams();
+  }
+  return counts;
+}
+
+bool DbNode::has_applied_all(Index index) const {
+  return replica_.applied_index() >= index && lanes_.unapplied_bytes() == 0;
 }
 
 bool DbNode::has_caught_up() const {
   const ConsensusDriver::View consensus = driver_.view();
-  if (!serves() || replica_.fetches_snapshot() || consensus.leadership.leader.empty()) return false;
+  if (!serves() || replica_.fetches_snapshot() || lanes_.is_fetching() ||
+      consensus.leadership.leader.empty())
+    return false;
   const bool leads = consensus.leadership.role == Role::leader;
   const Index goal = leads ? consensus.leadership.term_start : consensus.leader_commit;
   return leads ? replica_.applied_index() >= goal
@@ -93,6 +112,7 @@ bool DbNode::has_caught_up() const {
 
 void DbNode::advance() {
   stall_watch_.beat();
+  pass_others();
   const Index before = cluster_.applied.index;
   if (!replica_.apply_decided()) return;
   if (cluster_.applied.index != before) {
@@ -102,14 +122,46 @@ void DbNode::advance() {
     replica_.resume_waiting();
   }
   replica_.run_writes();
-  transfer_.advance(replica_.busy_until_us());
+  advance_transfer();
+}
+
+// The last entry of `main` is known before the log counts as delivered, so this order misses none.
+void DbNode::pass_others() {
+  if (!lanes_.has_databases() || lanes_.delivered().index() <= cluster_.applied.index) return;
+  const Position delivered = lanes_.delivered().position();
+  if (lanes_.last_of_main() <= taken_) replica_.pass(delivered);
+}
+
+void DbNode::advance_at(Index index) {
+  if (!lanes_.has_databases()) return;
+  lanes_.delivered().when_reached(index, node_.now_us() + to_us(node_.timing().prepare_timeout),
+                                  [this](const Result<void>& reached) {
+                                    if (reached) node_.post([this] { advance(); });
+                                  });
+}
+
+void DbNode::advance_transfer() {
+  lanes_.hold_writes(transfer_.holds_writes());
+  if (transfer_.is_pending())
+    transfer_.advance(std::max(replica_.busy_until_us(), lanes_.busy_until_us()));
+}
+
+void DbNode::on_lane_drained() {
+  node_.post([this] { advance_transfer(); });
+}
+
+void DbNode::on_catalog_down(NodeState state, Error why) {
+  node_.post([this, state, why = std::move(why)] { health_.go_down(state, why); });
 }
 
 void DbNode::on_committed(Committed committed) {
+  lanes_.take(committed.entries, committed.matches);
+  if (committed.entries.empty()) return;
   // While nobody else waits, the client hears of it first.
   const bool is_quiet =
       cluster_.leads && replica_.queued_writes() == 0 && committed.entries.size() == 1;
   auto take = [this, is_quiet, committed = std::move(committed)]() mutable {
+    taken_ = committed.entries.back().index;
     switch_.note_committed(committed.entries);
     replica_.take_committed(std::move(committed.entries));
     cluster_.matches = std::move(committed.matches);
@@ -122,6 +174,8 @@ void DbNode::on_committed(Committed committed) {
 
 void DbNode::on_leadership(Leadership leadership) {
   const Index leader_commit = driver_.view().leader_commit;
+  is_elected_ = leadership.role == Role::leader;
+  lanes_.on_leadership(leadership, leader_commit);
   node_.post([this, leadership = std::move(leadership), leader_commit]() mutable {
     take_leadership(std::move(leadership), leader_commit);
   });
@@ -146,6 +200,10 @@ void DbNode::on_other_instance(NodeId node, Instance instance) {
 
 void DbNode::on_log_conflict() {
   node_.post([this] {
+    // The other databases may have those entries too. Without its catalog, the node checks them
+    // all.
+    if (auto removed = lanes_.checkpoints().remove_file(); !removed)
+      return health_.go_down(removed.error());
     health_.go_down({.code = ErrorCode::quarantined,
                      .message =
                          "The others have other entries where this node's were committed. Old "
@@ -178,6 +236,7 @@ void DbNode::take_leadership(Leadership leadership, Index leader_commit) {
     cluster_.reported_us.clear();
     cluster_.leadership_since_us = node_.now_us();
     publisher_.publish_reports();
+    lanes_.on_cluster_change();
     space_.on_leadership_change();
     members_.on_leadership_change();
     replica_.on_leadership_change();
@@ -203,7 +262,7 @@ void DbNode::sweep() {
   if (!health_.is_up()) return;
   followers_.note_commit(known_commit(), now);
   replica_.maintain_snapshots();
-  transfer_.advance(replica_.busy_until_us());
+  advance_transfer();
   transfer_.check();
   members_.maintain();
   scrubber_.maintain(now);
@@ -212,11 +271,23 @@ void DbNode::sweep() {
   // A restore from a backup compares its digest, which any batch would change.
   if (!options_.keeps_format) replica_.maintain_engine();
   make_room();
-  publisher_.publish_refusal(write_refusal());
+  compactor_.maintain();
+  look_at_lanes(now);
+  publisher_.publish_shortages(write_refusal(), lanes_.is_fetching());
   replica_.check_database(now);
   replica_.expire_writes(now);
   report_progress(replica_.is_report_due());
   advance();
+}
+
+// A leader repairs a database from a follower. If that takes long, a node that has all of them
+// serves clients better.
+void DbNode::look_at_lanes(std::int64_t now_us) {
+  if (!lanes_.has_databases()) return;
+  health_.explain(NodeHealth::Topic::databases, lanes_.detail());
+  const std::optional<std::int64_t> since_us = lanes_.lacks_since_us();
+  if (since_us && (lanes_.is_fetching() || now_us - *since_us > kLeadWhileRepairingUs))
+    members_.yield_leadership(0);
 }
 
 void DbNode::make_room() {
@@ -251,29 +322,31 @@ void DbNode::report_progress(bool now) {
   replica_.note_reported();
   const NodeId& leader = cluster_.leadership.leader;
   if (leader.empty() || leader == id()) return;
-  node_.send(leader,
-             AppliedReport{.applied = cluster_.applied,
-                           .durable = replica_.durable(),
-                           .digest = replica_.digest(),
-                           .state = health_.state(),
-                           .doubt = replica_.doubt(),
-                           .is_short_of_space = space_.is_short(),
-                           .free_bytes = space_.free_bytes(),
-                           .reaches_majority = members_.reaches_majority() &&
-                                               switch_.could_lead() && !publisher_.is_stopping(),
-                           .detail = health_.detail(),
-                           .engine = node_.engine_name(),
-                           .engine_version = node_.engine_version(),
-                           .api_url = options_.api_url,
-                           .version = kVersion,
-                           .is_stopping = publisher_.is_stopping(),
-                           .refuses_entries = space_.is_behind()});
+  node_.send(leader, AppliedReport{
+                         .applied = cluster_.applied,
+                         .durable = compactor_.durable(),
+                         .digest = replica_.digest(),
+                         .state = health_.state(),
+                         .doubt = replica_.doubt(),
+                         .is_short_of_space = space_.is_short(),
+                         .free_bytes = space_.free_bytes(),
+                         .reaches_majority = members_.reaches_majority() && switch_.could_lead() &&
+                                             !publisher_.is_stopping() && !lanes_.lacks_since_us(),
+                         .detail = health_.detail(),
+                         .engine = node_.engine_name(),
+                         .engine_version = node_.engine_version(),
+                         .api_url = options_.api_url,
+                         .version = kVersion,
+                         .is_stopping = publisher_.is_stopping(),
+                         .refuses_entries = space_.is_behind(),
+                         .fetches_databases = lanes_.is_fetching()});
 }
 
 void DbNode::on_down(NodeState state, Error why) {
   cluster_.leads = false;
   health_.explain(NodeHealth::Topic::state, why.message);
   driver_.stop();
+  lanes_.stop();
   replica_.abandon_writes();
   switch_.start_over();
   publish();
@@ -286,13 +359,28 @@ void DbNode::on_down(NodeState state, Error why) {
 
 void DbNode::on_progress(Position applied) {
   cluster_.applied = applied;
+  database_calls_.note_main_bytes(replica_.size_bytes());
   publish();
+  lanes_.delivered().note_applied_by_main(applied.index);
+}
+
+void DbNode::on_mode(ConsistencyMode mode) {
+  cluster_.mode = mode;
+  lanes_.on_cluster_change();
+}
+
+void DbNode::on_membership(const Membership& membership) {
+  cluster_.adopt(membership);
+  lanes_.on_cluster_change();
 }
 
 void DbNode::receive(Message message) {
   if (auto* raft = std::get_if<RaftBody>(&message.body)) {
     return driver_.receive(std::move(message.from), message.instance, std::move(*raft));
   }
+  if (message.database != kMainDatabase || std::holds_alternative<CatalogRequest>(message.body) ||
+      std::holds_alternative<CatalogCopy>(message.body))
+    return lanes_.receive(std::move(message));
   if (const auto* report = std::get_if<AppliedReport>(&message.body)) {
     followers_.note_report(message.from, report->applied.index, report->is_stopping,
                            node_.now_us());
@@ -309,8 +397,8 @@ void DbNode::receive(Message message) {
 }
 
 void DbNode::take(const NodeId& from, MessageBody& body) {
-  // receive() has already handled RaftBody.
-  std::visit(Overloaded{[](RaftBody&) {},
+  // receive() has already handled these three.
+  std::visit(Overloaded{[](RaftBody&) {}, [](CatalogRequest&) {}, [](CatalogCopy&) {},
                         // This node belongs to a cluster already.
                         [](ClusterAssignment&) {},
                         [&](PrepareRequest& request) { replica_.handle(from, request); },
@@ -320,11 +408,19 @@ void DbNode::take(const NodeId& from, MessageBody& body) {
                         [&](CompactBelow& compact) { compactor_.handle(from, compact); },
                         [&](RepairContent& order) { replica_.handle(from, order); },
                         [&](ContentReport& report) { replica_.handle(from, report); },
-                        [&](SnapshotRequest& request) { replica_.handle(from, request); },
+                        [&](SnapshotRequest& request) { lend_snapshot(from, request); },
                         [&](SnapshotChunk& chunk) { replica_.handle(from, chunk); },
                         [&](Call& call) { calls_.handle(from, call); },
                         [&](CallReply& reply) { members_.handle(reply); }},
              body);
+}
+
+// A snapshot of `main` has the position of its last entry, and the node that asks again gets one
+// once that is late enough.
+void DbNode::lend_snapshot(const NodeId& from, SnapshotRequest& request) {
+  const bool is_too_old = replica_.own_index() < request.at_least && lanes_.has_databases() &&
+                          cluster_.leads && request.at_least <= lanes_.delivered().index();
+  is_too_old ? compactor_.move_main() : replica_.handle(from, request);
 }
 
 void DbNode::take_report(const NodeId& from, AppliedReport& report) {
@@ -339,6 +435,7 @@ void DbNode::take_report(const NodeId& from, AppliedReport& report) {
                        driver_.view().peers[from].match < known.applied.index;
   if (is_news) known = report;
   publisher_.publish_reports();
+  lanes_.on_cluster_change();
   if (has_come_up) replica_.on_come_up(from);
   advance();
   compactor_.compact_if_due();
@@ -347,6 +444,7 @@ void DbNode::take_report(const NodeId& from, AppliedReport& report) {
 void DbNode::on_unreachable(const NodeId& node) {
   driver_.peer_lost(node);
   followers_.note_gone(node);
+  lanes_.on_unreachable(node);
   options_.observer.on_unreachable(node);
   node_.post([this, node] {
     if (!health_.is_up()) return;

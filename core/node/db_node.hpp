@@ -1,5 +1,6 @@
 // Runs a data node: one Raft participant with its log, the members, accounts, disk space and
-// health, and the Replica of its database. Connects these parts, and drives them.
+// health, the Replica of `main`, and the Lanes of the other databases. Connects these parts, and
+// drives them.
 //
 // Threads. Members marked [any] may be called from any thread and return immediately. Everything
 // else runs on the node's writer executor (the engine's only writer) or, inside ConsensusDriver, on
@@ -12,12 +13,14 @@
 
 #include <set>
 
+#include "core/host/space_keeper.hpp"
+#include "core/lanes/lanes.hpp"
 #include "core/legacy/format_switch.hpp"
 #include "core/node/call_handler.hpp"
 #include "core/node/log_compactor.hpp"
 #include "core/node/log_scrubber.hpp"
 #include "core/node/node_options.hpp"
-#include "core/node/space_keeper.hpp"
+#include "core/node/node_reads.hpp"
 #include "core/replica/replica.hpp"
 #include "core/telemetry/core_counts.hpp"
 
@@ -27,6 +30,7 @@ class DbNode final : public MessageReceiver,
                      public Node,
                      private ConsensusListener,
                      private HealthListener,
+                     private LaneListener,
                      private NodeLoop,
                      private ReplicaListener,
                      private WriteRouter {
@@ -58,8 +62,10 @@ class DbNode final : public MessageReceiver,
   // NodeObserver::on_returned().
   void submit(Submission&& submission) override;
 
-  // [any] Only for its members marked [any].
-  ReadService& reads() { return replica_.reads(); }
+  // [any]
+  NodeReads& reads() { return reads_; }
+  // [any]
+  const NodeCatalog& catalog() const { return lanes_.catalog(); }
   // [any] See ConsensusDriver::leased_index(). Wait for this index before reading.
   std::optional<Index> leased_index() const { return driver_.leased_index(); }
   // [any] Gets an index to wait for before a linearizable read, or nullopt if this node is not the
@@ -69,9 +75,7 @@ class DbNode final : public MessageReceiver,
 
   // [any] Carries out the call as leader, if the client who has logged in like this may ask for it.
   // Fails with no_leader, and without any effect, if this node is not the leader.
-  void serve(CallBody call, RequestContext context, std::int64_t deadline_us, Answer done) {
-    calls_.serve(std::move(call), std::move(context), deadline_us, std::move(done));
-  }
+  void serve(Call call, Answer done) { calls_.serve(std::move(call), std::move(done)); }
 
   // [any]
   void receive(Message message) override;
@@ -79,7 +83,7 @@ class DbNode final : public MessageReceiver,
   void on_unreachable(const NodeId& node) override;
 
   // [any]
-  bool leads() const { return cluster_.leads && !is_stalled(); }
+  bool leads() const { return cluster_.leads && is_elected_ && !is_stalled(); }
   // As of the last applied entry.
   ConsistencyMode mode() const { return cluster_.mode; }
   // As of the last applied entry.
@@ -88,6 +92,12 @@ class DbNode final : public MessageReceiver,
   std::uint64_t accounts_version() const { return accounts_.version(); }
   // Whether this node has content that may be read.
   bool serves() const { return publisher_.serves() && !is_stalled(); }
+  // [any] The same for one database.
+  bool serves(DatabaseId id) const {
+    return serves() && (id == kMainDatabase || lanes_.serves(id));
+  }
+  // [any] Whether all of its databases have applied the log up to here.
+  bool has_applied_all(Index index) const;
   // [any] Whether writes wait for the switch to pages, as far as this node knows.
   bool stops_writes() const { return switch_.stops_writes(); }
   NodeCounts counts() const;
@@ -108,8 +118,9 @@ class DbNode final : public MessageReceiver,
   ClusterStatus status() const override;
 
  private:
-  DbNode(Options options, ReplicaOptions replica, OpenedReplica opened);
+  DbNode(Options options, ReplicaOptions replica, OpenedReplica opened, LanesStart lanes);
   ReplicaHost replica_host();
+  LaneOptions lane_options();
 
   // Called on the consensus thread.
   void on_committed(Committed committed) override;
@@ -119,9 +130,18 @@ class DbNode final : public MessageReceiver,
   void on_other_instance(NodeId node, Instance instance) override;
   void on_log_conflict() override;
   bool check_stalled() override;
+  std::size_t unapplied_bytes_of_others() const override { return lanes_.unapplied_bytes(); }
+
+  // Called on any thread.
+  void on_lane_drained() override;
+  void on_lane_down(const DatabaseInfo& database, NodeState state, const Error& why) override {
+    options_.observer.on_database_down(id(), database, state, why);
+  }
+  void on_catalog_down(NodeState state, Error why) override;
 
   // Called by the replica, and by the node's other parts.
   void advance() override;
+  void advance_at(Index index) override;
   void give_back(std::vector<Submission> submissions) override {
     options_.observer.on_returned(std::move(submissions));
   }
@@ -130,13 +150,17 @@ class DbNode final : public MessageReceiver,
   void on_detail() override { publish(); }
   void on_progress(Position applied) override;
   void on_comparison() override { scrubber_.start(); }
-  void on_mode(ConsistencyMode mode) override { cluster_.mode = mode; }
-  void on_membership(const Membership& membership) override { cluster_.adopt(membership); }
+  void on_mode(ConsistencyMode mode) override;
+  void on_membership(const Membership& membership) override;
   void on_accounts(Accounts accounts) override { accounts_.set(std::move(accounts)); }
 
   void publish() { publisher_.publish(replica_.digest()); }
   void take_leadership(Leadership leadership, Index leader_commit);
   void sweep();
+  void pass_others();
+  void advance_transfer();
+  void look_at_lanes(std::int64_t now_us);
+  void lend_snapshot(const NodeId& from, SnapshotRequest& request);
   void make_room();
   std::optional<Error> write_refusal() const;
 
@@ -158,13 +182,20 @@ class DbNode final : public MessageReceiver,
   MembershipManager members_;
   SpaceKeeper space_;
   Replica replica_;
-  LogScrubber scrubber_;
+  Lanes lanes_;
+  NodeReads reads_;
   LogCompactor compactor_;
+  LogScrubber scrubber_;
+  DatabaseCalls database_calls_;
   CallHandler calls_;
   FormatSwitch switch_;
   // Nodes that have become unreachable since their last report.
   std::set<NodeId> gone_;
   std::int64_t last_report_us_ = 0;
+  // The last entry that the replica has been given.
+  Index taken_ = 0;
+  // [any] As the consensus thread knows it. The writer thread may be busy for long.
+  std::atomic<bool> is_elected_ = false;
 };
 
 }  // namespace quorate

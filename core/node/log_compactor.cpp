@@ -20,7 +20,38 @@ void LogCompactor::flush_if_due() {
   if (replica_.is_checkpoint_due()) trim_now(Drops::durable);
 }
 
+void LogCompactor::move_main() {
+  needs_entry_after_ = replica_.applied_index();
+  needs_flush_ = true;
+}
+
+void LogCompactor::hurry() {
+  if (!lanes_.has_databases()) return;
+  if (lanes_.durable() < replica_.applied_index()) lanes_.checkpoints().hurry();
+  move_main();
+}
+
+void LogCompactor::maintain() {
+  if (!lanes_.has_databases() || !health_.is_running()) return;
+  if (const auto periods = lanes_.checkpoints().periods();
+      std::exchange(periods_, periods) != periods)
+    move_main();
+  // A write in the queue would cut short the one that is running, whose entry serves as well.
+  if (cluster_.leads && replica_.own_index() < needs_entry_after_ && replica_.has_no_writes() &&
+      !replica_.busy_until_us()) {
+    needs_entry_after_ = 0;
+    replica_.submit_noop();
+  }
+  if (needs_flush_ && replica_.stored_index() > replica_.durable()) {
+    needs_flush_ = false;
+    if (replica_.flush()) compact_if_due();
+  }
+  if (const Index index = lanes_.durable(); std::exchange(lanes_durable_, index) != index)
+    compact_if_due();
+}
+
 void LogCompactor::trim_now(Drops drops) {
+  if (drops != Drops::durable) hurry();
   if (replica_.checkpoint()) compact_if_due(drops);
 }
 
@@ -46,7 +77,7 @@ void LogCompactor::note_backup(Drops drops) {
 }
 
 Index LogCompactor::first_needed(Drops drops) const {
-  Index needed = replica_.durable();
+  Index needed = durable();
   for (const Member& member : cluster_.membership.members) {
     if (member.id == node_.id() || member.witness) continue;
     if (drops == Drops::all_possible && node_.now_us() - progress_.at(member.id).at_us > kStuckUs)
@@ -70,7 +101,7 @@ void LogCompactor::compact_if_due(Drops drops) {
   note_backup(drops);
   const Index needed = first_needed(drops);
   const Index surplus = surplus_below(driver_.view(), node_.limits().log_retain_bytes);
-  Index floor = std::max(needed, std::min(surplus, replica_.durable()));
+  Index floor = std::max(needed, std::min(surplus, durable()));
   // The receiver of the snapshot continues from there in the log. Without these entries it would
   // have to start over, again and again. But it may have no room to receive it, and keep asking.
   const auto lent = replica_.log_needed_from();
@@ -92,7 +123,7 @@ void LogCompactor::compact_if_due(Drops drops) {
 
 void LogCompactor::handle(const NodeId& from, const CompactBelow& compact) const {
   if (health_.is_running() && from == cluster_.leadership.leader)
-    driver_.compact(std::min(compact.index, replica_.durable()));
+    driver_.compact(std::min(compact.index, durable()));
 }
 
 }  // namespace quorate

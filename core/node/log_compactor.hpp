@@ -10,6 +10,7 @@
 #include "core/host/cluster_state.hpp"
 #include "core/host/node_health.hpp"
 #include "core/host/node_runtime.hpp"
+#include "core/lanes/lanes.hpp"
 #include "core/node/consensus_driver.hpp"
 #include "core/node/node.hpp"
 #include "core/replica/replica.hpp"
@@ -19,11 +20,27 @@ namespace quorate {
 class LogCompactor {
  public:
   LogCompactor(const NodeRuntime& node, const ClusterState& cluster, const NodeHealth& health,
-               ConsensusDriver& driver, Replica& replica)
-      : node_(node), cluster_(cluster), health_(health), driver_(driver), replica_(replica) {}
+               ConsensusDriver& driver, Replica& replica, Lanes& lanes)
+      : node_(node),
+        cluster_(cluster),
+        health_(health),
+        driver_(driver),
+        replica_(replica),
+        lanes_(lanes) {}
 
   // Calls trim_now() once enough has been applied since the last checkpoint.
   void flush_if_due();
+  // Up to this index, all databases survive a power failure without the log.
+  Index durable() const { return std::min(replica_.durable(), lanes_.durable()); }
+  Index durable_of_others() const { return lanes_.durable(); }
+  // Keeps `main` from holding the log while only other databases are written. Its position moves
+  // only with its own entries, so the leader gives it an empty one now and then.
+  void maintain();
+  // Has that done soon.
+  void move_main();
+  // Also has the other databases flushed soon.
+  void hurry();
+
   // Which entries may go.
   enum class Drops : std::uint8_t {
     // Those that are durable in all databases.
@@ -50,6 +67,13 @@ class LogCompactor {
   const NodeHealth& health_;
   ConsensusDriver& driver_;
   Replica& replica_;
+  Lanes& lanes_;
+  // See CatalogCheckpoints::periods().
+  std::uint64_t periods_ = 0;
+  Index lanes_durable_ = 0;
+  // `main` needs an entry after this index, and a flush after its next one.
+  Index needs_entry_after_ = 0;
+  bool needs_flush_ = false;
 
   // As leader: the indexes last announced to the other members.
   Index compacted_below_ = 0;

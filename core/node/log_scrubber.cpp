@@ -35,6 +35,7 @@ void LogScrubber::check_from(std::uint64_t place, Index damaged_through) {
     is_checking_ = false;
     if (damaged_through == 0) return;
     if (std::exchange(damaged_through_, damaged_through) == 0) found_us_ = node_.now_us();
+    compactor_.hurry();
     health_.explain(NodeHealth::Topic::log, "Its log is damaged. The entries up to " +
                                                 std::to_string(damaged_through) +
                                                 " are removed once its database has them.");
@@ -49,7 +50,7 @@ bool LogScrubber::is_needed_by_others() const {
 
 void LogScrubber::maintain(std::int64_t now_us) {
   if (damaged_through_ == 0 || !health_.is_running()) return;
-  if (replica_.stored_index() < damaged_through_) return;
+  if (std::min(replica_.stored_index(), compactor_.durable_of_others()) < damaged_through_) return;
   if (now_us - found_us_ < kKeepDamagedUs && is_needed_by_others()) return;
   const std::optional<Index> durable = replica_.flush();
   if (!durable) return;

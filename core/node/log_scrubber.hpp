@@ -10,6 +10,7 @@
 #include "core/host/node_health.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/node/consensus_driver.hpp"
+#include "core/node/log_compactor.hpp"
 #include "core/replica/replica.hpp"
 #include "core/runtime/executor.hpp"
 
@@ -18,14 +19,16 @@ namespace quorate {
 class LogScrubber {
  public:
   LogScrubber(const NodeRuntime& node, const ClusterState& cluster, NodeHealth& health,
-              ConsensusDriver& driver, LogStore& log, Executor& log_thread, Replica& replica)
+              ConsensusDriver& driver, LogStore& log, Executor& log_thread, Replica& replica,
+              LogCompactor& compactor)
       : node_(node),
         cluster_(cluster),
         health_(health),
         driver_(driver),
         log_(log),
         log_thread_(log_thread),
-        replica_(replica) {}
+        replica_(replica),
+        compactor_(compactor) {}
 
   // Begins to read the log, unless that is under way.
   void start();
@@ -43,6 +46,7 @@ class LogScrubber {
   LogStore& log_;
   Executor& log_thread_;
   Replica& replica_;
+  LogCompactor& compactor_;
   bool is_checking_ = false;
   // The last entry that has to go; 0 if there is none.
   Index damaged_through_ = 0;

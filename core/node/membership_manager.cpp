@@ -7,6 +7,7 @@
 namespace quorate {
 Result<Membership> MembershipManager::changed(const Membership& before,
                                               const MemberCall& change) const {
+  if (change.allows_databases) return with_databases(before);
   Membership next = before;
   const Member* present = before.find(change.member.id);
   if (change.remove) {
@@ -52,6 +53,29 @@ Result<Membership> MembershipManager::changed(const Membership& before,
   }
   next.put(std::move(member));
   return next;
+}
+
+// A member that is away may come back with an earlier release, and could not read the log then.
+Result<Membership> MembershipManager::with_databases(Membership membership) const {
+  if (std::exchange(membership.has_databases, true)) return membership;
+  for (const Member& member : membership.members) {
+    if (member.id == node_.id() || !node_.keeps(Rule::databases_need_all_members)) continue;
+    const auto report = cluster_.reports.find(member.id);
+    const bool has_reported = report != cluster_.reports.end();
+    const bool is_here = node_.reaches(member.id);
+    if (is_here && has_reported && report->second.knows_databases) continue;
+    // A new leader gets the reports within a moment.
+    const bool is_early = is_here && !has_reported;
+    return fail(Error{
+        .code = is_early ? ErrorCode::no_leader : ErrorCode::node_unavailable,
+        .message = "The first database besides main changes the cluster's format, so every node "
+                   "must run a release that knows it. Node " +
+                   member.id +
+                   (is_here && has_reported ? " runs an earlier one. Upgrade it first."
+                                            : " does not respond. Start it, or remove it."),
+        .node = member.id});
+  }
+  return membership;
 }
 
 bool MembershipManager::has_live_majority(const Membership& membership) const {
@@ -141,7 +165,8 @@ bool MembershipManager::is_caught_up(const NodeId& member_id, const Raft::PeerVi
   if (member->witness) return true;
   const auto report = cluster_.reports.find(member_id);
   return report != cluster_.reports.end() && report->second.state == NodeState::running &&
-         peer.match != 0 && report->second.applied.index + kCaughtUpLag >= cluster_.applied.index;
+         !report->second.fetches_databases && peer.match != 0 &&
+         report->second.applied.index + kCaughtUpLag >= cluster_.applied.index;
 }
 
 bool MembershipManager::is_silent(const Member& member) const {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/cluster/cluster_config.hpp"
+#include "core/cluster/database_info.hpp"
 #include "core/host/shared_space.hpp"
 #include "core/host/submission.hpp"
 #include "core/node/consensus_driver.hpp"
@@ -61,6 +62,9 @@ class NodeObserver {
   // if `quarantined`, and not at all if `removed`. If it is `installing` with the error
   // `quarantined`, it needs DbNode::Options::trusts_content.
   virtual void on_down(const NodeId& id, NodeState state, Error why) = 0;
+  // The same for one database other than `main`. The node opens it again itself.
+  virtual void on_database_down(const NodeId& /*id*/, const DatabaseInfo& /*database*/,
+                                NodeState /*state*/, const Error& /*why*/) {}
   // Another process asks for a membership change. The call must be passed on to the current leader.
   virtual void on_member_call(MemberCall change, std::int64_t deadline_us,
                               std::move_only_function<void(Result<CallResponse>)> done) = 0;

@@ -22,9 +22,10 @@ void ViewPublisher::publish_reports() {
   view_.reports = cluster_.reports;
 }
 
-void ViewPublisher::publish_refusal(std::optional<Error> refusal) {
+void ViewPublisher::publish_shortages(std::optional<Error> refusal, bool fetches_databases) {
   const std::lock_guard lock(view_mutex_);
   view_.write_refusal = std::move(refusal);
+  view_.fetches_databases = fetches_databases;
 }
 
 NodeView ViewPublisher::view() const {

@@ -48,6 +48,8 @@ struct NodeView {
   // See ClusterStatus::write_refusal.
   std::optional<Error> write_refusal;
   bool is_stopping = false;
+  // See AppliedReport::fetches_databases.
+  bool fetches_databases = false;
   TimeUs now = 0;
 };
 
@@ -68,7 +70,7 @@ class ViewPublisher {
   // Must come before any response to a client, whose next request may depend on it.
   void publish(const Digest& digest);
   void publish_reports();
-  void publish_refusal(std::optional<Error> refusal);
+  void publish_shortages(std::optional<Error> refusal, bool fetches_databases);
 
   // [any]
   NodeView view() const;

@@ -23,8 +23,8 @@ bool LogApplier::apply_decided() {
     Result<bool> is_replaced = apply(entry);
     if (!is_replaced) {
       if (waits_for_space(entry, is_replaced.error())) return true;
-      if (const auto first = std::exchange(missing_from_, std::nullopt)) {
-        reread_parts(*first, entry.index);
+      if (std::exchange(lacks_parts_, false)) {
+        reread_parts(0);
         return true;
       }
       // The entry remains committed. Every future leader has it; only this node does not.
@@ -38,13 +38,38 @@ bool LogApplier::apply_decided() {
       install_replacement(entry);
       return false;
     }
+    note_part(entry);
+    progress_.own_index = entry.index;
     progress_.applied = entry.position();
     progress_.applied_index = progress_.applied.index;
     // Must come before any response, because the client's next request has to see this entry.
     listener_.on_progress(progress_.applied);
     decider_.settle(entry);
   }
+  pass_others();
   return true;
+}
+
+void LogApplier::note_part(const Entry& entry) {
+  if (!is_unfinished_part(entry)) return parts_.clear();
+  if (const auto record = decode_batch(*entry.payload); record && record->part == 0) parts_.clear();
+  parts_.push_back(entry.position());
+}
+
+void LogApplier::pass_others() {
+  const Position passed = progress_.passed;
+  if (passed.index <= progress_.applied.index || !progress_.to_apply.empty() ||
+      !health_.is_running() || node_.is_stopped())
+    return;
+  // No leader ends the batch of an earlier one.
+  if (!parts_.empty() && parts_.back().term < passed.term) {
+    parts_.clear();
+    if (held_ && held_->is_in_log) held_.release();
+  }
+  progress_.applied = passed;
+  progress_.applied_index = passed.index;
+  listener_.on_progress(passed);
+  decider_.pass(passed);
 }
 
 bool LogApplier::waits_for_space(const Entry& entry, const Error& why) {
@@ -85,6 +110,7 @@ Result<void> LogApplier::apply_kept(const Entry& entry) {
   if (!change) return fail(change);
   switch (entry.kind) {
     case EntryKind::batch: return apply_batch(entry);
+    case EntryKind::catalog: break;
     case EntryKind::noop:
     case EntryKind::restore: return apply_empty(entry, {});
     case EntryKind::membership: return apply_membership(entry, *change);
@@ -138,8 +164,10 @@ Result<void> LogApplier::apply_batch(const Entry& entry) {
     // Most likely, the leader has given up the batch. If it is committed after all, the log has the
     // parts.
     if (is_missing_parts && !is_last) return {};
+    if (is_missing_parts && parts_.size() != record->part)
+      return fail(ErrorCode::corrupt, "The first parts of its batch are not in this node's log.");
     if (is_missing_parts) {
-      missing_from_ = entry.index - record->part;
+      lacks_parts_ = true;
       return fail(
           ErrorCode::node_unavailable,
           "The parts before entry " + std::to_string(entry.index) + " are not held any more.");
@@ -152,19 +180,19 @@ Result<void> LogApplier::apply_batch(const Entry& entry) {
 
 // Holds the earlier parts of a batch again, which are read back from the log. They may have been
 // released because there was no space for them.
-void LogApplier::reread_parts(Index next, Index last) {
-  rereads_parts_ = next < last;
+void LogApplier::reread_parts(std::size_t next) {
+  rereads_parts_ = next < parts_.size();
   if (!rereads_parts_) return loop_.advance();
-  consensus_.read(next, [this, next, last](Entry part) {
-    node_.post([this, next, last, part = std::move(part)] {
+  consensus_.read(parts_[next].index, [this, next](Entry part) {
+    node_.post([this, next, part = std::move(part)] {
       if (!health_.is_running()) return;
       if (auto held = apply_batch(part); !held) {
         if (!waits_for_space(part, held.error()))
-          return health_.go_down(failure_to_apply(held.error(), next));
+          return health_.go_down(failure_to_apply(held.error(), part.index));
         rereads_parts_ = false;
         return;
       }
-      reread_parts(next + 1, last);
+      reread_parts(next + 1);
     });
   });
 }
@@ -195,6 +223,7 @@ void LogApplier::handle(const NodeId& from, PrepareRequest& request) {
   if (!health_.is_running()) return refuse(ErrorCode::quarantined, health_.detail());
   if (space_.awaits_space()) return refuse(ErrorCode::disk_full, kNoRoomForEntries);
   if (request.base > progress_.applied.index) {
+    loop_.advance_at(request.base);
     waiting_prepare_ = {from, std::move(request)};
     return;
   }
@@ -214,7 +243,7 @@ void LogApplier::prepare_waiting() {
 
 void LogApplier::prepare_for(const NodeId& leader, PrepareRequest request) {
   // Outdated: other entries have been committed since, and the sender does not wait for a reply.
-  if (cluster_.leads || request.base < progress_.applied.index || !health_.is_running()) return;
+  if (cluster_.leads || request.base < progress_.own_index || !health_.is_running()) return;
   PrepareReply answer{.term = request.term, .batch = request.batch};
   const auto refuse = [&](Error error) {
     held_.release();

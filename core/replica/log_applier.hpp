@@ -60,6 +60,14 @@ class LogApplier {
   // Prepares a batch that arrived too early, once the entries it builds on are applied.
   void prepare_waiting();
 
+  // The first entry of a batch whose end has not come yet, if there is one.
+  std::optional<Index> unfinished_from() const {
+    return parts_.empty() ? std::nullopt : std::optional(parts_.front().index);
+  }
+  bool is_idle() const {
+    return progress_.to_apply.empty() && !held_ && parts_.empty() && !waiting_prepare_;
+  }
+
  private:
   // Returns true if the content is replaced, see ReplicaRestore::apply().
   Result<bool> apply(const Entry& entry);
@@ -69,7 +77,9 @@ class LogApplier {
   Result<void> apply_batch(const Entry& entry);
   Result<void> apply_membership(const Entry& entry, const MetaChange& change);
   bool waits_for_space(const Entry& entry, const Error& why);
-  void reread_parts(Index next, Index last);
+  void note_part(const Entry& entry);
+  void pass_others();
+  void reread_parts(std::size_t next);
   Result<void> commit_held(const Entry& entry);
   void prepare_for(const NodeId& leader, PrepareRequest request);
 
@@ -93,8 +103,10 @@ class LogApplier {
   std::optional<std::pair<NodeId, PrepareRequest>> waiting_prepare_;
   // The parts of a batch are being read back from the log. No other entry is applied meanwhile.
   bool rereads_parts_ = false;
-  // The first part that is missing, after apply_batch() has failed for that reason.
-  std::optional<Index> missing_from_;
+  // The entries of the unfinished batch that are applied, whether or not they are still held.
+  std::vector<Position> parts_;
+  // apply_batch() has failed because they are not.
+  bool lacks_parts_ = false;
   // When the latest attempt to apply an entry began, including parts that it had to read back.
   std::int64_t tried_us_ = 0;
   std::int64_t retry_us_ = 0;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/runtime/last_words.hpp"
+#include "core/util/error_reason.hpp"
 #include "core/util/quoting.hpp"
 #include "core/writing/culprit_watch.hpp"
 
@@ -61,9 +62,11 @@ std::optional<Result<QueryResult>> read_at_once_with(Reader& reader, const Query
 }
 
 // Only the node has stopped, for example to put restored content in place. The process may go on.
-Error interrupted() {
+Error interrupted(const NodeRuntime& node) {
   return {.code = ErrorCode::node_unavailable,
-          .message = "The node stopped before the query was done. Retry shortly."};
+          .message = "The node stopped before the query was done. Retry shortly.",
+          .reason = node.database() == kMainDatabase ? ErrorReason::none
+                                                     : ErrorReason::database_not_open};
 }
 
 template <typename T>
@@ -215,7 +218,7 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
   }
   for (auto& [index, waiter] : late) {
     if (waiter.deadline_us > now_us) {
-      waiter.then(fail(interrupted()));
+      waiter.then(fail(interrupted(node_)));
       continue;
     }
     std::string why = "Node " + node_.id() + " has applied index " +
@@ -230,6 +233,11 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
                                                         : moments_.drop_idle(now_us);
 }
 
+void ReadService::close_spare_readers() {
+  const std::lock_guard lock(readers_mutex_);
+  if (idle_readers_.size() > 1) idle_readers_.erase(idle_readers_.begin(), idle_readers_.end() - 1);
+}
+
 void ReadService::end_moment(std::uint64_t moment) {
   give_back_pinned(moments_.end(moment));
 }
@@ -241,7 +249,7 @@ void ReadService::give_back_pinned(std::unique_ptr<Reader> reader) {
 }
 
 void ReadService::fail_all() {
-  for (auto& [index, waiter] : std::exchange(waiters_, {})) waiter.then(fail(interrupted()));
+  for (auto& [index, waiter] : std::exchange(waiters_, {})) waiter.then(fail(interrupted(node_)));
 }
 
 Result<QueryResponse> ReadService::run_query(Query& query) {
@@ -255,7 +263,7 @@ Result<QueryResponse> ReadService::run_query(Query& query) {
   query.moment == 0
       ? give_back_reader(std::move(*reader))
       : give_back_pinned(moments_.keep(query.moment, std::move(*reader), node_.readers().now_us()));
-  if (!result && result.error().code == ErrorCode::shutting_down) return fail(interrupted());
+  if (!result && result.error().code == ErrorCode::shutting_down) return fail(interrupted(node_));
   if (!result) return fail(result);
   return QueryResponse{.result = std::move(*result), .node = node_.id()};
 }

@@ -60,6 +60,8 @@ class ReadService {
   void wake();
 
   void expire(std::int64_t now_us, bool is_disk_full);
+  // Closes the connections that no query uses, but for one.
+  void close_spare_readers();
   // [any] See Query::moment.
   void end_moment(std::uint64_t moment);
   // [any] Ends all streams and moments. No more can be opened.

@@ -15,11 +15,14 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
       health_(host.health),
       engine_(std::move(options.engine)),
       store_(std::move(options.snapshots)),
+      memory_(std::move(options.outcomes)),
       progress_{.applied = start.applied,
                 .applied_index = start.applied.index,
+                .own_index = start.applied.index,
                 .durable = start.log_base},
       held_(host.node, *engine_),
-      outcomes_(host.node, host.cluster, *engine_, progress_, start.applied.index, start.term),
+      outcomes_(host.node, host.cluster, *engine_, progress_, *memory_, start.outcomes_from,
+                start.term),
       verifier_(host.node, host.cluster, host.health, host.router, host.listener, *engine_,
                 *engine_, progress_, options.copied_at, options.trusts_content),
       reads_(host.node, host.accounts, host.health, host.stall_watch, *engine_, *engine_,
@@ -41,6 +44,18 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
                host.listener, host.entry_space, *engine_, progress_, held_, outcomes_, verifier_,
                restore_, checkpoints_, writes_.decider()) {
   if (options.is_altered) verifier_.doubt_copies();
+}
+
+void Replica::submit_noop() {
+  submit({.kind = EntryKind::noop,
+          .payload = std::make_shared<const std::string>(),
+          .deadline_us = node_.now_us() + to_us(node_.limits().default_timeout),
+          .done = [](const Result<WriteReceipt>&) {}});
+}
+
+bool Replica::is_idle() const {
+  return writes_.is_idle() && applier_.is_idle() && verifier_.is_idle() && snapshots_.is_idle() &&
+         reads_.streams() == 0;
 }
 
 Result<WriteReceipt> Replica::outcome_of_copies(const WriteCall& call, Term term) const {

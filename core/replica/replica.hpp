@@ -32,10 +32,19 @@ class Replica {
 
   // [any]
   Index applied_index() const { return progress_.applied_index; }
+  // [any] See ReplicaProgress::own_index.
+  Index own_index() const { return progress_.own_index; }
   // Up to this index, the database survives a power failure without the log.
   Index durable() const { return progress_.durable; }
   // The last entry that has changed the engine.
   Index stored_index() const { return engine_->get_version().index; }
+  std::uint64_t size_bytes() const { return engine_->size_bytes(); }
+  // See LogApplier::unfinished_from().
+  std::optional<Index> unfinished_from() const { return applier_.unfinished_from(); }
+  // Whether no write is queued or undecided. The write lock may be held.
+  bool has_no_writes() const { return writes_.is_idle(); }
+  // Whether closing it would end nothing, other than the transaction that has the write lock.
+  bool is_idle() const;
   Digest digest() const { return engine_->get_digest(); }
   ContentFormat format() const { return engine_->format(); }
   // See AppliedReport::doubt.
@@ -50,6 +59,8 @@ class Replica {
 
   // [any] See WriteRouter::submit().
   void submit(Submission&& submission) { writes_.submit(std::move(submission)); }
+  // [any] Has an entry proposed that changes nothing. Nobody hears whether that succeeds.
+  void submit_noop();
   // [any]
   std::size_t queued_writes() const { return writes_.queued(); }
   // [any] Only for its members marked [any].
@@ -74,6 +85,9 @@ class Replica {
 
   // Takes committed entries, in log order.
   void take_committed(std::vector<Entry> entries);
+  // Notes that the log has no further entries of this database up to this position.
+  void pass(Position position) { progress_.passed = position; }
+  bool has_entries() const { return !progress_.to_apply.empty(); }
   // Responds to the clients of the last entry taken, if they need not wait until it is applied.
   void answer_before_applying();
   // Applies as many as possible now. Returns false if the node has gone down.
@@ -158,6 +172,7 @@ class Replica {
   NodeHealth& health_;
   const std::unique_ptr<ReplicatedEngine> engine_;
   const std::unique_ptr<SnapshotStore> store_;
+  const std::shared_ptr<OutcomeMemory> memory_;
   ReplicaProgress progress_;
   BatchHolder held_;
 

@@ -19,18 +19,9 @@ bool has_entry(const StoredLog& log, Position position) {
 }
 
 Result<void> install_snapshot(ReplicaOptions& options, LogStore& log, std::optional<Rule> broken) {
-  const auto file = options.snapshots->completed();
-  if (!file) return {};
-  if (auto restored = options.engine->restore(*file); !restored) {
-    if (restored.error().code != ErrorCode::corrupt) return restored;
-    // The file was verified, so it will never be usable. When reopened, the node fetches another
-    // one.
-    if (auto removed = options.snapshots->remove_completed(); !removed) return removed;
-    return fail(ErrorCode::corrupt, "the snapshot " + file->string() +
-                                        " is damaged and was deleted; the node fetches another one "
-                                        "when it starts again, if it needs one: " +
-                                        restored.error().message);
-  }
+  const Result<bool> restored = restore_completed(options);
+  if (!restored) return fail(restored);
+  if (!*restored) return {};
   const auto meta = options.engine->read_meta();
   if (!meta) return fail(meta);
   const auto stored = log.load();
@@ -49,6 +40,22 @@ Result<void> install_snapshot(ReplicaOptions& options, LogStore& log, std::optio
 }
 
 }  // namespace
+
+Result<bool> restore_completed(ReplicaOptions& options) {
+  const auto file = options.snapshots->completed();
+  if (!file) return false;
+  if (auto restored = options.engine->restore(*file); !restored) {
+    if (restored.error().code != ErrorCode::corrupt) return fail(restored);
+    // The file was verified, so it will never be usable. When reopened, the node fetches another
+    // one.
+    if (auto removed = options.snapshots->remove_completed(); !removed) return fail(removed);
+    return fail(ErrorCode::corrupt, "the snapshot " + file->string() +
+                                        " is damaged and was deleted; the node fetches another one "
+                                        "when it starts again, if it needs one: " +
+                                        restored.error().message);
+  }
+  return true;
+}
 
 Result<OpenedReplica> load_replica(ReplicaOptions& options, LogStore& log, const NodeId& node,
                                    std::optional<Rule> broken) {
@@ -91,6 +98,7 @@ Result<OpenedReplica> load_replica(ReplicaOptions& options, LogStore& log, const
   opened.start.log_base = opened.log.base.index;
   opened.start.term = opened.log.hard_state.term;
   opened.start.applied = opened.repairs() ? opened.log.base : opened.meta.applied;
+  opened.start.outcomes_from = opened.start.applied.index;
   return opened;
 }
 

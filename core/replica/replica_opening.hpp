@@ -12,6 +12,7 @@
 #include "core/consensus/rules.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"
+#include "core/writing/outcome_memory.hpp"
 
 namespace quorate {
 
@@ -29,6 +30,7 @@ struct ReplicaOptions {
   Index copied_at = 0;
   // Size of the changes that one log entry holds, approximately.
   std::size_t part_bytes = 0;
+  std::shared_ptr<OutcomeMemory> outcomes = std::make_shared<OutcomeMemory>();
   // Tests only. Stands for the CPU time of the writer thread.
   std::function<std::int64_t()> writer_cpu_us = {};
 };
@@ -44,6 +46,8 @@ struct ReplicaStart {
   Term term = 0;
   // The database is as of an entry in the log.
   bool fits_log = true;
+  // ReplicaOptions::outcomes has what was applied after this index.
+  Index outcomes_from = 0;
 };
 
 struct OpenedReplica {
@@ -56,9 +60,14 @@ struct OpenedReplica {
   std::string repair_reason = {};
 };
 
-// Installs a completely received snapshot, if there is one, then reads the engine's metadata and
-// the log, and replays what a crash has left missing in parts of the engine. Blocks. Errors:
-// io_error, corrupt (also if the log is older than the database), disk_full.
+// Puts a completely received snapshot in the database's place, and returns whether there was one.
+// The caller removes it from the store. Blocks. Errors: io_error, disk_full, corrupt (it was
+// unusable, and is deleted).
+Result<bool> restore_completed(ReplicaOptions& options);
+
+// For `main`. Installs a completely received snapshot, if there is one, then reads the engine's
+// metadata and the log, and replays what a crash has left missing in parts of the engine. Blocks.
+// Errors: io_error, corrupt (also if the log is older than the database), disk_full.
 Result<OpenedReplica> load_replica(ReplicaOptions& options, LogStore& log, const NodeId& node,
                                    std::optional<Rule> broken);
 

@@ -81,6 +81,7 @@ class ReplicaVerifier {
   // Finishes comparisons that have nothing more to wait for.
   void expire(std::int64_t now_us);
   void fail_all(const Error& why);
+  bool is_idle() const { return verifications_.empty(); }
 
  private:
   struct Verification {

@@ -117,7 +117,8 @@ void SnapshotTransfer::repair_if_possible() {
   if (health_.state() != NodeState::repairing || fetch_) return;
   if (last_copy_.is_here()) return last_copy_.use();
   const NodeId& leader = cluster_.leadership.leader;
-  if (leader.empty() || leader == node_.id()) return;
+  // The lane of another database chooses its source itself.
+  if (leader.empty() || leader == node_.id() || node_.database() != kMainDatabase) return;
   const ConsensusView consensus = consensus_.view();
   // An older snapshot could lead to the same failure again. The leader's commit index is past the
   // entry that failed here.
@@ -225,6 +226,12 @@ void SnapshotTransfer::finish_fetch() {
                    .node = node_.id()});
 }
 
+bool SnapshotTransfer::is_idle() const {
+  const bool sends =
+      lent_ && lent_->sent_to.empty() && node_.now_us() - lent_->used_us < kStalledTransferUs;
+  return !fetch_ && !making_from_ && !sends;
+}
+
 std::optional<Index> SnapshotTransfer::log_needed_from() const {
   return lent_ ? std::optional(lent_->info.position.index) : making_from_;
 }
@@ -246,6 +253,7 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
   }
   if (!lent_ || lent_->info.position.index < request.at_least) {
     if (not_made_) return answer(std::exchange(not_made_, std::nullopt));
+    awaiting_[from] = request;
     make_snapshot();
     return answer(std::nullopt);
   }
@@ -277,8 +285,9 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
 void SnapshotTransfer::make_snapshot() {
   if (making_from_) return;
   making_from_ = progress_.durable;
-  // The receiver gets any damage in what has no checksums, so all copies are compared.
-  verifier_.doubt_copies();
+  // The receiver gets any damage in what has no checksums, so all copies are compared. For
+  // the other databases that waits until it is due, because a new node fetches thousands.
+  if (node_.database() == kMainDatabase) verifier_.doubt_copies();
   lent_.reset();
   node_.readers().post([this] {
     auto made = store_.make(files_);
@@ -289,6 +298,9 @@ void SnapshotTransfer::make_snapshot() {
       } else {
         not_made_ = made.error();
         verifier_.note_failed_check(made.error());
+      }
+      for (auto& [from, request] : std::exchange(awaiting_, {})) {
+        if (made && made->position.index >= request.at_least) handle(from, request);
       }
     });
   });

@@ -57,6 +57,8 @@ class SnapshotTransfer {
   std::optional<Index> log_needed_from() const;
   // [any] Whether it receives a snapshot, because the leader has compacted the entries it lacks.
   bool is_fetching() const { return is_fetching_; }
+  // Whether it neither receives a snapshot nor is in the middle of sending one.
+  bool is_idle() const;
 
  private:
   struct Fetch {
@@ -118,6 +120,8 @@ class SnapshotTransfer {
   std::optional<Lent> lent_;
   // While a snapshot is made: it will be of this index or later.
   std::optional<Index> making_from_;
+  // The latest request of each node that waits for it.
+  std::map<NodeId, SnapshotRequest> awaiting_;
   // Why the last one could not be made, until a node that wants it has been told.
   std::optional<Error> not_made_;
 };

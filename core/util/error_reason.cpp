@@ -10,7 +10,7 @@ namespace {
 // In the order of ErrorReason.
 constexpr auto kReasonNames = std::to_array<std::string_view>(
     {"", "syntax", "several_statements", "no_statement", "unknown_column", "datatype_mismatch",
-     "read_only", "cancelled", "", "", "unknown_database", "database_exists", "database_full"});
+     "read_only", "cancelled", "", "", "unknown_database", "database_exists", "database_full", ""});
 
 std::string line_prefix(std::size_t line) {
   return "Line " + std::to_string(line) + ": ";

@@ -38,6 +38,8 @@ enum class ErrorReason : std::uint8_t {
   database_exists,
   // The write would make a database larger than its limit.
   database_full,
+  // The node cannot serve this database at the moment, but soon may. The coordinator retries.
+  database_not_open,
 };
 
 // Returns the snake_case name that clients see. Empty for `none`, and for the reasons of a failed

@@ -201,6 +201,14 @@ void fields(auto& visit, Like<RequestContext> auto& m) {
   visit(m.id, m.trace, m.login);
 }
 void fields(auto& visit, Like<Call> auto& m) {
+  if constexpr (std::is_const_v<std::remove_reference_t<decltype(m)>>) {
+    // An earlier release would take these for damaged messages. Its IndexAnswer tells the sender
+    // that there is no catalog.
+    const bool needs_catalog = std::holds_alternative<CatalogCall>(m.body) ||
+                               std::holds_alternative<DatabasesCall>(m.body);
+    if (visit.version() < 20 && needs_catalog)
+      return visit(m.id, m.term, m.timeout_us, CallBody(ReadIndexCall{}), m.context);
+  }
   visit(m.id, m.term, m.timeout_us, m.body, m.context);
   if (visit.version() >= 20) visit(m.database);
 }

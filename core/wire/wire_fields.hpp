@@ -35,7 +35,7 @@ inline constexpr Enum kLast = Enum::undefined;
 template <>
 inline constexpr EntryKind kLast<EntryKind> = EntryKind::catalog;
 template <>
-inline constexpr CatalogChange::Kind kLast<CatalogChange::Kind> = CatalogChange::Kind::drop;
+inline constexpr CatalogChange::Kind kLast<CatalogChange::Kind> = CatalogChange::Kind::discard;
 template <>
 inline constexpr ConsistencyMode kLast<ConsistencyMode> = ConsistencyMode::dual_write;
 template <>

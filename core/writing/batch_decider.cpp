@@ -129,6 +129,8 @@ void BatchDecider::on_proposal(std::uint64_t proposal, const ProposalAnswer& ans
     batch->position = answer.position;
     if (!node_.keeps(Rule::answer_after_commit)) responder_.answer_all(*batch);
     if (batches_.open) advance_soon();
+    // Entries of other databases may have taken its place already.
+    pass(progress_.applied);
     return;
   }
   if (answer.refusal == Refusal::change_too_big || answer.refusal == Refusal::not_caught_up) {
@@ -186,11 +188,18 @@ void BatchDecider::settle(const Entry& entry) {
   if (first.position == entry.position()) {
     if (first.is_last_part) return complete_first();
     if (!node_.keeps(Rule::last_part_decides)) responder_.answer_all(first);
+    first.position = {};
     return send_part();
   }
+  pass(entry.position());
+}
+
+void BatchDecider::pass(Position applied) {
+  if (!is_deciding()) return;
+  const Position awaited = batches_.in_flight.front().position;
   // No entry can follow one of a later term.
-  const bool is_overtaken = first.position.index > entry.index && entry.term > first.term;
-  if (first.position.index == entry.index || is_overtaken) give_back_from(0);
+  if (awaited.index != 0 && (awaited.index <= applied.index || awaited.term < applied.term))
+    give_back_from(0);
 }
 
 void BatchDecider::complete_unapplied(const Entry& entry) {

@@ -70,6 +70,8 @@ class BatchDecider {
   // took the place of what was proposed here, all in flight were definitely not applied and are
   // returned.
   void settle(const Entry& entry);
+  // The log is applied up to here. Returns all in flight, if it has no place left for them.
+  void pass(Position applied);
   // The entry is committed, although this node cannot apply it. Answers its batch, if it is in
   // flight here.
   void complete_unapplied(const Entry& entry);

@@ -8,20 +8,21 @@
 namespace quorate {
 
 OutcomeLookup::OutcomeLookup(const NodeRuntime& node, const ClusterState& cluster,
-                             EngineReplica& engine, const ReplicaProgress& progress, Index applied,
-                             Term opened_in)
+                             EngineReplica& engine, const ReplicaProgress& progress,
+                             OutcomeMemory& memory, Index remembered_from, Term opened_in)
     : node_(node),
       cluster_(cluster),
       engine_(engine),
       progress_(progress),
       opened_in_(opened_in),
-      recent_(applied) {
+      memory_(memory),
+      remembered_from_(remembered_from) {
   const auto restored = kept_under(std::string(kRestoredKey));
   if (restored && *restored) restored_at_ = (*restored)->receipt.index;
   // Writes that have waited for the switch cannot have run in the meantime.
   const auto switched = kept_under(std::string(kSwitchedKey));
-  if (switched && *switched && (*switched)->receipt.index == applied)
-    recent_ = RecentOutcomes((*switched)->request.low);
+  if (switched && *switched && (*switched)->receipt.index == remembered_from)
+    remembered_from_ = (*switched)->request.low;
 }
 
 Result<std::optional<KeptOutcome>> OutcomeLookup::kept_under(const std::string& key) const {
@@ -54,7 +55,7 @@ Result<std::optional<WriteReceipt>> OutcomeLookup::outcome_under(const Idempoten
 std::optional<Result<WriteReceipt>> OutcomeLookup::outcome_of(const Submission& submission) const {
   const Transaction& transaction = submission.transaction;
   if (transaction.forwarded) {
-    if (auto outcome = recent_.find(transaction.id)) return outcome;
+    if (auto outcome = recall(transaction.id)) return outcome;
   }
   if (transaction.key) {
     auto kept = outcome_under(*transaction.key);
@@ -66,7 +67,7 @@ std::optional<Result<WriteReceipt>> OutcomeLookup::outcome_of(const Submission& 
                 "restored content.",
                 Outcome::unknown);
   }
-  if (transaction.forwarded && !recent_.reaches_back_to(submission.since)) {
+  if (transaction.forwarded && !reaches_back_to(submission.since)) {
     return fail(
         ErrorCode::node_unavailable,
         "The leader cannot tell whether the transaction has run: since it was sent, the leader has "
@@ -79,15 +80,15 @@ std::optional<Result<WriteReceipt>> OutcomeLookup::outcome_of(const Submission& 
 Result<WriteReceipt> OutcomeLookup::outcome_of_copies(const WriteCall& call, Term term,
                                                       bool is_in_flight) const {
   const Transaction& transaction = call.transaction;
-  if (auto outcome = recent_.find(transaction.id)) return std::move(*outcome);
-  const bool in_doubt = term <= opened_in_ || !recent_.reaches_back_to(call.since) || is_in_flight;
+  if (auto outcome = recall(transaction.id)) return std::move(*outcome);
+  const bool in_doubt = term <= opened_in_ || !reaches_back_to(call.since) || is_in_flight;
   Error answer = not_leader(node_.id());
   answer.outcome = in_doubt ? Outcome::unknown : Outcome::not_applied;
   return std::unexpected(std::move(answer));
 }
 
 std::optional<Error> OutcomeLookup::refusal_under(const std::string& key) const {
-  auto refusal = refused_keys_.find(key);
+  auto refusal = memory_.find_key(node_.database(), key);
   if (!refusal || *refusal) return std::nullopt;
   return std::move(refusal->error());
 }
@@ -98,16 +99,16 @@ Result<WriteReceipt> OutcomeLookup::refuse(const Transaction& transaction, Error
   if (const auto& key = transaction.key;
       key && error.outcome == Outcome::not_applied && !is_only_tried(transaction)) {
     if (auto kept = outcome_under(*key); kept && *kept) return std::move(**kept);
-    refused_keys_.remember(key->key, progress_.applied.index, fail(error));
+    memory_.remember_key(node_.database(), key->key, progress_.applied.index, fail(error));
     // Otherwise, the client is told `unknown`.
     if (!is_retryable(error.code)) note_failure(transaction);
   }
   if (error.outcome == Outcome::not_applied && transaction.forwarded) {
-    if (auto known = recent_.find(transaction.id)) return std::move(*known);
+    if (auto known = recall(transaction.id)) return std::move(*known);
     if (is_in_flight) {
       error.outcome = Outcome::unknown;
     } else {
-      recent_.remember(transaction.id, progress_.applied.index, fail(error));
+      memory_.remember(node_.database(), transaction.id, progress_.applied.index, fail(error));
     }
   }
   return fail(std::move(error));
@@ -115,25 +116,19 @@ Result<WriteReceipt> OutcomeLookup::refuse(const Transaction& transaction, Error
 
 void OutcomeLookup::note_failure(const Transaction& transaction) {
   if (!transaction.key || is_only_tried(transaction)) return;
-  if (failed_us_.size() >= RecentOutcomes::kMaxOutcomes)
-    failed_earlier_us_ = std::exchange(failed_us_, {});
-  failed_us_[std::hash<std::string>{}(transaction.key->key)] = node_.now_us();
+  memory_.note_failure(node_.database(), transaction.key->key, node_.now_us());
 }
 
 bool OutcomeLookup::is_overtaken(const Submission& submission) const {
   if (!submission.is_forwarded || !submission.transaction.key ||
       !node_.keeps(Rule::turn_back_overtaken_attempts))
     return false;
-  const std::size_t hash = std::hash<std::string>{}(submission.transaction.key->key);
-  for (const auto* failed : {&failed_us_, &failed_earlier_us_}) {
-    if (const auto found = failed->find(hash); found != failed->end())
-      return submission.sent_after_us <= found->second;
-  }
-  return false;
+  const auto failed_us = memory_.failed_us(node_.database(), submission.transaction.key->key);
+  return failed_us && submission.sent_after_us <= *failed_us;
 }
 
 void OutcomeLookup::remember(const WriteReceipt& receipt) {
-  recent_.remember(receipt.transaction_id, receipt.index, receipt);
+  memory_.remember(node_.database(), receipt.transaction_id, receipt.index, receipt);
 }
 
 void OutcomeLookup::remember(std::vector<KnownTransaction> transactions, ConsistencyMode mode,
@@ -148,15 +143,15 @@ void OutcomeLookup::remember(std::vector<KnownTransaction> transactions, Consist
                          .mode = mode,
                          .result = std::move(transaction.result)};
     receipt.nodes = nodes;
-    recent_.remember(transaction.id, at.index, receipt);
+    memory_.remember(node_.database(), transaction.id, at.index, receipt);
   }
 }
 
 void OutcomeLookup::forget_refusals(const std::vector<KnownTransaction>& transactions,
                                     Index index) {
   for (const KnownTransaction& transaction : transactions) {
-    if (transaction.key && refused_keys_.find(transaction.key->key))
-      refused_keys_.remember(transaction.key->key, index, WriteReceipt{});
+    if (transaction.key && memory_.find_key(node_.database(), transaction.key->key))
+      memory_.remember_key(node_.database(), transaction.key->key, index, WriteReceipt{});
   }
 }
 

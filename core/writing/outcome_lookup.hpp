@@ -17,7 +17,7 @@
 #include "core/storage/engine_replica.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "core/wire/outcome_codec.hpp"
-#include "core/writing/recent_outcomes.hpp"
+#include "core/writing/outcome_memory.hpp"
 #include "core/writing/replica_progress.hpp"
 
 namespace quorate {
@@ -25,9 +25,10 @@ namespace quorate {
 class OutcomeLookup {
  public:
   // `opened_in` is the term in which this node was opened. What it committed as leader up to then
-  // is not in its memory.
+  // is not in its memory, nor is anything up to the index `remembered_from`.
   OutcomeLookup(const NodeRuntime& node, const ClusterState& cluster, EngineReplica& engine,
-                const ReplicaProgress& progress, Index applied, Term opened_in);
+                const ReplicaProgress& progress, OutcomeMemory& memory, Index remembered_from,
+                Term opened_in);
 
   // Returns what is stored under the key, with the nodes that are known to have it by now.
   Result<std::optional<KeptOutcome>> kept_under(const std::string& key) const;
@@ -75,6 +76,13 @@ class OutcomeLookup {
   void name_nodes(WriteReceipt& receipt) const;
 
  private:
+  OutcomeMemory::Known recall(const std::string& id) const {
+    return memory_.find(node_.database(), id);
+  }
+  bool reaches_back_to(Index since) const {
+    return remembered_from_ <= since && memory_.reaches_back_to(since);
+  }
+
   const NodeRuntime& node_;
   const ClusterState& cluster_;
   EngineReplica& engine_;
@@ -83,14 +91,8 @@ class OutcomeLookup {
   // Index of the last restore. Keys from before it are gone. 0: there was none recently.
   Index restored_at_ = 0;
   std::int64_t lock_in_use_until_us_ = 0;
-  // By transaction id.
-  RecentOutcomes recent_;
-  // By idempotency key.
-  RecentOutcomes refused_keys_{0};
-  // When an attempt last failed, by the hash of its key. Once the first map is full, it replaces
-  // the second.
-  std::unordered_map<std::size_t, std::int64_t> failed_us_;
-  std::unordered_map<std::size_t, std::int64_t> failed_earlier_us_;
+  OutcomeMemory& memory_;
+  Index remembered_from_;
 };
 
 // The key under which a restore records itself in the new content.

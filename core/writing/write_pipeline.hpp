@@ -54,6 +54,8 @@ class WritePipeline final : private WriteStages {
   // See WriteScheduler::busy_until_us().
   std::optional<std::int64_t> busy_until_us() const { return scheduler_.busy_until_us(); }
 
+  // Whether no write is queued or undecided. The write lock may be held.
+  bool is_idle() const { return batches_.empty() && !scheduler_.has_queued(); }
   BatchDecider& decider() { return decider_; }
   // [any]
   CulpritWatch& culprits() { return culprits_; }

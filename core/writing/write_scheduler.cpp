@@ -73,7 +73,10 @@ void WriteScheduler::process_queue() {
   while (may_prepare()) {
     if (batches_.empty()) is_draining_ = false;
     const std::int64_t now = node_.now_us();
-    former_holder_.note_term(cluster_.leadership.term, now);
+    // Other databases than `main` may be opened long after the election.
+    former_holder_.note_term(cluster_.leadership.term, node_.database() == kMainDatabase
+                                                           ? now
+                                                           : cluster_.leadership_since_us);
     if (const auto until = queue_.gathers_until(now)) return go_on_at(*until);
     if (!advance(now)) break;
   }

@@ -1,4 +1,4 @@
-#include "core/node/space_keeper.hpp"
+#include "core/host/space_keeper.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -46,7 +46,7 @@ SpaceKeeper::Need SpaceKeeper::look() {
   if (reserve_ == nullptr) return {};
   const std::int64_t now = node_.now_us();
   const bool was_full = is_full();
-  const ConsensusDriver::View view = driver_.view();
+  const ConsensusView view = consensus_.view();
   sidelined_.clear();
   for (const auto& [member, peer] : view.peers) {
     if (peer.needs_snapshot || cluster_.silence_us(member) > kSilentUs) sidelined_.insert(member);
@@ -74,7 +74,7 @@ SpaceKeeper::Need SpaceKeeper::look() {
 
 // Whether a majority refuses this leader's last entry, but could go on without it. Their disks may
 // have filled up since they had last reported.
-bool SpaceKeeper::blocks_others(const ConsensusDriver::View& view) const {
+bool SpaceKeeper::blocks_others(const ConsensusView& view) const {
   if (!cluster_.leads || view.last_index == view.commit) return false;
   const auto refuses = [&](const Member& member) {
     const auto report = cluster_.reports.find(member.id);

@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "core/host/cluster_state.hpp"
+#include "core/host/consensus.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/host/shared_space.hpp"
-#include "core/node/consensus_driver.hpp"
 #include "core/storage/prepare_limits.hpp"
 #include "core/storage/space_reserve.hpp"
 
@@ -21,9 +21,9 @@ namespace quorate {
 
 class SpaceKeeper final : public SpaceForWrites, public SpaceForEntries {
  public:
-  SpaceKeeper(const NodeRuntime& node, const ClusterState& cluster, const ConsensusDriver& driver,
+  SpaceKeeper(const NodeRuntime& node, const ClusterState& cluster, const Consensus& consensus,
               SpaceReserve* reserve)
-      : node_(node), cluster_(cluster), driver_(driver), reserve_(reserve) {}
+      : node_(node), cluster_(cluster), consensus_(consensus), reserve_(reserve) {}
 
   // The node whose full disk keeps the content from growing: this node or, on the leader, one that
   // is needed to commit larger content. Empty if there is none.
@@ -73,14 +73,14 @@ class SpaceKeeper final : public SpaceForWrites, public SpaceForEntries {
   NodeId find_full_node() const;
   bool is_any_copy_full() const;
   bool is_other_low() const;
-  bool blocks_others(const ConsensusDriver::View& view) const;
+  bool blocks_others(const ConsensusView& view) const;
   // Witnesses store only the log.
   enum class Stored : std::uint8_t { log, content };
   std::pair<std::uint64_t, NodeId> free_where_needed(ConsistencyMode mode, Stored stored) const;
 
   const NodeRuntime& node_;
   const ClusterState& cluster_;
-  const ConsensusDriver& driver_;
+  const Consensus& consensus_;
   SpaceReserve* const reserve_;
   bool is_short_ = false;
   bool is_low_ = false;

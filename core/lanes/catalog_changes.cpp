@@ -1,0 +1,69 @@
+#include "core/lanes/catalog_changes.hpp"
+
+#include <utility>
+
+namespace quorate {
+
+CatalogChanges::CatalogChanges(const LaneHost& host) : host_(host) {
+  host.catalog.read([this](const Catalog& catalog) {
+    for (const auto& [id, record] : catalog.records()) {
+      if (record.info.name.empty()) unnamed_[id];
+    }
+  });
+}
+
+void CatalogChanges::propose(Term term, CatalogChange change, Done done) {
+  change.clock_ms = host_.timers.wall_clock_us() / 1'000;
+  host_.consensus.propose({.term = term,
+                           .kind = EntryKind::catalog,
+                           .payload = std::make_shared<const std::string>(encode(change)),
+                           .database = change.id},
+                          [this, done = std::move(done)](ProposalAnswer answer) mutable {
+                            if (answer.refusal != Refusal::none)
+                              return done(fail(not_leader(host_.node.id())));
+                            const std::lock_guard lock(mutex_);
+                            proposed_.emplace(answer.position, std::move(done));
+                          });
+}
+
+void CatalogChanges::on_applied(const Entry& entry, Result<void> result) {
+  const Result<DatabaseRecord> record = host_.catalog.find(entry.database);
+  std::unique_lock lock(mutex_);
+  if (record && record->info.name.empty()) {
+    unnamed_[entry.database];
+  } else {
+    unnamed_.erase(entry.database);
+  }
+  auto proposed = proposed_.extract(entry.position());
+  lock.unlock();
+  if (proposed.empty()) return;
+  if (!result) return proposed.mapped()(fail(result));
+  proposed.mapped()(record ? record->info : DatabaseInfo{.id = entry.database});
+}
+
+void CatalogChanges::on_leadership_change() {
+  std::unique_lock lock(mutex_);
+  auto lost = std::exchange(proposed_, {});
+  lock.unlock();
+  for (auto& [position, done] : lost)
+    done(fail(ErrorCode::leadership_lost, "The leader changed.", Outcome::unknown));
+}
+
+void CatalogChanges::discard_abandoned(Term term, std::int64_t now_us) {
+  // Its base may be made from a large backup before the first chunk is sent.
+  constexpr std::int64_t kUnnamedUs = 3'600'000'000;
+  std::vector<DatabaseId> abandoned;
+  {
+    const std::lock_guard lock(mutex_);
+    for (auto& [id, seen] : unnamed_) {
+      const Index last = host_.catalog.last_of(id);
+      const bool is_abandoned = last == seen.first && now_us - seen.second > kUnnamedUs;
+      if (is_abandoned) abandoned.push_back(id);
+      if (is_abandoned || last != seen.first) seen = {last, now_us};
+    }
+  }
+  for (const DatabaseId id : abandoned)
+    propose(term, {.kind = CatalogChange::Kind::discard, .id = id}, [](const auto&) {});
+}
+
+}  // namespace quorate

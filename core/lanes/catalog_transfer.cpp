@@ -1,0 +1,65 @@
+#include "core/lanes/catalog_transfer.hpp"
+
+namespace quorate {
+
+void CatalogTransfer::maintain(std::int64_t now_us) {
+  constexpr std::int64_t kRequestAgainUs = 300'000;
+  if (host_.catalog.is_known() || is_adopting_ || now_us < next_request_us_) return;
+  const ConsensusView view = host_.consensus.view();
+  if (view.membership == nullptr) return;
+  std::vector<NodeId> sources;
+  for (const Member& member : view.membership->members) {
+    if (!member.witness && member.id != host_.node.id() && host_.node.reaches(member.id))
+      sources.push_back(member.id);
+  }
+  if (sources.empty()) return;
+  next_request_us_ = now_us + kRequestAgainUs;
+  host_.node.send(sources[host_.timers.random() % sources.size()],
+                  CatalogRequest{.at_least = view.base});
+}
+
+void CatalogTransfer::handle(const NodeId& from, CatalogRequest request) const {
+  if (!host_.catalog.is_known() || host_.catalog.index() < request.at_least) return;
+  host_.pool.post([this, from] {
+    const Catalog copy = host_.catalog.read([](const Catalog& catalog) { return catalog; });
+    if (!host_.node.is_stopped()) host_.node.send(from, CatalogCopy{.catalog = copy.encode()});
+  });
+}
+
+void CatalogTransfer::handle(CatalogCopy copy) {
+  if (host_.catalog.is_known() || is_adopting_.exchange(true)) return;
+  host_.pool.post([this, copy = std::move(copy)] {
+    Result<Catalog> catalog = Catalog::decode(copy.catalog);
+    const bool is_usable = catalog && !host_.node.is_stopped() &&
+                           catalog->position().index >= host_.consensus.view().base;
+    if (!is_usable || !adopt(std::move(*catalog))) {
+      is_adopting_ = false;
+      return;
+    }
+    host_.listener.on_catalog_down(
+        NodeState::installing,
+        {.code = ErrorCode::node_unavailable,
+         .message = "Node " + host_.node.id() + " has fetched the catalog of databases.",
+         .node = host_.node.id()});
+  });
+}
+
+Result<void> CatalogTransfer::adopt(Catalog catalog) const {
+  std::set<DatabaseId> lacking;
+  for (const auto& [id, record] : catalog.records()) {
+    const DatabaseRecord* had = former_ ? former_->catalog.find(id) : nullptr;
+    const bool is_here =
+        had != nullptr && had->last == record.last && !former_->lacking.contains(id);
+    if (!is_here && record.last != record.created) lacking.insert(id);
+  }
+  // Only an entry can have removed a database from the catalog.
+  if (former_) {
+    for (const auto& [id, record] : former_->catalog.records()) {
+      if (catalog.find(id) != nullptr) continue;
+      if (auto removed = host_.store.remove(id); !removed) return removed;
+    }
+  }
+  return host_.checkpoints.replace_file(std::move(catalog), std::move(lacking));
+}
+
+}  // namespace quorate

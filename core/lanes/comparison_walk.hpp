@@ -1,0 +1,59 @@
+// As leader, has the replicas of the databases other than `main` compared when that is due, one
+// database after the other. Most of them are closed, and have no timer of their own.
+//
+// Threads: maintain() is called by one thread at a time.
+#pragma once
+
+#include <atomic>
+
+#include "core/lanes/lane_table.hpp"
+#include "core/replica/comparison_schedule.hpp"
+
+namespace quorate {
+
+class ComparisonWalk {
+ public:
+  ComparisonWalk(const LaneHost& host, LaneTable& table)
+      : host_(host),
+        table_(table),
+        schedule_(host.timers, host.node.cluster_id(), to_us(host.node.timing().compare_every)) {}
+
+  // Returns whether a walk is under way.
+  bool maintain(std::int64_t now_us) {
+    if (!after_ && schedule_.is_due()) after_ = kMainDatabase;
+    if (!after_ || comparing_.sum() != 0) return after_.has_value();
+    after_ = host_.catalog.read([this](const Catalog& catalog) { return next_in(catalog); });
+    if (!after_) {
+      schedule_.note_comparison();
+      return false;
+    }
+    const std::int64_t deadline_us = now_us + kPatienceUs;
+    auto compare = [deadline_us, comparing = comparing_.add()](Result<Lane*> lane) mutable {
+      if (lane) (*lane)->verify(deadline_us, [kept = std::move(comparing)](const auto&) {});
+    };
+    table_.visit(*after_,
+                 {.deadline_us = deadline_us, .is_client = true, .visit = std::move(compare)});
+    return true;
+  }
+
+ private:
+  static constexpr std::int64_t kPatienceUs = 600'000'000;
+
+  // Leaves out empty databases.
+  std::optional<DatabaseId> next_in(const Catalog& catalog) const {
+    const auto& records = catalog.records();
+    for (auto each = records.upper_bound(after_.value_or(0)); each != records.end(); ++each) {
+      if (each->second.last != each->second.created) return each->first;
+    }
+    return std::nullopt;
+  }
+
+  const LaneHost& host_;
+  LaneTable& table_;
+  ComparisonSchedule schedule_;
+  // The last database of the walk so far; nullopt between walks.
+  std::optional<DatabaseId> after_;
+  SharedCount comparing_;
+};
+
+}  // namespace quorate

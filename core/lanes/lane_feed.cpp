@@ -1,0 +1,69 @@
+#include "core/lanes/lane_feed.hpp"
+
+namespace quorate {
+
+void LaneFeed::catch_up(EntryRange range) {
+  if (runtime_.node().keeps(Rule::catch_up_from_log)) missed_ = range;
+}
+
+void LaneFeed::take(LaneDelivery delivery) {
+  taken_ = delivery.entry.index;
+  if (health_.is_running()) waiting_.push_back(std::move(delivery));
+}
+
+void LaneFeed::feed() {
+  if (!health_.is_running()) return;
+  if (!missed_.empty()) return read_missed();
+  for (; !waiting_.empty(); waiting_.pop_front()) {
+    LaneDelivery& next = waiting_.front();
+    unapplied_.emplace_back(next.entry.index, std::move(next.bytes));
+    add(std::move(next.entry));
+  }
+  if (delivered_.index() <= replica_.applied_index()) return;
+  // An entry is expected before the log counts as delivered up to it, so this order misses none.
+  const Position delivered = delivered_.position();
+  if (expected_ <= taken_) replica_.pass(delivered);
+}
+
+void LaneFeed::add(Entry entry) {
+  if (entry.index <= fed_) return;
+  fed_ = entry.index;
+  replica_.take_committed({std::move(entry)});
+}
+
+// Reads more only once the replica has applied the last part, which bounds the memory.
+void LaneFeed::read_missed() {
+  if (is_reading_ || replica_.has_entries()) return;
+  is_reading_ = true;
+  auto take_read = [this](Result<std::vector<Entry>> entries) {
+    is_reading_ = false;
+    if (!health_.is_running()) return;
+    if (!entries) {
+      return health_.go_down({.code = ErrorCode::quarantined,
+                              .message = "Its copy cannot catch up. " + entries.error().message});
+    }
+    missed_.after = entries->back().index;
+    for (Entry& entry : *entries) {
+      if (entry.database == runtime_.node().database() && entry.kind != EntryKind::catalog)
+        add(std::move(entry));
+    }
+    loop_.advance();
+  };
+  runtime_.read_some(missed_.after + 1, missed_.last, [this, take_read](auto entries) {
+    runtime_.node().post(
+        [take_read, entries = std::move(entries)]() mutable { take_read(std::move(entries)); });
+  });
+}
+
+void LaneFeed::release_applied() {
+  while (!unapplied_.empty() && unapplied_.front().first <= replica_.applied_index())
+    unapplied_.pop_front();
+}
+
+void LaneFeed::clear() {
+  missed_ = {};
+  waiting_.clear();
+  unapplied_.clear();
+}
+
+}  // namespace quorate

@@ -1,0 +1,54 @@
+// Keeps the reports of a lane's ClusterState. What they say about a node comes from that node's own
+// report, and what they say about this database from its lane there. A lane reports only while it
+// has something to tell, so that a quiet database causes no messages.
+//
+// Threads: the lane's strand.
+#pragma once
+
+#include <map>
+
+#include "core/host/cluster_state.hpp"
+#include "core/host/node_health.hpp"
+#include "core/replica/replica.hpp"
+
+namespace quorate {
+
+class LaneReports {
+ public:
+  LaneReports(const NodeRuntime& node, ClusterState& cluster, const NodeHealth& health,
+              Replica& replica)
+      : node_(node), cluster_(cluster), health_(health), replica_(replica) {}
+
+  // --- as leader ---
+
+  void take_of_nodes(std::map<NodeId, AppliedReport> reports);
+  void take_of_lane(const NodeId& from, AppliedReport report);
+  void clear() { of_lanes_.clear(); }
+  // Combines both. Call this periodically, too, because what a lane has said expires.
+  void merge();
+
+  // --- as follower ---
+
+  // Reports to the leader if that is due.
+  void send();
+  // Whether it will report again without a new reason.
+  bool is_sending() const;
+
+ private:
+  struct Heard {
+    AppliedReport report;
+    std::int64_t at_us = 0;
+  };
+
+  const NodeRuntime& node_;
+  ClusterState& cluster_;
+  const NodeHealth& health_;
+  Replica& replica_;
+  std::map<NodeId, AppliedReport> of_nodes_;
+  std::map<NodeId, Heard> of_lanes_;
+  std::int64_t sent_us_ = 0;
+  // A report that the leader waits for is repeated until then, because it may be lost.
+  std::int64_t repeats_until_us_ = 0;
+};
+
+}  // namespace quorate

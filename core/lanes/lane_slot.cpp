@@ -1,0 +1,51 @@
+#include "core/lanes/lane_slot.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace quorate {
+
+void LaneSlot::drop_backlog() {
+  if (!backlog.empty()) given = backlog.back().entry.index;
+  backlog.clear();
+}
+
+void LaneSlot::prepare(ReplicaOptions& replica) {
+  must_reopen = false;
+  replica.repair = is_distrusted;
+  replica.trusts_content = std::exchange(trusts_content, false);
+}
+
+void LaneSlot::complete(OpenedLane& opened, const LaneHost& host) {
+  ReplicaStart& start = opened.start;
+  if (!opened.repairs()) {
+    is_distrusted = false;
+    // An empty database has had no transaction that could be forgotten.
+    const Index stored = start.applied == opened.record.created ? 0 : start.applied.index;
+    if (!outcomes_from || opened.replica.copied_at != 0)
+      outcomes_from = std::max(outcomes_from.value_or(0), stored);
+  }
+  start.outcomes_from = outcomes_from.value_or(0);
+  start.term = std::max(host.opened_in, failed_in);
+  if (host.node.keeps(Rule::keep_outcomes_when_closed)) opened.replica.outcomes = host.outcomes;
+}
+
+void LaneSlot::note_down(NodeState state, const Error& why, const LaneHost& host) {
+  failed_in = host.consensus.view().leadership.term;
+  if (state == NodeState::installing) {
+    must_reopen = true;
+    is_distrusted = false;
+    trusts_content = why.code == ErrorCode::quarantined;
+    return;
+  }
+  is_distrusted |= state == NodeState::quarantined;
+  // Only damage that is new is repaired at once.
+  const bool is_repeated = std::exchange(failure, why.message) == why.message;
+  const Timing& timing = host.node.timing();
+  delay_us = state == NodeState::quarantined && !is_repeated
+                 ? 0
+                 : std::min(std::max(2 * delay_us, to_us(timing.restart_delay)),
+                            to_us(timing.max_restart_delay));
+}
+
+}  // namespace quorate

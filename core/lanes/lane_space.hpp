@@ -1,0 +1,40 @@
+// Limits the writes of a database by the disks, as for `main`, and by its own size limit.
+//
+// Threads: members marked [any] may be called from any thread, the others only on the lane's
+// strand.
+#pragma once
+
+#include <atomic>
+
+#include "core/host/space_keeper.hpp"
+#include "core/storage/engine_replica.hpp"
+
+namespace quorate {
+
+class LaneSpace final : public SpaceForWrites {
+ public:
+  LaneSpace(SpaceKeeper& disks, const EngineReplica& engine) : disks_(disks), engine_(engine) {}
+
+  // [any] See DatabaseInfo::max_bytes.
+  void set_limit(std::uint64_t max_bytes) { max_bytes_ = max_bytes; }
+
+  bool is_full() const override { return disks_.is_full(); }
+  // Under a limit, no batch runs on top of one whose growth is not counted yet.
+  bool is_low() const override { return max_bytes_ != 0 || disks_.is_low(); }
+  Room room_for_batch(ConsistencyMode mode) const override;
+  bool has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
+                    std::size_t earlier_bytes) const override;
+  Error no_room(ConsistencyMode mode) const override;
+  bool writes_wait() const override { return disks_.writes_wait(); }
+  bool takes_one_at_a_time() const override { return disks_.takes_one_at_a_time(); }
+  void take_one_at_a_time() override { disks_.take_one_at_a_time(); }
+
+ private:
+  SpaceKeeper& disks_;
+  const EngineReplica& engine_;
+  std::atomic<std::uint64_t> max_bytes_ = 0;
+  // The limit, and not a disk, has left the least room the last time that anybody asked.
+  mutable bool is_limit_nearest_ = false;
+};
+
+}  // namespace quorate

@@ -1,0 +1,115 @@
+// Opens the lanes of a node's databases on demand, and closes them when they are unused or others
+// need their places. A closed database has no thread, timer or descriptor.
+//
+// Threads: any; no member blocks. Lanes are opened and destroyed on their strands.
+#pragma once
+
+#include <deque>
+#include <mutex>
+#include <set>
+
+#include "core/lanes/lacking_databases.hpp"
+#include "core/lanes/lane_slot.hpp"
+
+namespace quorate {
+
+// A lane that stays valid for as long as this object exists.
+struct OpenLane {
+  Lane* operator->() const { return lane; }
+
+  Lane* lane = nullptr;
+  SharedCount::Share use;
+};
+
+// What a node lacks of its databases.
+struct LaneShortfall {
+  std::size_t lacking = 0;
+  // Those among them that came with a fetched catalog.
+  std::size_t new_ones = 0;
+  // About one of them.
+  DatabaseId example = kMainDatabase;
+  LackingDatabases::Lack lack = {};
+};
+
+class LaneTable final : private LaneOwner {
+ public:
+  explicit LaneTable(const LaneHost& host) : host_(host) {}
+  // The executors must have been stopped.
+  ~LaneTable() override;
+
+  // Calls the visitor with the lane, which is opened if necessary. Errors: those of
+  // NodeCatalog::find(); node_unavailable, with database_not_open if a retry is likely to help;
+  // overloaded.
+  void visit(DatabaseId id, LaneSlot::Visitor visitor);
+  // Returns the lane, if it is open. One that is for a client counts as used, and is running.
+  std::optional<OpenLane> find(DatabaseId id, bool is_for_client);
+  std::vector<OpenLane> all_open() const;
+
+  // --- the log; calls come in its order ---
+
+  // `before` is the database's last entry before this one.
+  void give(Index before, LaneDelivery delivery);
+  // Closes the lane, and deletes the database's files.
+  void drop(DatabaseId id);
+  // Has the database flushed for a checkpoint.
+  void flush(DatabaseId id, Index through);
+
+  // Has a database that came with a fetched catalog checked, and fetched if necessary.
+  void fetch(DatabaseId id);
+  bool lacks(DatabaseId id) const;
+  LaneShortfall shortfall() const;
+  // Returns the size of a database that has been open; nullopt for any other.
+  std::optional<std::uint64_t> bytes_of(DatabaseId id) const;
+
+  // Handles everything that has a deadline. Returns whether any lane is waited for.
+  bool maintain(std::int64_t now_us);
+  // Opens no more lanes, stops those that are open, and fails all visitors.
+  void stop();
+
+ private:
+  using Phase = LaneSlot::Phase;
+  using Lock = std::unique_lock<std::mutex>;
+
+  bool retire(DatabaseId id, const std::function<bool()>& is_idle) override;
+  void on_down(DatabaseId id, NodeState state, const Error& why) override;
+  void destroy(DatabaseId id) override;
+  void on_opened(DatabaseId id, Result<OpenedLane> opened);
+  void attach(DatabaseId id, std::unique_ptr<Lane> lane);
+  void finish_closing(DatabaseId id);
+
+  // These require the mutex.
+  Result<LaneSlot*> slot_of(DatabaseId id);
+  std::optional<Error> refusal_of(DatabaseId id, const LaneSlot& slot, bool is_client) const;
+  void note_lack(DatabaseId id, LaneSlot& slot, std::string why);
+  void touch(LaneSlot& slot) const;
+  void enqueue(DatabaseId id, LaneSlot& slot);
+  void admit();
+  void open(DatabaseId id, LaneSlot& slot);
+  void make_places();
+  void ask_to_close(LaneSlot& slot, bool must_close) const;
+  void close_unused(std::int64_t now_us);
+  void unblock(std::int64_t now_us);
+  // Releases the mutex, and calls the slot's visitors with its lane or their refusal. Those that
+  // have to wait longer stay.
+  void serve_visitors(Lock lock, DatabaseId id);
+
+  const LaneHost& host_;
+  // Guards everything below. Locks of the host's members may be taken under it.
+  mutable std::mutex mutex_;
+  std::map<DatabaseId, LaneSlot> slots_;
+  // The slots that have a runtime.
+  std::set<DatabaseId> placed_;
+  // Those that wait for a place.
+  std::deque<DatabaseId> queue_;
+  // The slots that have visitors, and how many there are.
+  std::set<DatabaseId> visited_;
+  std::size_t visitors_ = 0;
+  LackingDatabases lacking_;
+  // Places beyond the usual ones, while lanes cannot be closed.
+  std::size_t extra_places_ = 0;
+  // When the queue has last moved, or was empty.
+  std::int64_t moved_us_ = 0;
+  bool is_stopped_ = false;
+};
+
+}  // namespace quorate

@@ -1,0 +1,113 @@
+// A node's databases other than `main`. It takes the committed log, keeps the catalog, and passes
+// entries, messages and writes on to the lanes. None of this waits for the writer thread of `main`.
+//
+// Threads: members marked [consensus] are called on that thread, the others on any. None blocks,
+// unless it says so.
+#pragma once
+
+#include <atomic>
+
+#include "core/lanes/catalog_changes.hpp"
+#include "core/lanes/catalog_transfer.hpp"
+#include "core/lanes/comparison_walk.hpp"
+#include "core/lanes/lane_table.hpp"
+#include "core/lanes/lanes_opening.hpp"
+
+namespace quorate {
+
+class Lanes {
+ public:
+  // Without `is_active`, no entries are delivered, and no database is opened.
+  Lanes(const LaneOptions& options, LanesStart start, bool is_active);
+
+  void start();
+  // Starts no more work. Then stop the executors, then destroy this object.
+  void stop();
+
+  // See Membership::has_databases. Until then, everything here is idle.
+  bool has_databases() const { return has_databases_; }
+  const NodeCatalog& catalog() const { return catalog_; }
+  CatalogChanges& changes() { return changes_; }
+  CatalogCheckpoints& checkpoints() { return checkpoints_; }
+  DeliveredLog& delivered() { return delivered_; }
+  LaneTable& table() { return table_; }
+  const LaneTable& table() const { return table_; }
+
+  // Returns databases with their sizes. Blocks, because it may look at their files.
+  DatabasePage page(const DatabaseFilter& filter) const;
+
+  // --- the log ---
+
+  // [consensus] Takes committed entries, and leaves those in `entries` that `main` has to apply.
+  void take(std::vector<Entry>& entries, const std::map<NodeId, Index>& matches);
+  // The last of those. It is set before the log counts as delivered up to it.
+  Index last_of_main() const { return last_of_main_; }
+  // The size of the entries that lanes have yet to apply.
+  std::size_t unapplied_bytes() const { return unapplied_bytes_.sum(); }
+  // Up to this index, the databases survive a power failure without the log.
+  Index durable() const;
+
+  // --- the cluster ---
+
+  // [consensus]
+  void on_leadership(Leadership leadership, Index leader_commit);
+  // [writer thread] Passes the mode, members and reports on to the lanes.
+  void on_cluster_change();
+  // See MemberChanges::holds_writes().
+  void hold_writes(bool holds) { news_.holds_writes = holds; }
+  // See WriteScheduler::busy_until_us().
+  std::optional<std::int64_t> busy_until_us() const;
+  void on_unreachable(const NodeId& node) const;
+  // Takes a message of a lane, or one about the catalog.
+  void receive(Message message);
+
+  // See WriteRouter::submit().
+  void submit(Submission&& submission);
+
+  // --- health ---
+
+  // Whether this node can read the database, as far as it knows.
+  bool serves(DatabaseId id) const { return catalog_.is_known() && !table_.lacks(id); }
+  // Whether it lacks the catalog, or databases that came with it.
+  bool is_fetching() const { return !catalog_.is_known() || table_.shortfall().new_ones != 0; }
+  // Since when it lacks the catalog or some database; nullopt if it has all.
+  std::optional<std::int64_t> lacks_since_us() const;
+  // What operators should know; empty if there is nothing.
+  std::string detail() const;
+
+ private:
+  void take_of_main(const Entry& entry);
+  void take_of_other(Entry& entry, const std::map<NodeId, Index>& matches);
+  void change_catalog(const Entry& entry);
+  void checkpoint_if_due();
+  void sweep();
+  void remove_dropped_files() const;
+  void refuse(const Message& message, const Error& why) const;
+  void pass_to_lane(Message message);
+
+  const bool is_active_;
+  const Index main_start_;
+  std::atomic<bool> has_databases_;
+  std::atomic<Index> last_of_main_;
+  std::atomic<bool> is_stopped_ = false;
+  // [consensus] The last entry that take() has had.
+  Position taken_;
+  // [writer thread] The mode that the open lanes have been told.
+  std::optional<ConsistencyMode> told_mode_;
+  SharedCount unapplied_bytes_;
+  NodeCatalog catalog_;
+  CatalogCheckpoints checkpoints_;
+  DeliveredLog delivered_;
+  ClusterNews news_;
+  const LaneHost host_;
+  LaneTable table_;
+  CatalogChanges changes_;
+  CatalogTransfer transfer_;
+  ComparisonWalk comparisons_;
+};
+
+// Returns the response to a write that has not reached its lane for this reason. An earlier copy of
+// a forwarded one may have.
+Error unserved_write(const Submission& submission, Error why);
+
+}  // namespace quorate

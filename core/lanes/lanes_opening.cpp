@@ -1,0 +1,48 @@
+#include "core/lanes/lanes_opening.hpp"
+
+#include "core/storage/file.hpp"
+
+namespace quorate {
+namespace {
+
+// A file of no use here may be the last to have the names of some databases, so it is kept.
+Result<std::optional<StoredCatalog>> read_own_catalog(DatabaseStore& store, const StoredLog& log,
+                                                      const std::string& cluster_id) {
+  const std::filesystem::path file = store.catalog_file();
+  auto stored = read_catalog_file(store.disk(), file);
+  if (!stored && stored.error().code != ErrorCode::corrupt) return stored;
+  if (stored &&
+      (!*stored || ((*stored)->cluster_id == cluster_id && (*stored)->instance == log.instance)))
+    return stored;
+  if (auto moved = store.disk().rename(file, with_suffix(file, ".unused")); !moved)
+    return fail(moved);
+  return std::nullopt;
+}
+
+}  // namespace
+
+Result<LanesStart> load_lanes(DatabaseStore& store, const StoredLog& log, const ClusterMeta& main,
+                              Position applied, std::optional<Rule> broken) {
+  auto stored = read_own_catalog(store, log, main.cluster_id);
+  if (!stored) return fail(stored);
+  LanesStart start{.has_databases = stored->has_value() || main.membership.has_databases ||
+                                    log.membership.has_databases,
+                   .main = applied,
+                   .delivered = applied,
+                   .term = log.hard_state.term};
+  if (*stored && ((*stored)->catalog.position().index >= log.base.index ||
+                  broken == Rule::notice_older_catalog)) {
+    start.catalog = std::move(*stored);
+  } else if (!log.membership.has_databases) {
+    // The log still has the upgrade, and so every entry of the other databases.
+    start.catalog.emplace().catalog = Catalog(start.has_databases ? log.base : applied);
+  } else {
+    start.former = std::move(*stored);
+    return start;
+  }
+  const Position position = start.catalog->catalog.position();
+  if (position.index < applied.index) start.delivered = std::max(position, log.base);
+  return start;
+}
+
+}  // namespace quorate

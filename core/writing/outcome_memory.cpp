@@ -1,0 +1,65 @@
+#include "core/writing/outcome_memory.hpp"
+
+#include <utility>
+
+#include "core/cluster/database_info.hpp"
+
+namespace quorate {
+namespace {
+
+// Calls `use` with a name that no other database has. `main` has a memory of its own.
+auto with_name_in(DatabaseId database, const std::string& name, auto use) {
+  return database == kMainDatabase ? use(name) : use(database_id_text(database) + name);
+}
+
+std::size_t hash_of_key(DatabaseId database, const std::string& key) {
+  return std::hash<std::string>{}(key) ^ database;
+}
+
+}  // namespace
+
+void OutcomeMemory::remember(DatabaseId database, const std::string& id, Index index,
+                             const Result<WriteReceipt>& outcome) {
+  const std::lock_guard lock(mutex_);
+  with_name_in(database, id, [&](const auto& name) { by_id_.remember(name, index, outcome); });
+}
+
+OutcomeMemory::Known OutcomeMemory::find(DatabaseId database, const std::string& id) const {
+  const std::lock_guard lock(mutex_);
+  return with_name_in(database, id, [&](const auto& name) { return by_id_.find(name); });
+}
+
+bool OutcomeMemory::reaches_back_to(Index since) const {
+  const std::lock_guard lock(mutex_);
+  return by_id_.reaches_back_to(since);
+}
+
+void OutcomeMemory::remember_key(DatabaseId database, const std::string& key, Index index,
+                                 const Result<WriteReceipt>& outcome) {
+  const std::lock_guard lock(mutex_);
+  with_name_in(database, key, [&](const auto& name) { by_key_.remember(name, index, outcome); });
+}
+
+OutcomeMemory::Known OutcomeMemory::find_key(DatabaseId database, const std::string& key) const {
+  const std::lock_guard lock(mutex_);
+  return with_name_in(database, key, [&](const auto& name) { return by_key_.find(name); });
+}
+
+void OutcomeMemory::note_failure(DatabaseId database, const std::string& key, std::int64_t now_us) {
+  const std::lock_guard lock(mutex_);
+  if (failed_us_.size() >= RecentOutcomes::kMaxOutcomes)
+    failed_earlier_us_ = std::exchange(failed_us_, {});
+  failed_us_[hash_of_key(database, key)] = now_us;
+}
+
+std::optional<std::int64_t> OutcomeMemory::failed_us(DatabaseId database,
+                                                     const std::string& key) const {
+  const std::size_t hash = hash_of_key(database, key);
+  const std::lock_guard lock(mutex_);
+  for (const auto* failed : {&failed_us_, &failed_earlier_us_}) {
+    if (const auto found = failed->find(hash); found != failed->end()) return found->second;
+  }
+  return std::nullopt;
+}
+
+}  // namespace quorate
