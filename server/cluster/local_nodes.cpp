@@ -48,6 +48,14 @@ void log_served_call(const ServedCall& call, RepeatedEvents& failures) {
               result, times == 1 ? "" : " (" + std::to_string(times) + " times within a minute)");
 }
 
+void log_database_down(const NodeId& node, const DatabaseInfo& database, NodeState state,
+                       const Error& why) {
+  const std::string name = database.name + " (" + database_id_text(database.id) + ")";
+  if (state == NodeState::installing) return spdlog::info("database {}: {}", name, why.message);
+  spdlog::error("database {} on node {} {}: {}", name, node,
+                state == NodeState::quarantined ? "will be repaired" : "is down", why.message);
+}
+
 }  // namespace
 
 LocalNodes::Impl::Impl(ClusterConfig given, LocalTransport& given_transport)
@@ -59,7 +67,8 @@ LocalNodes::Impl::Impl(ClusterConfig given, LocalTransport& given_transport)
           [this](const NodeId& id, NodeState state, const Error& why) {
             executor.post([this, id, state, why] { replace(id, state, why); });
           },
-      .on_call_served = [this](const ServedCall& call) { log_served_call(call, failures); }});
+      .on_call_served = [this](const ServedCall& call) { log_served_call(call, failures); },
+      .on_database_down = log_database_down});
   for (const NodeConfig& node : config.nodes)
     coordinator->detach(node.id, "stopped", "It has not been started yet.");
   log_changes();
@@ -210,7 +219,7 @@ void LocalNodes::Impl::wait_until_applied() {
     if (runtime.node) commit = std::max(commit, runtime.node->consensus_view().commit);
   }
   const auto is_behind = [commit](const auto& each) {
-    return each.second.node && each.second.node->applied_index() < commit;
+    return each.second.node && !each.second.node->has_applied_all(commit);
   };
   while (std::ranges::any_of(runtimes, is_behind) && std::chrono::steady_clock::now() < deadline) {
     lock.unlock();
