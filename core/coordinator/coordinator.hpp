@@ -80,6 +80,8 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
   std::optional<DatabaseInfo> known_database(std::string_view name) const override;
   std::optional<DatabaseInfo> known_database(DatabaseId id) const override;
   std::shared_ptr<const Catalog> known_catalog() const override;
+  std::uint64_t catalog_changes() const override;
+  void on_progress(std::function<void(DatabaseId)> listener) override;
 
   ClusterStatus known_status() const override;
   std::string known_cluster_id() const override;

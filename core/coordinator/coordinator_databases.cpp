@@ -143,4 +143,25 @@ std::shared_ptr<const Catalog> MultiDbCoordinator::known_catalog() const {
       [](const Catalog& catalog) { return std::make_shared<const Catalog>(catalog); });
 }
 
+std::uint64_t MultiDbCoordinator::catalog_changes() const {
+  Index index = 0;
+  const std::shared_lock lock(impl_->slots_mutex);
+  for (const auto& [id, slot] : impl_->slots) {
+    if (slot.data != nullptr) index = std::max(index, slot.data->catalog().changed_index());
+  }
+  return index;
+}
+
+void MultiDbCoordinator::on_progress(std::function<void(DatabaseId)> listener) {
+  const std::lock_guard lock(impl_->listener_mutex);
+  impl_->has_listener = listener != nullptr;
+  impl_->progress_listener = std::move(listener);
+}
+
+void MultiDbCoordinator::Routing::on_applied(DatabaseId database) {
+  if (!has_listener) return;
+  const std::lock_guard lock(listener_mutex);
+  if (progress_listener) progress_listener(database);
+}
+
 }  // namespace quorate

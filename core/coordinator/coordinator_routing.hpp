@@ -114,6 +114,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
                         const Error& why) override {
     if (options.on_database_down) options.on_database_down(id, database, state, why);
   }
+  void on_applied(DatabaseId database) override;
   void on_reply(CallReply reply) override;
   void on_unreachable(const NodeId& node) override;
   void on_call_served(const ServedCall& call) override {
@@ -192,6 +193,12 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   std::pair<Term, std::int64_t> leaders_clock;
 
   WriteSequences sequences;
+
+  // Spares the nodes the mutex while nobody listens.
+  std::atomic<bool> has_listener = false;
+  std::mutex listener_mutex;
+  // Guarded by listener_mutex, also while it runs. See DatabaseDirectory::on_progress().
+  std::function<void(DatabaseId)> progress_listener;
 
   std::mutex waiting_mutex;
   // Guarded by waiting_mutex. Tasks that wait for a leader, by deadline.

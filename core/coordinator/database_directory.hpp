@@ -49,6 +49,14 @@ class DatabaseDirectory {
   // Returns a copy, which takes about a millisecond for each 5,000 databases. Null if no data node
   // here has a catalog. Without further databases, it is empty.
   virtual std::shared_ptr<const Catalog> known_catalog() const = 0;
+  // Changes whenever known_catalog() has other databases or settings than before. Cheap.
+  virtual std::uint64_t catalog_changes() const = 0;
+
+  // Calls the listener whenever a node of this process has applied an entry of a database, `main`
+  // included, on a thread of that node. A restore or a snapshot moves a database without a call.
+  // It must not block or call the cluster. There is one
+  // listener: this replaces it, or removes it, and waits until the former one has returned.
+  virtual void on_progress(std::function<void(DatabaseId)> listener) = 0;
 };
 
 }  // namespace quorate

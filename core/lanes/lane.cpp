@@ -202,6 +202,7 @@ void Lane::advance() {
 void Lane::on_progress(Position applied) {
   cluster_.applied = applied;
   size_bytes_ = replica_.size_bytes();
+  if (applied.index == own_index()) host_.listener.on_lane_applied(node_.database());
 }
 
 // A new leader first has to know the mode, members and accounts of the terms before.

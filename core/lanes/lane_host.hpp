@@ -19,6 +19,8 @@ class LaneListener {
   virtual ~LaneListener() = default;
   // A lane has finished its writes, for which a leadership transfer may be waiting.
   virtual void on_lane_drained() = 0;
+  // See NodeObserver::on_applied().
+  virtual void on_lane_applied(DatabaseId database) = 0;
   // A database is closed to be opened again, see NodeObserver::on_down().
   virtual void on_lane_down(const DatabaseInfo& database, NodeState state, const Error& why) = 0;
   // The whole node must go down.

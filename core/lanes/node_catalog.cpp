@@ -28,6 +28,7 @@ bool NodeCatalog::allows(DatabaseId id, Position stored) const {
 
 Result<void> NodeCatalog::apply(const Entry& entry) {
   const std::lock_guard lock(mutex_);
+  if (entry.kind == EntryKind::catalog) changed_index_ = entry.index;
   return catalog_.apply(entry);
 }
 

@@ -3,6 +3,7 @@
 // Threads: any.
 #pragma once
 
+#include <atomic>
 #include <mutex>
 #include <optional>
 
@@ -17,7 +18,8 @@ class NodeCatalog {
   NodeCatalog(const NodeRuntime& node, std::optional<Catalog> catalog)
       : node_(node),
         is_known_(catalog.has_value()),
-        catalog_(std::move(catalog).value_or(Catalog())) {}
+        catalog_(std::move(catalog).value_or(Catalog())),
+        changed_index_(catalog_.position().index) {}
 
   bool is_known() const { return is_known_; }
   // Returns what `use` makes of the catalog, which is empty unless it is known. Holds a lock.
@@ -29,6 +31,8 @@ class NodeCatalog {
   Index index() const {
     return read([](const Catalog& catalog) { return catalog.position().index; });
   }
+  // No entry after this one has changed the databases or their settings.
+  Index changed_index() const { return changed_index_; }
   // Errors: database_gone(); node_unavailable (database_not_open), if the node lacks the catalog or
   // the entry that creates the database.
   Result<DatabaseRecord> find(DatabaseId id) const;
@@ -48,6 +52,8 @@ class NodeCatalog {
   mutable std::mutex mutex_;
   // Guarded by mutex_.
   Catalog catalog_;
+  // Written under mutex_.
+  std::atomic<Index> changed_index_;
 };
 
 // The error for a database that this node cannot serve at the moment.

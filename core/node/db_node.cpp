@@ -362,6 +362,7 @@ void DbNode::on_progress(Position applied) {
   database_calls_.note_main_bytes(replica_.size_bytes());
   publish();
   lanes_.delivered().note_applied_by_main(applied.index);
+  if (applied.index == replica_.own_index()) options_.observer.on_applied(kMainDatabase);
 }
 
 void DbNode::on_mode(ConsistencyMode mode) {

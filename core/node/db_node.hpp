@@ -134,6 +134,7 @@ class DbNode final : public MessageReceiver,
 
   // Called on any thread.
   void on_lane_drained() override;
+  void on_lane_applied(DatabaseId database) override { options_.observer.on_applied(database); }
   void on_lane_down(const DatabaseInfo& database, NodeState state, const Error& why) override {
     options_.observer.on_database_down(id(), database, state, why);
   }

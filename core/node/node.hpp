@@ -65,6 +65,8 @@ class NodeObserver {
   // The same for one database other than `main`. The node opens it again itself.
   virtual void on_database_down(const NodeId& /*id*/, const DatabaseInfo& /*database*/,
                                 NodeState /*state*/, const Error& /*why*/) {}
+  // The node has applied an entry of this database. May be called on any thread; must not block.
+  virtual void on_applied(DatabaseId /*database*/) {}
   // Another process asks for a membership change. The call must be passed on to the current leader.
   virtual void on_member_call(MemberCall change, std::int64_t deadline_us,
                               std::move_only_function<void(Result<CallResponse>)> done) = 0;
