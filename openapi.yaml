@@ -6162,7 +6162,7 @@ components:
 
     Position:
       type: string
-      description: Opaque, and the same on every node. As `after`, it continues exactly after its event.
+      description: Opaque, and the same on every node. As `after`, it continues exactly after its event. Other databases refuse it.
       example: 4711_5be0c7a1
     HistoryRequest:
       type: object

@@ -106,6 +106,7 @@ add_library(quorate_server STATIC
   app/access_options.cpp
   app/api.cpp
   app/database_address.cpp
+  app/history_services.cpp
   app/page_origin.cpp
   app/request_log.cpp
   app/request_span.cpp
@@ -207,12 +208,14 @@ add_library(quorate_server STATIC
   csv/formula_escapes.cpp
   history/backward_scan.cpp
   history/change_json.cpp
+  history/database_marks.cpp
   history/feed_position.cpp
   history/handle_history.cpp
   history/handle_timeline.cpp
   history/history_access.cpp
   history/past_rows.cpp
   history/feeds/block_cache.cpp
+  history/feeds/block_store.cpp
   history/feeds/block_walk.cpp
   history/feeds/change_hub.cpp
   history/feeds/current_rows.cpp
@@ -229,7 +232,9 @@ add_library(quorate_server STATIC
   history/feeds/outgoing_text.cpp
   history/feeds/recent_changes.cpp
   history/feeds/row_matcher.cpp
+  history/feeds/subscriber_pool.cpp
   history/feeds/subscription.cpp
+  history/feeds/tail_thread.cpp
   history/feeds/watch_index.cpp
   history/feeds/work_lanes.cpp
   history/shapes/handle_shape.cpp
@@ -247,7 +252,9 @@ add_library(quorate_server STATIC
   history/undo/transaction_search.cpp
   history/undo/undo_response.cpp
   history/webhooks/handle_webhooks.cpp
+  history/webhooks/webhook_control.cpp
   history/webhooks/webhook_delivery.cpp
+  history/webhooks/webhook_dispatcher.cpp
   history/webhooks/webhook_messages.cpp
   history/webhooks/webhook_notes.cpp
   history/webhooks/webhook_poster.cpp

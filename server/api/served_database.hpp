@@ -22,7 +22,7 @@
 namespace quorate {
 
 struct FeedServices;
-class WebhookSender;
+class WebhookControl;
 
 struct ServedDatabase {
   // What `access` and `activity` refer to.
@@ -50,7 +50,7 @@ struct ServedDatabase {
   std::stop_source deletion;
   // These two are null if the engine keeps no history.
   std::shared_ptr<FeedServices> feeds = {};
-  std::shared_ptr<WebhookSender> webhooks = {};
+  std::shared_ptr<WebhookControl> webhooks = {};
   // Requests in progress; see RequestSlot.
   mutable std::atomic<std::size_t> backups = 0;
   mutable std::atomic<std::size_t> vacuums = 0;

@@ -154,20 +154,6 @@ void ServedDatabases::stop() {
   thread_.stop();
 }
 
-void ServedDatabases::clear() {
-  const auto unequip = [](ServedDatabase& served) {
-    served.webhooks.reset();
-    served.feeds.reset();
-  };
-  std::unordered_map<DatabaseId, Entry> entries;
-  {
-    const std::lock_guard lock(mutex_);
-    entries.swap(entries_);
-  }
-  for (const auto& [id, entry] : entries) unequip(*entry.served);
-  unequip(*main_);
-}
-
 void ServedDatabases::sweep_later() {
   thread_.post_at(to_us(deadline_after(kSweepEvery)), [this] { sweep(); });
 }

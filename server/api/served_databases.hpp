@@ -63,8 +63,6 @@ class ServedDatabases {
 
   // Stops looking at the cluster, which may then be destroyed. Blocks; idempotent.
   void stop();
-  // Destroys the feeds and webhooks of all databases. No request may be in progress.
-  void clear();
 
  private:
   struct Entry {

@@ -20,6 +20,7 @@
 #include "server/access/first_admin.hpp"
 #include "server/app/access_options.hpp"
 #include "server/app/api.hpp"
+#include "server/app/history_services.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
 #include "server/cli/cli.hpp"
@@ -29,8 +30,6 @@
 #include "server/cluster/shared_cluster.hpp"
 #include "server/csv/csv_compat.hpp"
 #include "server/health/planned_stop.hpp"
-#include "server/history/feeds/feed_services.hpp"
-#include "server/history/webhooks/webhook_sender.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
 #include "server/legacy/sql_log_upgrade.hpp"
@@ -108,17 +107,14 @@ void announce(const RunningCluster& cluster, const HttpServer& server) {
 
 // The order matters: leave the cluster's work to others, stop accepting requests, complete those in
 // progress, stop the nodes, then close the connections.
-void shut_down(const ClusterServices& services, HttpServer& server, std::chrono::milliseconds delay,
-               std::chrono::milliseconds time_to_finish) {
+void shut_down(const ClusterServices& services, HistoryServices* history, HttpServer& server,
+               std::chrono::milliseconds delay, std::chrono::milliseconds time_to_finish) {
   const Deadline deadline = std::chrono::steady_clock::now() + delay + time_to_finish;
   drain_process(services.process, services.running, services.databases.transactions().active, delay,
                 deadline - time_to_finish / 2);
   services.process.stopping = true;
   server.begin_stop();
-  for (const ServedDatabases::Handle& served : services.databases.all()) {
-    if (served->feeds) served->feeds->hub.stop();
-    if (served->webhooks) served->webhooks->stop();
-  }
+  if (history != nullptr) history->stop();
   const auto time_left = deadline - std::chrono::steady_clock::now();
   if (!server.wait_for_connections(std::chrono::ceil<std::chrono::milliseconds>(time_left))) {
     spdlog::warn("some requests were not finished in time");
@@ -183,13 +179,6 @@ ApiLimits api_limits(const ServeConfig& config) {
           .json = {.depth = http.json_depth, .values = http.json_values},
           .http = http,
           .history = config.history};
-}
-
-// Does nothing if the engine keeps no history.
-void start_feeds(ServedDatabase& served) {
-  if (served.access.dialect != SqlDialect::sqlite) return;
-  served.feeds = std::make_shared<FeedServices>(served.access, served.limits, served.process);
-  served.webhooks = std::make_shared<WebhookSender>(*served.feeds);
 }
 
 // Takes over what may change while the server runs, and names the rest.
@@ -274,7 +263,11 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   ServerProcess process{.cluster = (*cluster)->cluster(),
                         .authenticator = authenticator,
                         .uploads = UploadPlace::of((*cluster)->config())};
-  ServedDatabases databases(**cluster, limits, process, activities, start_feeds);
+  const auto history = HistoryServices::start(**cluster, limits, process);
+  ServedDatabases databases(**cluster, limits, process, activities,
+                            [&history](ServedDatabase& served) {
+                              if (history) history->equip(served);
+                            });
   ClusterServices services{.running = **cluster,
                            .process = process,
                            .limits = limits,
@@ -308,14 +301,12 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
       !config.cluster.member.id.empty() || loaded.given.contains("shutdown-delay-ms");
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
-  shut_down(services, **server, delay, config.http.timeouts.shutdown);
+  shut_down(services, history.get(), **server, delay, config.http.timeouts.shutdown);
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();
-  // Ended before the server, because late responses still need the server's io_context.
+  // Ended before the server and `history`, because late responses still need their io_contexts.
   for (BaseSlot& slot : process.bases) slot.worker = {};
   cluster->reset();
-  // Likewise, late responses to webhooks still need their sender.
-  databases.clear();
   spdlog::info("stopped");
   return EXIT_SUCCESS;
 }

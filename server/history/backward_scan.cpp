@@ -9,6 +9,7 @@
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/change_json.hpp"
+#include "server/history/database_marks.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/history/history_access.hpp"
 
@@ -26,9 +27,10 @@ constexpr std::size_t kMostListedBytes = 8UL * 1024 * 1024;
 // A transaction's index, and its number within that entry, from 1, as in a feed's position.
 using TransactionPlace = std::pair<std::uint64_t, std::uint64_t>;
 
-Result<TransactionPlace> read_before(const HttpRequest& request) {
+Result<TransactionPlace> read_before(const HttpRequest& request, std::string_view mark) {
   const std::string* const given = request.find_query("before");
   if (given == nullptr) return TransactionPlace(std::numeric_limits<std::int64_t>::max(), 0);
+  if (auto own = check_list_mark(mark_in(*given), mark, "before"); !own) return fail(own);
   if (const auto position = parse_feed_position(*given))
     return TransactionPlace(position->index(), position->transactions);
   return fail(ErrorCode::malformed_request,
@@ -47,8 +49,13 @@ Result<std::uint64_t> read_limit(const HttpRequest& request) {
 class BackwardList {
  public:
   BackwardList(const Listing& listing, const SharedValue<Rights>& rights, TransactionPlace before,
-               std::uint64_t limit, IntegerStyle integers)
-      : listing_(listing), rights_(rights), reached_(before), left_(limit), integers_(integers) {}
+               std::uint64_t limit, IntegerStyle integers, std::string mark)
+      : listing_(listing),
+        rights_(rights),
+        reached_(before),
+        left_(limit),
+        integers_(integers),
+        mark_(std::move(mark)) {}
 
   // Blocks must come newest first. Returns false if one is malformed.
   bool take(const HistoryBlock& block, const HistorySettings& settings);
@@ -79,6 +86,7 @@ class BackwardList {
   bool has_moved_ = false;
   std::uint64_t left_;
   IntegerStyle integers_;
+  std::string mark_;
   // The end of a transaction that has begun in an earlier block.
   std::optional<Part> open_;
   std::string items_;
@@ -134,11 +142,11 @@ void BackwardList::finish_transaction(std::uint64_t oldest) {
   const std::string index = std::to_string(reached_.first);
   items_.append(items_.empty() ? "" : ",").append(R"({"position":")").append(index);
   if (part->summary) {
-    items_.append("-").append(std::to_string(reached_.second)).append("\",");
+    items_.append("-").append(std::to_string(reached_.second)).append(mark_).append("\",");
     append_transaction_members(items_, {.id = part->id, .user = part->user}, reached_.first,
                                part->time_us);
   } else {
-    items_.append(R"(","index":)").append(index).append(R"(,"time":")");
+    items_.append(mark_).append(R"(","index":)").append(index).append(R"(,"time":")");
     items_.append(history_time_text(part->time_us)).append(R"(","restore":true,"tables":[])");
   }
   items_.append(members).append("}");
@@ -147,7 +155,7 @@ void BackwardList::finish_transaction(std::uint64_t oldest) {
 
 std::string BackwardList::body(bool has_more, std::uint64_t index, std::uint64_t withheld) const {
   const std::string next =
-      '"' + std::to_string(reached_.first) + "-" + std::to_string(reached_.second) + '"';
+      '"' + std::to_string(reached_.first) + "-" + std::to_string(reached_.second) + mark_ + '"';
   return "{\"" + std::string(listing_.name) + "\":[" + items_ +
          "],\"next_before\":" + (has_more ? next : "null") + ",\"index\":" + std::to_string(index) +
          (withheld == 0 ? "" : ",\"withheld_through\":" + std::to_string(withheld)) + "}";
@@ -158,13 +166,15 @@ std::string BackwardList::body(bool has_more, std::uint64_t index, std::uint64_t
 boost::asio::awaitable<Result<HttpResponse>> list_backwards(const DatabaseAccess& access,
                                                             const HttpRequest& request,
                                                             Listing listing) {
-  const Result<TransactionPlace> before = read_before(request);
+  const Result<std::string> mark = list_mark(access);
+  if (!mark) co_return fail(mark);
+  const Result<TransactionPlace> before = read_before(request, *mark);
   if (!before) co_return fail(before);
   const Result<std::uint64_t> limit = read_limit(request);
   if (!limit) co_return fail(limit);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) co_return fail(integers);
-  BackwardList list(listing, request.context.rights, *before, *limit, *integers);
+  BackwardList list(listing, request.context.rights, *before, *limit, *integers, *mark);
   HistoryQuery query{.from = HistoryPlace::end_of(before->first),
                      .is_backwards = true,
                      .max_bytes = kScanPageBytes,

@@ -9,6 +9,7 @@ namespace {
 
 // An underscore and hexadecimal digits.
 constexpr std::size_t kMarkBytes = 9;
+constexpr std::size_t kDatabaseMarkBytes = 17;
 
 template <typename Number>
 bool take_position_number(std::string_view& text, Number& number) {
@@ -30,10 +31,20 @@ std::string mark_of_cluster(std::string_view cluster_id) {
   return '_' + to_string(digest_of(cluster_id)).substr(0, kMarkBytes - 1);
 }
 
+std::string mark_of_database(std::string_view identity) {
+  return '_' + to_string(digest_of(identity)).substr(0, kDatabaseMarkBytes - 1);
+}
+
+bool is_mark_of_database(std::string_view mark) {
+  return mark.size() == kDatabaseMarkBytes;
+}
+
 std::string_view mark_in(std::string_view position) {
-  if (position.size() < kMarkBytes) return {};
-  const std::string_view mark = position.substr(position.size() - kMarkBytes);
-  return mark.starts_with('_') ? mark : std::string_view();
+  for (const std::size_t size : {kMarkBytes, kDatabaseMarkBytes}) {
+    if (position.size() >= size && position[position.size() - size] == '_')
+      return position.substr(position.size() - size);
+  }
+  return {};
 }
 
 std::optional<FeedPosition> parse_feed_position(std::string_view text) {

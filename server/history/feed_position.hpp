@@ -35,6 +35,10 @@ std::optional<FeedPosition> parse_feed_position(std::string_view text);
 // that is restored from a backup, or recovered, gives later indexes to other transactions than the
 // former one did, so it must not take that one's positions.
 std::string mark_of_cluster(std::string_view cluster_id);
+// The same for a database other than `main`, from its identity_of_database(). It is longer, so that
+// no two of 100,000 databases have the same.
+std::string mark_of_database(std::string_view identity);
+bool is_mark_of_database(std::string_view mark);
 // Returns the mark at the end of a position; empty if it has none, like a plain index.
 std::string_view mark_in(std::string_view position);
 

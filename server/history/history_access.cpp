@@ -10,6 +10,9 @@
 namespace quorate {
 namespace {
 
+// A follower has learned by then what the leader has committed.
+constexpr std::chrono::milliseconds kCommitPatience{500};
+
 std::optional<std::uint64_t> earliest_since(const HistorySettings& settings) {
   std::optional<std::uint64_t> earliest = settings.all_since;
   for (const auto& [table, since] : settings.tables)
@@ -32,6 +35,16 @@ boost::asio::awaitable<Result<HistoryPage>> read_history(const DatabaseAccess& a
       co_await query_database(access, to_query(query), std::move(options));
   if (!response) co_return fail(response);
   co_return history_page_in(std::move(response->result));
+}
+
+boost::asio::awaitable<bool> has_log_reached(const DatabaseAccess& access, const HistoryPage& page,
+                                             std::uint64_t index) {
+  if (index <= page.through || index <= access.cluster.known_status().commit_index) co_return true;
+  const ReadOptions options{.consistency = ReadConsistency::local,
+                            .min_index = index,
+                            .deadline = deadline_after(kCommitPatience)};
+  const Result<HistoryPage> later = co_await read_history(access, {}, options);
+  co_return later.has_value();
 }
 
 Result<void> check_may_read(const SharedValue<Rights>& rights, std::string_view table) {

@@ -24,6 +24,11 @@ Result<void> check_history_engine(SqlDialect dialect);
 boost::asio::awaitable<Result<HistoryPage>> read_history(const DatabaseAccess& access,
                                                          HistoryQuery query, ReadOptions options);
 
+// Whether the log has reached an index that a client has sent. `page` is the database's latest. Its
+// `through` may be lower, because the log also has the entries of other databases.
+boost::asio::awaitable<bool> has_log_reached(const DatabaseAccess& access, const HistoryPage& page,
+                                             std::uint64_t index);
+
 // Error: not_permitted.
 Result<void> check_may_read(const SharedValue<Rights>& rights, std::string_view table);
 

@@ -36,7 +36,9 @@ boost::asio::awaitable<Result<PastRows>> read_past(const DatabaseAccess& access,
       co_await read_history(access, {.time_us = moment->time_us}, options);
   if (!page) co_return fail(page);
   const std::uint64_t index = moment->index.value_or(page->index_at_time);
-  if (index > page->through && options.consistency != ReadConsistency::local) {
+  bool is_past = options.consistency == ReadConsistency::local;
+  if (!is_past) is_past = co_await has_log_reached(access, *page, index);
+  if (!is_past) {
     co_return fail(ErrorCode::malformed_request, "as_of is in the future: the last index is " +
                                                      std::to_string(page->through) + ".");
   }

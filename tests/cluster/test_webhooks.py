@@ -59,3 +59,37 @@ def test_the_next_leader_continues_in_order_with_the_same_ids(make_cluster):
         assert min(message.keys[0] for message in receiver.messages[before_kill:]) >= 20
         for node in cluster:
             wait_state(node, state="delivering", position=str(receiver.accepted[-1].payload["data"]["index"]))
+
+
+def test_the_next_leader_sends_the_webhooks_of_a_database_that_no_client_uses(make_cluster):
+    cluster = make_cluster(flags=FLAGS)
+    leader = cluster.leader()
+    follower = cluster.others(leader)[0]
+
+    def must(method, path, body=None):
+        response = follower.request(method, path, body)
+        assert response.ok, response.text
+
+    def write(sql):
+        must("POST", "/db/shop/v1/transactions", {"statements": [{"sql": sql}]})
+
+    must("PUT", "/v1/databases/shop", {})
+    write("CREATE TABLE orders (id INTEGER PRIMARY KEY)")
+    must("PUT", "/db/shop/v1/history", {"tables": ["orders"]})
+    with webhook_receiver.Receiver() as receiver:
+        receiver.respond = lambda message: 200 if message.keys[0] < 2 else 503
+        must("PUT", "/db/shop/v1/webhooks/orders", {"url": receiver.url})
+        for key in range(5):
+            write(f"INSERT INTO orders VALUES ({key})")
+        receiver.wait(lambda: any(message.status == 503 for message in receiver.messages))
+        leader = cluster.leader()
+        leader.kill()
+        receiver.respond = lambda _: 200
+
+        assert [message.keys for message in receiver.wait_accepted(5)] == [[key] for key in range(5)]
+        assert len({(message.id, message.body) for message in receiver.messages}) == 5
+        assert {message.payload["database"] for message in receiver.messages} == {"shop"}
+
+        (follower,) = cluster.others(leader, cluster.leader())
+        must("DELETE", "/v1/databases/shop")
+        assert receiver.wait_accepted(6)[-1].payload["type"] == "deleted"

@@ -19,7 +19,7 @@
 #include "server/api/cluster_services.hpp"
 #include "server/health/health.hpp"
 #include "server/history/feeds/feed_services.hpp"
-#include "server/history/webhooks/webhook_sender.hpp"
+#include "server/history/webhooks/webhook_control.hpp"
 #include "server/tls/tls_context.hpp"
 
 namespace quorate {
@@ -187,17 +187,17 @@ void append_writes(std::string& out) {
   append_histogram(out, "quorate_batch_transactions", "", writes.batches);
 }
 
-// Without a hub, all are 0.
-void append_subscribers(std::string& out, ChangeHub* hub) {
+// Without a pool, all are 0.
+void append_subscribers(std::string& out, SubscriberPool* pool) {
   append_gauge(out, "quorate_subscribers", "Open feeds, live queries and long polls.",
-               hub == nullptr ? 0 : static_cast<double>(hub->recent().clients()));
+               pool == nullptr ? 0 : static_cast<double>(pool->clients));
   append_gauge(out, "quorate_subscriber_memory_bytes",
                "Changes and results that are held for subscribers.",
-               hub == nullptr ? 0 : static_cast<double>(hub->bytes()));
+               pool == nullptr ? 0 : static_cast<double>(pool->bytes()));
   append_gauge(out, "quorate_live_queries", "Different live queries that have subscribers.",
-               hub == nullptr ? 0 : static_cast<double>(hub->live().count()));
+               pool == nullptr ? 0 : static_cast<double>(pool->live.count()));
   append_gauge(out, "quorate_live_query_runs_total", "Runs of live queries.",
-               hub == nullptr ? 0 : static_cast<double>(hub->live().runs()));
+               pool == nullptr ? 0 : static_cast<double>(pool->live.runs()));
 }
 
 void append_webhooks(std::string& out, const WebhookCounts& counts) {
@@ -308,7 +308,7 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
                "Databases besides main that clients of this process are using.",
                static_cast<double>(services.databases.all().size() - 1));
   const ServedDatabase& main = services.main;
-  append_subscribers(out, main.feeds ? &main.feeds->hub : nullptr);
+  append_subscribers(out, main.feeds ? &main.feeds->hub.pool() : nullptr);
   append_webhooks(out, main.webhooks ? main.webhooks->counts() : WebhookCounts());
   append_statements(out, main.activity.statements, request.context.rights);
   append_certificates(out, services.certificates);

@@ -142,8 +142,8 @@ class HistoryCursor::BlockWalk {
       return true;
     }
     std::string key = sink.format();
-    for (const std::size_t part : {index_, std::size_t{spot_.next.part}, spot_.record,
-                                   images_.before.size(), images_.after.size()})
+    for (const std::size_t part : {cursor_.hub_.id(), index_, std::size_t{spot_.next.part},
+                                   spot_.record, images_.before.size(), images_.after.size()})
       key += ' ' + std::to_string(part);
     // A sink that holds a large text must not wait for another, or two might wait for each other.
     const bool is_forced = !sink.output().splices.empty();

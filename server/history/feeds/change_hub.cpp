@@ -4,19 +4,18 @@
 #include <memory>
 #include <utility>
 
+#include "core/cluster/database_info.hpp"
+#include "core/util/error_reason.hpp"
+
 namespace quorate {
 namespace {
 
 using std::chrono::milliseconds;
 
 constexpr std::size_t kTailPageBytes = 128UL * 1024;
-constexpr milliseconds kLookEvery{250};
-constexpr milliseconds kTidyEvery{2'000};
 constexpr milliseconds kTailRetryPause{20};
-// Longer than an election, or the moment for which a restore closes the node.
-constexpr milliseconds kTroublePatience{5'000};
-// Idle subscribers check their logins at most this often. They always do before they send.
-constexpr milliseconds kAccountsEvery{1'000};
+// Once the clients have been sent away.
+constexpr milliseconds kTroubledRetryPause{250};
 // After this many pages in a row that concern nobody, the tail pauses between pages. It then reads
 // several entries at once, which costs the writers less.
 constexpr unsigned kDullPages = 16;
@@ -24,116 +23,114 @@ constexpr milliseconds kDullPause{2};
 
 }  // namespace
 
-Error server_is_stopping() {
-  return {.code = ErrorCode::shutting_down,
-          .message = "The server is stopping. Continue on another node, or retry."};
-}
-
-ChangeHub::ChangeHub(Database& database, const Cluster& cluster, const HistoryOptions& options,
-                     std::size_t connections)
-    : database_(database),
-      cluster_(cluster),
-      most_subscribers_(std::min(options.subscribers, connections - connections / 10)),
-      sending_(options.subscriber_memory_bytes / 4 + 1),
-      blocks_(database, options.subscriber_memory_bytes / 4),
-      large_texts_(options.subscriber_memory_bytes / 4 + 1),
-      live_(database, options.subscriber_memory_bytes / 4),
-      thread_([this](const std::stop_token& stop) { follow(stop); }) {}
+ChangeHub::ChangeHub(SubscriberPool& pool, std::shared_ptr<Database> database, DatabaseId id)
+    : pool_(pool),
+      database_(std::move(database)),
+      id_(id),
+      blocks_(pool.blocks, *database_, id),
+      live_source_(LiveQueries::make_source(database_)) {}
 
 Result<SharedSlots::Slot> ChangeHub::admit(const std::string& client) {
   if (const Result<void> healthy = check_health(); !healthy) return fail(healthy);
-  if (SharedSlots::Slot slot = slots_.take(client, most_subscribers_)) return slot;
-  return fail(ErrorCode::overloaded,
-              "Too many feeds, live queries and long polls are open. This process takes " +
-                  std::to_string(most_subscribers_) +
-                  " (see --max-subscribers and --max-connections), and keeps the last tenth for "
-                  "clients that have none.");
+  return pool_.admit(client);
 }
 
 void ChangeHub::add(Watch& watch, std::uint64_t index) {
-  if (!recent_.add(watch, std::min(index, database_.applied_index()))) return;
-  const std::lock_guard lock(mutex_);
-  wake_.notify_all();
+  if (watch.is_client) ++pool_.clients;
+  if (recent_.add(watch, std::min(index, database_->applied_index())))
+    pool_.tails.add(shared_from_this());
+}
+
+void ChangeHub::remove(Watch& watch) {
+  if (watch.is_client) --pool_.clients;
+  recent_.remove(watch);
 }
 
 Result<void> ChangeHub::check_health() const {
+  if (is_deleted_) return fail(database_gone());
+  if (const Result<void> healthy = pool_.tails.check_health(); !healthy) return healthy;
   if (const std::shared_ptr<const Error> trouble = trouble_) return fail(*trouble);
   return {};
 }
 
-void ChangeHub::set_trouble(Error trouble) {
-  if (!trouble_.exchange(std::make_shared<const Error>(std::move(trouble)))) recent_.wake_all();
+void ChangeHub::note_deleted() {
+  if (!is_deleted_.exchange(true)) recent_.wake_clients();
 }
 
-void ChangeHub::stop() {
-  thread_ = {};
-  live_.stop();
-  set_trouble(server_is_stopping());
+void ChangeHub::tidy(TimePoint now) {
+  if (tail_.is_busy || !recent_.tidy(now)) return;
+  tail_ = {};
+  trouble_.store(nullptr);
+  pool_.tails.release(*this);
 }
 
-void ChangeHub::follow(const std::stop_token& stop) {
-  unsigned dull_pages = 0;
-  while (!stop.stop_requested()) {
-    blocks_.drop_old();
-    const std::optional<HistoryPlace> from = recent_.next_place();
-    if (!from) {
-      trouble_.store(nullptr);
-      read_failure_.reset();
-      std::unique_lock lock(mutex_);
-      wake_.wait_for(lock, stop, kTidyEvery, [this] { return recent_.next_place().has_value(); });
-      healthy_at_ = std::chrono::steady_clock::now();
-      continue;
-    }
-    std::optional<Result<HistoryPage>> page = read_page(*from, stop);
-    if (!page) return;
-    const TimePoint now = std::chrono::steady_clock::now();
-    read_failure_.reset();
-    if (*page) {
-      const bool has_more = (*page)->has_more;
-      live_.advance((*page)->through);
-      dull_pages = recent_.publish(*from, std::move(**page)) ? 0 : dull_pages + 1;
-      if (dull_pages >= kDullPages && !has_more) std::this_thread::sleep_for(kDullPause);
-    } else if (page->error().code != ErrorCode::stale_read) {
-      read_failure_ = std::move(page->error());
-      std::this_thread::sleep_for(kTailRetryPause);
-    }
-    look_around(now);
-    if (!*page || dull_pages != 0) recent_.tidy(now);
+void ChangeHub::follow() {
+  if (tail_.is_busy || is_deleted_) return;
+  will_follow_ = false;
+  const std::optional<HistoryPlace> next = recent_.next_place();
+  if (!next) return;
+  const HistoryPlace from = *next;
+  const std::uint64_t applied = database_->applied_index();
+  const bool has_news = applied >= from.index && applied > tail_.covered_index;
+  // `main` never closes, so its read may wait on the node, which saves a thread switch. That only
+  // pays as long as the log's next entries are its own.
+  const bool waits = id_ == kMainDatabase && !tail_.has_met_others;
+  if (!has_news && !waits && !tail_.failing_since) return;
+  const std::uint64_t min_index = has_news ? applied : waits ? from.index : seen_index(from);
+  tail_.is_busy = true;
+  will_follow_ = true;
+  // The TailThread owns a hub that is busy, and runs no task once it has let go of it.
+  auto done = [this, thread = pool_.tails.executor(), from, min_index](Result<HistoryPage> read) {
+    thread->post([this, from, min_index, page = std::move(read)]() mutable {
+      pool_.tails.end_read();
+      end_read(page ? take_page(from, min_index, std::move(*page)) : take_failure(page.error()));
+    });
+  };
+  pool_.tails.begin_read([this, from, min_index, done] {
+    blocks_.ask({.from = from, .max_bytes = kTailPageBytes}, min_index, done);
+  });
+}
+
+// The page may end before `min_index`: at the entries of other databases, and at the parts of an
+// unfinished batch, the history does not move.
+milliseconds ChangeHub::take_page(HistoryPlace from, std::uint64_t min_index, HistoryPage page) {
+  if (std::exchange(tail_.failing_since, std::nullopt)) trouble_.store(nullptr);
+  const bool has_more = page.has_more;
+  if (!has_more) tail_.covered_index = std::max(min_index, page.through);
+  tail_.has_met_others = page.through < from.index;
+  if (tail_.has_met_others) return {};
+  pool_.live.advance(live_source_, page.through);
+  tail_.dull_pages = recent_.publish(from, std::move(page)) ? 0 : tail_.dull_pages + 1;
+  return tail_.dull_pages >= kDullPages && !has_more ? kDullPause : milliseconds();
+}
+
+milliseconds ChangeHub::take_failure(const Error& failure) {
+  if (failure.reason == ErrorReason::unknown_database) {
+    note_deleted();
+    return {};
   }
+  // The node responds, but the entry has not come yet.
+  if (failure.code == ErrorCode::stale_read) {
+    if (std::exchange(tail_.failing_since, std::nullopt)) trouble_.store(nullptr);
+    return id_ == kMainDatabase ? milliseconds() : kTailRetryPause;
+  }
+  const TimePoint now = std::chrono::steady_clock::now();
+  tail_.failing_since = tail_.failing_since.value_or(now);
+  if (now - *tail_.failing_since < kTroublePatience) return kTailRetryPause;
+  if (!trouble_.exchange(std::make_shared<const Error>(lasting_trouble(failure))))
+    recent_.wake_clients();
+  return kTroubledRetryPause;
 }
 
-// Waits until the node has applied the entry. Returns nullopt if the hub is stopping.
-std::optional<Result<HistoryPage>> ChangeHub::read_page(HistoryPlace from,
-                                                        const std::stop_token& stop) {
-  auto asked = blocks_.ask({.from = from, .max_bytes = kTailPageBytes}, from.index);
-  while (asked.wait_for(kLookEvery) != std::future_status::ready) {
-    if (stop.stop_requested()) return std::nullopt;
-    look_around(std::chrono::steady_clock::now());
-  }
-  Result<HistoryPage> page = asked.get();
-  if (page) page->through = std::max(page->through, from.index);
-  return page;
-}
-
-void ChangeHub::look_around(TimePoint now) {
-  if (now - looked_at_ < kLookEvery) return;
-  looked_at_ = now;
-  const Result<void> ready = read_failure_ ? fail(*read_failure_) : cluster_.check_ready();
-  // While only writes wait for an upgrade, there is nothing to miss.
-  if (ready || ready.error().code == ErrorCode::not_supported) {
-    healthy_at_ = now;
-    trouble_.store(nullptr);
-  } else if (now - healthy_at_ >= kTroublePatience) {
-    const ErrorCode code = ready.error().code;
-    set_trouble(Error{.code = is_retryable(code) ? code : ErrorCode::node_unavailable,
-                      .message = ready.error().message + " Continue on another node."});
-  }
-  const auto accounts = cluster_.known_accounts();
-  if (!accounts || accounts->version() == accounts_version_) return;
-  if (now - accounts_told_at_ < kAccountsEvery) return;
-  accounts_version_ = accounts->version();
-  accounts_told_at_ = now;
-  recent_.wake_all();
+void ChangeHub::end_read(milliseconds pause) {
+  auto resume = [self = shared_from_this()] {
+    self->tail_.is_busy = false;
+    self->tidy(std::chrono::steady_clock::now());
+    self->follow();
+  };
+  if (pause == milliseconds()) return resume();
+  pool_.tails.executor()->post_at(to_us(std::chrono::steady_clock::now() + pause),
+                                  std::move(resume));
 }
 
 }  // namespace quorate

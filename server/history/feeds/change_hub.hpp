@@ -1,99 +1,88 @@
-// What the subscribers of one database share. While there are any, its thread follows the history
-// of a node of this process, tells RecentChanges and LiveQueries what is new, and watches whether
-// that node is still part of its cluster. Thread-safe.
+// What the subscribers of one database share. While there are any, it follows the history of a node
+// of this process, and tells RecentChanges and LiveQueries what is new. It reads only when the
+// database has moved, so a quiet database can close. Without subscribers it rests, and has no
+// timer. Thread-safe; a shared_ptr must own it.
 #pragma once
 
 #include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
-#include <mutex>
+#include <memory>
 #include <optional>
-#include <stop_token>
-#include <thread>
 
-#include "config/history_options.hpp"
-#include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
-#include "server/access/shared_slots.hpp"
-#include "server/history/feeds/live_queries.hpp"
 #include "server/history/feeds/recent_changes.hpp"
-#include "server/history/feeds/work_lanes.hpp"
+#include "server/history/feeds/subscriber_pool.hpp"
 
 namespace quorate {
 
-// The error that ends subscribers when the process stops.
-Error server_is_stopping();
-
-class ChangeHub {
+class ChangeHub : public std::enable_shared_from_this<ChangeHub> {
  public:
-  // The database and the cluster must outlive it. Subscribers leave a tenth of the `connections` to
-  // other clients.
-  ChangeHub(Database& database, const Cluster& cluster, const HistoryOptions& options,
-            std::size_t connections);
+  using TimePoint = std::chrono::steady_clock::time_point;
+
+  // The pool must outlive its use.
+  ChangeHub(SubscriberPool& pool, std::shared_ptr<Database> database, DatabaseId id);
 
   // Counts a subscriber of this client. Errors: overloaded; those of check_health().
   Result<SharedSlots::Slot> admit(const std::string& client);
   // See RecentChanges::add(). `index` is the last entry that the subscriber does not need.
   void add(Watch& watch, std::uint64_t index);
+  void remove(Watch& watch);
+  // Returns a retryable error if subscribers should move to another process, or database_gone().
+  Result<void> check_health() const;
+  // Ends all clients with database_gone(), for good.
+  void note_deleted();
 
+  DatabaseId id() const { return id_; }
   RecentChanges& recent() { return recent_; }
   BlockCache& blocks() { return blocks_; }
-  LargeTexts& large_texts() { return large_texts_; }
-  WorkLanes& lanes() { return lanes_; }
-  LiveQueries& live() { return live_; }
-  // For what single subscribers have read, or have yet to send.
-  SubscriberMemory& sending() { return sending_; }
-  // For the bodies that webhooks are sending. Nobody waits for it, because a receiver may hang.
-  SubscriberMemory& posting() { return posting_; }
-  // For reads of current rows, whose size is unknown until they are in memory.
-  SharedSlots& row_reads() { return row_reads_; }
-  std::size_t bytes() {
-    return blocks_.bytes() + large_texts_.memory().used() + live_.bytes() + sending_.used() +
-           posting_.used();
-  }
+  const std::shared_ptr<LiveQueries::Source>& live_source() const { return live_source_; }
 
-  // Returns a retryable error if subscribers should move to another process.
-  Result<void> check_health() const;
-  // Wakes all subscribers, for whom check_health() then fails. Blocks until its threads have ended.
-  void stop();
+  // These are shared with other databases.
+  SubscriberPool& pool() { return pool_; }
+  LargeTexts& large_texts() { return pool_.large_texts; }
+  WorkLanes& lanes() { return pool_.lanes; }
+  LiveQueries& live() { return pool_.live; }
+  SubscriberMemory& sending() { return pool_.sending; }
+
+  // Notes that the database has moved. Returns true if that takes a call of follow().
+  bool notice() { return !will_follow_.exchange(true); }
+
+  // The others run on the TailThread.
+
+  // Reads the next page, if there may be one.
+  void follow();
+  // Rests if nobody has subscribed for a while.
+  void tidy(TimePoint now);
 
  private:
-  using TimePoint = std::chrono::steady_clock::time_point;
+  // Returns the pause before the next read.
+  std::chrono::milliseconds take_page(HistoryPlace from, std::uint64_t min_index, HistoryPage page);
+  std::chrono::milliseconds take_failure(const Error& failure);
+  void end_read(std::chrono::milliseconds pause);
 
-  void follow(const std::stop_token& stop);
-  std::optional<Result<HistoryPage>> read_page(HistoryPlace from, const std::stop_token& stop);
-  void look_around(TimePoint now);
-  void set_trouble(Error trouble);
-
-  Database& database_;
-  const Cluster& cluster_;
-  const std::size_t most_subscribers_;
-  SharedSlots slots_;
-  SharedSlots row_reads_;
-  SubscriberMemory sending_;
-  SubscriberMemory posting_{0};
+  SubscriberPool& pool_;
+  const std::shared_ptr<Database> database_;
+  const DatabaseId id_;
   BlockCache blocks_;
-  LargeTexts large_texts_;
   RecentChanges recent_{blocks_};
-  LiveQueries live_;
-  WorkLanes lanes_;
-
-  // For waking the thread.
-  std::mutex mutex_;
-  std::condition_variable_any wake_;
+  const std::shared_ptr<LiveQueries::Source> live_source_;
   // Null while all is well.
   std::atomic<std::shared_ptr<const Error>> trouble_;
+  std::atomic<bool> is_deleted_ = false;
+  std::atomic<bool> will_follow_ = false;
 
-  // These are for the thread.
-  TimePoint looked_at_;
-  TimePoint healthy_at_;
-  // Why the last page could not be read.
-  std::optional<Error> read_failure_;
-  std::uint64_t accounts_version_ = 0;
-  TimePoint accounts_told_at_;
-
-  std::jthread thread_;
+  // Used only on the TailThread, and reset when the hub rests.
+  struct Tail {
+    // It reads a page, or pauses after one.
+    bool is_busy = false;
+    // The pages so far have all that the database had at this index of the log.
+    std::uint64_t covered_index = 0;
+    // The last entry that it has waited for was not one of this database.
+    bool has_met_others = false;
+    unsigned dull_pages = 0;
+    std::optional<TimePoint> failing_since = {};
+  } tail_;
 };
 
 }  // namespace quorate

@@ -141,7 +141,7 @@ RowAnswer<boost::asio::steady_timer> CurrentRows::take_turn(Deadline deadline) {
     // A stream that holds large rows must continue, or two might wait for each other.
     if ((chunk_bytes_ < kLargeTextBytes && !large.ask_for(1)) || !hub.sending().has_room())
       return {};
-    return hub.row_reads().take("", has_large() ? 1 : kMostRowReads);
+    return hub.pool().row_reads.take("", has_large() ? 1 : kMostRowReads);
   };
   Result<SharedSlots::Slot> slot = co_await wait_for_slot(feeds_.process, request_, deadline, take);
   if (!slot) co_return fail(slot);

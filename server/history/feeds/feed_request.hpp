@@ -21,7 +21,7 @@ struct EventFormat {
   IntegerStyle integers = IntegerStyle::number;
   // Events with a position.
   std::size_t limit = std::numeric_limits<std::size_t>::max();
-  // Follows each position: see mark_of_cluster().
+  // Follows each position: see feed_mark().
   std::string mark = {};
 };
 

@@ -1,5 +1,11 @@
-// Holds what the feeds, live queries, shapes and webhooks of one database work with. Thread-safe.
+// Holds what the feeds, live queries, shapes and webhooks of one database work with. It is cheap,
+// and starts nothing until somebody subscribes. Thread-safe.
 #pragma once
+
+#include <functional>
+#include <memory>
+#include <stop_token>
+#include <utility>
 
 #include "config/history_options.hpp"
 #include "server/api/api_limits.hpp"
@@ -10,17 +16,23 @@
 namespace quorate {
 
 struct FeedServices {
-  // All must outlive it.
-  FeedServices(const DatabaseAccess& followed, const ApiLimits& limits, ServerProcess& shared)
-      : access(followed),
+  // The references must outlive its use. For `deletion`, see ServedDatabase.
+  FeedServices(const std::shared_ptr<Database>& database, DatabaseId id, const ApiLimits& limits,
+               ServerProcess& shared, SubscriberPool& pool, std::stop_token deletion = {})
+      : access{.database = *database, .limits = limits.core, .cluster = shared.cluster, .id = id},
         options(limits.history),
         process(shared),
-        hub(followed.database, followed.cluster, limits.history, limits.http.connections) {}
+        owned_hub(std::make_shared<ChangeHub>(pool, database, id)),
+        hub(*owned_hub),
+        on_deletion(std::move(deletion), [this] { hub.note_deleted(); }) {}
 
-  const DatabaseAccess& access;
+  const DatabaseAccess access;
   const HistoryOptions& options;
   ServerProcess& process;
-  mutable ChangeHub hub;
+  // It keeps the database.
+  const std::shared_ptr<ChangeHub> owned_hub;
+  ChangeHub& hub;
+  const std::stop_callback<std::function<void()>> on_deletion;
 };
 
 }  // namespace quorate

@@ -111,6 +111,15 @@ RowAnswer<void> check_feed_tables(const DatabaseAccess& access, RowOptions optio
   co_return Result<void>();
 }
 
+std::string foreign_position_text(const FeedRequest& feed) {
+  if (is_mark_of_database(feed.after_mark) || is_mark_of_database(feed.format.mark)) {
+    return "The position is of another database: one with another name, an earlier one of this "
+           "name, or one of another cluster. Begin again with rows=true.";
+  }
+  return "The position is of another cluster, such as the one that this cluster was restored or "
+         "recovered from. Begin again with rows=true.";
+}
+
 }  // namespace
 
 awaitable<Result<HistoryPage>> read_latest_head(const DatabaseAccess& access,
@@ -145,13 +154,14 @@ awaitable<OrProblem<FeedStart>> start_feed(const FeedServices& feeds, const Http
                   .index = head->through,
                   .checked_index = head->through};
   if (!feed.after_mark.empty() && feed.after_mark != feed.format.mark) {
-    co_return std::unexpected(gap_response(
-        {.detail = "The position is of another cluster, such as the one that this cluster was "
-                   "restored or recovered from. Begin again with rows=true.",
-         .oldest = head->through},
-        request.context.id));
+    const HistoryGap gap{.detail = foreign_position_text(feed), .oldest = head->through};
+    co_return std::unexpected(gap_response(gap, request.context.id));
   }
-  if (start.position.index() > head->through) {
+  // A place within an entry can only be within one of this database.
+  bool is_past = start.position.index() <= head->through;
+  if (!is_past && start.position.index() == start.position.done())
+    is_past = co_await has_log_reached(feeds.access, *head, start.position.index());
+  if (!is_past) {
     const std::string detail = "The position " + to_string(start.position) +
                                " is in the future: this cluster is at index " +
                                std::to_string(head->through) + ". It may be of another cluster.";

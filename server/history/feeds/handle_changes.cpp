@@ -4,6 +4,7 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
+#include "server/history/database_marks.hpp"
 #include "server/history/feeds/change_handlers.hpp"
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/feeds/feed_reader.hpp"
@@ -134,10 +135,9 @@ HandlerResult get_changes(const ServedDatabase& served, const HttpRequest& reque
   if (!feed) co_return fail(feed);
   if (auto supported = check_history_engine(served.access.dialect); !supported)
     co_return fail(supported);
-  const std::string cluster_id = served.access.cluster.known_cluster_id();
-  if (cluster_id.empty())
-    co_return fail(ErrorCode::node_unavailable, "No node is running here yet. Retry shortly.");
-  feed->format.mark = mark_of_cluster(cluster_id);
+  Result<std::string> mark = feed_mark(served.access);
+  if (!mark) co_return fail(mark);
+  feed->format.mark = std::move(*mark);
   OrProblem<FeedStart> start = co_await start_feed(*served.feeds, request, *feed);
   if (!start) co_return std::move(start.error());
   const std::uint64_t index = start->index;

@@ -29,7 +29,7 @@ class LiveStream final : public CountedBody {
   boost::asio::awaitable<Result<void>> join(LiveDefinition definition, std::uint64_t index) {
     LiveQueries& live = hub().live();
     if (query_) live.leave(std::exchange(query_, nullptr), subscription()->signal());
-    query_ = live.join(std::move(definition), subscription()->signal());
+    query_ = live.join(hub().live_source(), std::move(definition), subscription()->signal());
     const LiveQueries::State state = live.state_of(*query_);
     if (state.result && *state.result && state.index >= index) co_return Result<void>();
     const LiveDefinition& shared = LiveQueries::definition_of(*query_);

@@ -208,7 +208,11 @@ awaitable<OrProblem<void>> HistoryCursor::check_rights() {
   // A table that the client has gained joins between two entries.
   if (!is_between_entries()) co_return OrProblem<void>();
   rights_ = std::move(*rights);
-  rights_index_ = std::max(rights_index_, options_.feeds.access.database.applied_index());
+  const DatabaseAccess& access = options_.feeds.access;
+  rights_index_ = std::max(rights_index_, access.database.applied_index());
+  // Permissions are entries of `main`, which another database may lag behind.
+  if (access.id != kMainDatabase)
+    rights_index_ = std::max(rights_index_, access.cluster.known_status().commit_index);
   co_return OrProblem<void>();
 }
 

@@ -48,15 +48,28 @@ std::size_t bytes_of_query(const Query& query) {
 
 }  // namespace
 
+struct LiveQueries::Source {
+  std::shared_ptr<Database> database;
+  std::atomic<std::uint64_t> index = 0;
+  // Guarded by the mutex of LiveQueries. Its queries that neither run nor wait in a lane, by the
+  // index that their result holds at.
+  std::multimap<std::uint64_t, std::shared_ptr<Shared>> current;
+};
+
 // What is not constant is guarded by the mutex of LiveQueries.
 struct LiveQueries::Shared {
-  Shared(LiveDefinition given, Digest given_key, SubscriberMemory& memory)
-      : definition(std::move(given)), key(given_key), charge(memory) {
+  Shared(std::shared_ptr<Source> followed, LiveDefinition given, Key given_key,
+         SubscriberMemory& memory)
+      : source(std::move(followed)),
+        definition(std::move(given)),
+        key(std::move(given_key)),
+        charge(memory) {
     charge.set(bytes_of_query(definition.request.query));
   }
 
+  const std::shared_ptr<Source> source;
   const LiveDefinition definition;
-  const Digest key;
+  const Key key;
   // Set when it has ended, which interrupts its run.
   const std::shared_ptr<std::atomic<bool>> is_over = std::make_shared<std::atomic<bool>>(false);
   SubscriberMemory::Charge charge;
@@ -66,17 +79,24 @@ struct LiveQueries::Shared {
   Duration took_before{};
   std::optional<TimePoint> failing_since;
   TimePoint not_before;
-  // Its place in `current_`, if it is there.
-  std::optional<decltype(current_)::iterator> place;
+  // Its place in Source::current, if it is there.
+  std::optional<decltype(Source::current)::iterator> place;
 };
 
-std::shared_ptr<LiveQueries::Shared> LiveQueries::join(LiveDefinition definition,
+std::shared_ptr<LiveQueries::Source> LiveQueries::make_source(std::shared_ptr<Database> database) {
+  auto source = std::make_shared<Source>();
+  source->database = std::move(database);
+  return source;
+}
+
+std::shared_ptr<LiveQueries::Shared> LiveQueries::join(const std::shared_ptr<Source>& source,
+                                                       LiveDefinition definition,
                                                        std::shared_ptr<WakeSignal> signal) {
-  const Digest key = key_of(definition);
+  const Key key(source.get(), key_of(definition));
   const std::lock_guard lock(mutex_);
   std::shared_ptr<Shared>& query = queries_[key];
   if (!query || *query->is_over)
-    query = std::make_shared<Shared>(std::move(definition), key, memory_);
+    query = std::make_shared<Shared>(source, std::move(definition), key, memory_);
   query->signals.insert(std::move(signal));
   count_ = queries_.size();
   return query;
@@ -89,7 +109,8 @@ void LiveQueries::leave(const std::shared_ptr<Shared>& query,
   if (!query->signals.empty()) return;
   *query->is_over = true;
   query->state = {};
-  if (const auto place = std::exchange(query->place, std::nullopt)) current_.erase(*place);
+  if (const auto place = std::exchange(query->place, std::nullopt))
+    query->source->current.erase(*place);
   const auto listed = queries_.find(query->key);
   if (listed != queries_.end() && listed->second == query) queries_.erase(listed);
   count_ = queries_.size();
@@ -138,8 +159,8 @@ void LiveQueries::set_result(Shared& query, Result<std::shared_ptr<const LiveRes
 
 void LiveQueries::enqueue(const std::shared_ptr<Shared>& query) {
   if (*query->is_over) return;
-  if (query->state.index >= index_) {
-    query->place = current_.emplace(query->state.index, query);
+  if (query->state.index >= query->source->index) {
+    query->place = query->source->current.emplace(query->state.index, query);
     return;
   }
   const Duration usual = std::min(query->took, query->took_before);
@@ -148,10 +169,24 @@ void LiveQueries::enqueue(const std::shared_ptr<Shared>& query) {
   lanes_.at(lane).due.emplace(query->not_before, query);
 }
 
-void LiveQueries::advance(std::uint64_t index) {
+void LiveQueries::advance(const std::shared_ptr<Source>& source, std::uint64_t index) {
   const std::lock_guard lock(mutex_);
-  index_ = std::max<std::uint64_t>(index_, index);
-  if (!current_.empty() && current_.begin()->first < index) thread_->post([this] { look(); });
+  source->index = std::max<std::uint64_t>(source->index, index);
+  if (source->current.empty() || source->current.begin()->first >= index) return;
+  thread_->post([this, source] {
+    enqueue_outdated(*source);
+    look();
+  });
+}
+
+void LiveQueries::enqueue_outdated(Source& source) {
+  const std::lock_guard lock(mutex_);
+  auto& current = source.current;
+  while (!current.empty() && current.begin()->first < source.index) {
+    const std::shared_ptr<Shared> query = std::move(current.extract(current.begin()).mapped());
+    query->place.reset();
+    enqueue(query);
+  }
 }
 
 void LiveQueries::stop() {
@@ -173,11 +208,6 @@ void LiveQueries::look() {
 LiveQueries::TimePoint LiveQueries::start_due(TimePoint now) {
   TimePoint next = TimePoint::max();
   std::unique_lock lock(mutex_);
-  while (!current_.empty() && current_.begin()->first < index_) {
-    const std::shared_ptr<Shared> query = std::move(current_.extract(current_.begin()).mapped());
-    query->place.reset();
-    enqueue(query);
-  }
   for (std::size_t number = 0; number < lanes_.size(); ++number) {
     Lane& lane = lanes_.at(number);
     while (!lane.due.empty() && *lane.due.begin()->second->is_over)
@@ -206,19 +236,20 @@ void LiveQueries::start(const std::shared_ptr<Shared>& query, std::size_t lane) 
   Query copy = request.query;
   copy.deadline = began + request.timeout;
   copy.is_abandoned = query->is_over;
-  database_.query(std::move(copy),
-                  {.consistency = ReadConsistency::local,
-                   .min_index = index_,
-                   .deadline = began + request.timeout,
-                   .node = request.node,
-                   .context = {.rights = query->definition.rights}},
-                  [this, thread = thread_, weak = std::weak_ptr(query), lane,
-                   began](Result<QueryResponse> response) {
-                    thread->post([this, weak, lane, began, response = std::move(response)] {
-                      finish(weak.lock(), lane, began, response);
-                      look();
-                    });
-                  });
+  query->source->database->query(
+      std::move(copy),
+      {.consistency = ReadConsistency::local,
+       .min_index = query->source->index,
+       .deadline = began + request.timeout,
+       .node = request.node,
+       .context = {.rights = query->definition.rights}},
+      [this, thread = thread_, weak = std::weak_ptr(query), lane,
+       began](Result<QueryResponse> response) {
+        thread->post([this, weak, lane, began, response = std::move(response)] {
+          finish(weak.lock(), lane, began, response);
+          look();
+        });
+      });
 }
 
 void LiveQueries::finish(const std::shared_ptr<Shared>& query, std::size_t number, TimePoint began,

@@ -1,5 +1,6 @@
-// Runs the live queries of a process again after the log has moved, and wakes their subscribers if
-// a result differs. Subscribers with the same definition share one query.
+// Runs the live queries of a process again after their database has moved, and wakes their
+// subscribers if a result differs. Subscribers with the same database and definition share one
+// query.
 //
 // Queries take turns in three lanes, by how long they take. A lane runs one query at a time and
 // then rests in proportion to that time. So all lanes together take less than one core, and slow
@@ -29,6 +30,8 @@ class LiveQueries {
  public:
   using Duration = std::chrono::steady_clock::duration;
   struct Shared;
+  // One database, and how far it has moved.
+  struct Source;
   struct State {
     // Null until the first run is offered.
     Result<std::shared_ptr<const LiveResult>> result = {};
@@ -36,13 +39,13 @@ class LiveQueries {
     std::uint64_t index = 0;
   };
 
-  // The database must outlive it.
-  LiveQueries(Database& database, std::size_t memory_bytes)
-      : database_(database), memory_(memory_bytes) {}
+  explicit LiveQueries(std::size_t memory_bytes) : memory_(memory_bytes) {}
   ~LiveQueries() { stop(); }
 
+  static std::shared_ptr<Source> make_source(std::shared_ptr<Database> database);
   // The signal is woken whenever the result changes, until leave().
-  std::shared_ptr<Shared> join(LiveDefinition definition, std::shared_ptr<WakeSignal> signal);
+  std::shared_ptr<Shared> join(const std::shared_ptr<Source>& source, LiveDefinition definition,
+                               std::shared_ptr<WakeSignal> signal);
   void leave(const std::shared_ptr<Shared>& query, const std::shared_ptr<WakeSignal>& signal);
   static const LiveDefinition& definition_of(const Shared& query);
   // A query only runs here once it has a result. After an error, it has no more.
@@ -52,8 +55,8 @@ class LiveQueries {
   Result<void> offer(const std::shared_ptr<Shared>& query, const QueryResponse& response,
                      Duration took);
 
-  // The node has applied this index.
-  void advance(std::uint64_t index);
+  // The node has applied this entry of the database.
+  void advance(const std::shared_ptr<Source>& source, std::uint64_t index);
   // Blocks until the thread has ended.
   void stop();
 
@@ -65,6 +68,7 @@ class LiveQueries {
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;
+  using Key = std::pair<const Source*, Digest>;
   struct Lane {
     // By the earliest time at which they may run.
     std::multimap<TimePoint, std::shared_ptr<Shared>> due;
@@ -73,6 +77,7 @@ class LiveQueries {
     const Shared* running = nullptr;
   };
 
+  void enqueue_outdated(Source& source);
   void look();
   TimePoint start_due(TimePoint now);
   void start(const std::shared_ptr<Shared>& query, std::size_t lane);
@@ -81,7 +86,6 @@ class LiveQueries {
   void set_result(Shared& query, Result<std::shared_ptr<const LiveResult>> result);
   void enqueue(const std::shared_ptr<Shared>& query);
 
-  Database& database_;
   SubscriberMemory memory_;
   // Responses may arrive after the LiveQueries are gone. It has stopped by then.
   const std::shared_ptr<ThreadExecutor> thread_ = std::make_shared<ThreadExecutor>("live-queries");
@@ -89,13 +93,10 @@ class LiveQueries {
   TimePoint look_at_ = TimePoint::max();
   std::atomic<std::size_t> count_ = 0;
   std::atomic<std::uint64_t> runs_ = 0;
-  std::atomic<std::uint64_t> index_ = 0;
 
   mutable std::mutex mutex_;
   // All that follows is guarded by mutex_.
-  std::map<Digest, std::shared_ptr<Shared>> queries_;
-  // Those that neither run nor wait in a lane, by the index that their result holds at.
-  std::multimap<std::uint64_t, std::shared_ptr<Shared>> current_;
+  std::map<Key, std::shared_ptr<Shared>> queries_;
   std::array<Lane, 3> lanes_;
   std::unordered_set<std::shared_ptr<Shared>> running_;
 };

@@ -59,16 +59,13 @@ HistoryPlace RecentChanges::skip_rows(const Watch& watch, HistoryPlace from) con
   return std::clamp(watch.rows->begin, from, run->end);
 }
 
-std::size_t RecentChanges::clients() const {
-  const std::lock_guard lock(mutex_);
-  return static_cast<std::size_t>(std::ranges::count_if(watches_, &Watch::is_client));
-}
-
-void RecentChanges::wake_all() {
+void RecentChanges::wake_clients() {
   Signals signals;
   {
     const std::lock_guard lock(mutex_);
-    for (const Watch* const watch : watches_) signals.push_back(watch->signal);
+    for (const Watch* const watch : watches_) {
+      if (watch->is_client) signals.push_back(watch->signal);
+    }
   }
   for (auto& signal : signals) WakeSignal::wake(std::move(signal));
 }
@@ -108,7 +105,7 @@ void RecentChanges::mark_for(const DecodedBlock& block) {
     ++round_;
     if (row_runs_.empty() || row_runs_.back().end != own.begin) row_runs_.push_back(own);
     row_runs_.back().end = own.end;
-    if (row_runs_.size() > kMostRowRuns) row_runs_.pop_front();
+    if (row_runs_.size() > kMostRowRuns) row_runs_.erase(row_runs_.begin());
   }
   index_.find(block, round_, [&](Watch* watch) {
     mark(*watch, own.begin.index);
@@ -133,12 +130,13 @@ RecentChanges::Signals RecentChanges::take_signals() {
   return signals;
 }
 
-void RecentChanges::tidy(TimePoint now) {
+bool RecentChanges::tidy(TimePoint now) {
   const std::lock_guard lock(mutex_);
-  if (!watches_.empty() || now - last_watched_ < kRestAfter) return;
+  if (!watches_.empty() || now - last_watched_ < kRestAfter) return false;
   is_resting_ = true;
   row_runs_.clear();
   head_.reset();
+  return true;
 }
 
 }  // namespace quorate

@@ -1,4 +1,4 @@
-// What the tail of the history has found, for the subscribers of this process: for each
+// What the tail of the history has found, for the subscribers of one database: for each
 // subscriber the first entry that concerns it. A subscriber has no queue, only a place
 // in the history. One that falls behind the cache reads the stored history by itself.
 //
@@ -6,7 +6,6 @@
 #pragma once
 
 #include <chrono>
-#include <deque>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -59,8 +58,8 @@ class RecentChanges {
   bool add(Watch& watch, std::uint64_t index);
   void remove(Watch& watch);
   News look(Watch& watch, HistoryPlace from);
-  std::size_t clients() const;
-  void wake_all();
+  // Wakes all but webhooks.
+  void wake_clients();
 
   // The others are for the thread of the tail.
 
@@ -68,8 +67,8 @@ class RecentChanges {
   std::optional<HistoryPlace> next_place() const;
   // Takes the page that was read from there. Returns true if it concerns anybody.
   bool publish(HistoryPlace from, HistoryPage page);
-  // Lets the tail rest if nobody has subscribed for a while.
-  void tidy(TimePoint now);
+  // Lets the tail rest if nobody has subscribed for a while. Returns true if it rests.
+  bool tidy(TimePoint now);
 
  private:
   using Signals = std::vector<std::shared_ptr<WakeSignal>>;
@@ -92,7 +91,7 @@ class RecentChanges {
   HistoryPlace end_;
   std::shared_ptr<const HistoryPage> head_;
   // The latest runs of blocks that have only rows, which are the middles of large transactions.
-  std::deque<BlockRun> row_runs_;
+  std::vector<BlockRun> row_runs_;
   // Marked, and not woken yet.
   std::unordered_set<Watch*> unwoken_;
 };

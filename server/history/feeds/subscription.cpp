@@ -27,7 +27,7 @@ Subscription::Subscription(ChangeHub& hub, SharedSlots::Slot slot, Watch watch, 
 }
 
 Subscription::~Subscription() {
-  hub_.recent().remove(watch_);
+  hub_.remove(watch_);
 }
 
 News Subscription::look(HistoryPlace from) {

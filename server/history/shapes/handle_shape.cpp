@@ -1,9 +1,11 @@
 // GET /v1/shape
 #include <utility>
 
+#include "core/util/error_reason.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
+#include "server/history/database_marks.hpp"
 #include "server/history/feeds/current_rows.hpp"
 #include "server/history/feeds/feed_services.hpp"
 #include "server/history/history_access.hpp"
@@ -186,10 +188,9 @@ RowAnswer<Shape> find_shape(ShapeCall& call) {
   Result<HistoryTable> stored =
       co_await stored_columns(call.feeds.access, call.options, table->description);
   if (!stored) co_return fail(stored);
-  const std::string cluster_id = call.feeds.access.cluster.known_cluster_id();
-  if (cluster_id.empty())
-    co_return fail(ErrorCode::node_unavailable, "The node is not running. Retry shortly.");
-  co_return define_shape(call.request, table->description, std::move(*stored), cluster_id);
+  const Result<std::string> identity = history_identity(call.feeds.access);
+  if (!identity) co_return fail(identity);
+  co_return define_shape(call.request, table->description, std::move(*stored), *identity);
 }
 
 }  // namespace
@@ -207,8 +208,9 @@ HandlerResult get_shape(const ServedDatabase& served, const HttpRequest& request
   if (!shape) {
     // The client drops its rows first, and then learns why.
     const ErrorCode code = shape.error().code;
-    if (asked->offset && (code == ErrorCode::not_found || code == ErrorCode::not_a_table))
-      co_return must_refetch(call, "gone");
+    const bool lacks_table = (code == ErrorCode::not_found || code == ErrorCode::not_a_table) &&
+                             shape.error().reason != ErrorReason::unknown_database;
+    if (asked->offset && lacks_table) co_return must_refetch(call, "gone");
     co_return fail(shape);
   }
   if (!asked->offset) co_return co_await begin_shape(call, std::move(*shape));

@@ -65,9 +65,9 @@ std::string schema_header(const Shape& shape, const TableDescription& descriptio
   return schema.dump(-1, ' ', true, JsonTree::error_handler_t::replace);
 }
 
-std::string shape_digest(const Shape& shape, std::string_view cluster_id) {
+std::string shape_digest(const Shape& shape, std::string_view identity) {
   const Query query = shape_query(shape);
-  std::string text(cluster_id);
+  std::string text(identity);
   append_json_strings(text, {query.sql, shape.schema, shape.sends_whole_rows ? "full" : "default"});
   for (const Value& value : query.parameters.positional)
     append_json_value(text += ',', value, IntegerStyle::number);
@@ -77,7 +77,7 @@ std::string shape_digest(const Shape& shape, std::string_view cluster_id) {
 }  // namespace
 
 Result<Shape> define_shape(const ShapeRequest& request, const TableDescription& description,
-                           HistoryTable stored, std::string_view cluster_id) {
+                           HistoryTable stored, std::string_view identity) {
   Shape shape{.table = std::move(stored), .sends_whole_rows = request.wants_whole_rows};
   for (const HistoryColumn& column : shape.table.columns)
     shape.types.push_back(shape_type_of(column.type));
@@ -90,7 +90,7 @@ Result<Shape> define_shape(const ShapeRequest& request, const TableDescription& 
   if (!where) return fail(where);
   shape.where = std::move(*where);
   shape.schema = schema_header(shape, description);
-  shape.digest = shape_digest(shape, cluster_id);
+  shape.digest = shape_digest(shape, identity);
   return shape;
 }
 

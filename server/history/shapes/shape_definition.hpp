@@ -26,14 +26,14 @@ struct Shape {
   bool sends_whole_rows = false;
   // The value of the header electric-schema.
   std::string schema = {};
-  // Of all of the above, and the cluster's id.
+  // Of all of the above, and the database's history_identity().
   std::string digest = {};
 };
 
 // `stored` is what stored_columns() returns for the description. Errors: malformed_request,
 // limit_exceeded.
 Result<Shape> define_shape(const ShapeRequest& request, const TableDescription& description,
-                           HistoryTable stored, std::string_view cluster_id);
+                           HistoryTable stored, std::string_view identity);
 
 // Selects all columns of `shape.table` from the shape's rows.
 Query shape_query(const Shape& shape);

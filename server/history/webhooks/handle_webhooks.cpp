@@ -7,9 +7,10 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/history/change_json.hpp"
+#include "server/history/database_marks.hpp"
+#include "server/history/webhooks/webhook_control.hpp"
 #include "server/history/webhooks/webhook_handlers.hpp"
 #include "server/history/webhooks/webhook_request.hpp"
-#include "server/history/webhooks/webhook_sender.hpp"
 #include "server/history/webhooks/webhook_signature.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_tree.hpp"
@@ -31,12 +32,16 @@ boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const DatabaseAcc
 }
 
 boost::asio::awaitable<Result<WriteReceipt>> write_definition(const DatabaseAccess& access,
-                                                              WebhookSender& webhooks,
+                                                              WebhookControl& webhooks,
                                                               const HttpRequest& request,
                                                               std::string name,
                                                               std::optional<std::string> note) {
   const WriteOptions options{.deadline = deadline_after(access.limits.default_timeout),
                              .context = request.context};
+  if (note) {
+    const Result<void> announced = co_await webhooks.announce(options.deadline, request.context.id);
+    if (!announced) co_return fail(announced);
+  }
   Result<WriteReceipt> receipt = co_await write_transaction(
       access.database, note_command(definition_key(name), std::move(note)), options);
   webhooks.wake();
@@ -53,20 +58,21 @@ std::unexpected<Error> no_such_webhook(const std::string& name) {
 }
 
 // The process that sends knows more than it has saved.
-DeliveryState known_state(const WebhookSender& webhooks, const HistoryPage& page,
+DeliveryState known_state(const WebhookControl& webhooks, const HistoryPage& page,
                           const Webhook& webhook) {
   return webhooks.state_of(webhook).value_or(
       DeliveryState{.progress = progress_in(page.notes, webhook)});
 }
 
-JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::uint64_t index) {
+JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::uint64_t index,
+                      const std::string& mark) {
   const WebhookProgress& progress = state.progress;
   const char* const running = progress.error.empty() ? "delivering" : "retrying";
   JsonTree json{{"name", webhook.name},
                 {"url", webhook.url},
                 {"tables", webhook.tables},
                 {"integers", webhook.integers == IntegerStyle::string ? "string" : "number"},
-                {"position", to_string(progress.position)},
+                {"position", to_string(progress.position) + mark},
                 {"state", progress.is_stopped ? "stopped" : running},
                 {"index", index}};
   if (webhook.part_bytes) json["part_bytes"] = *webhook.part_bytes;
@@ -117,10 +123,12 @@ std::optional<HistoryGap> find_gap_after_change(const HistoryPage& page, Webhook
 HandlerResult get_webhooks(const ServedDatabase& served, const HttpRequest& request) {
   const Result<HistoryPage> page = co_await read_webhook_notes(served.access, request);
   if (!page) co_return fail(page);
+  const Result<std::string> mark = list_mark(served.access);
+  if (!mark) co_return fail(mark);
   JsonTree list = JsonTree::array();
   for (const Webhook& webhook : webhooks_in(page->notes))
     list.push_back(
-        webhook_json(webhook, known_state(*served.webhooks, *page, webhook), page->through));
+        webhook_json(webhook, known_state(*served.webhooks, *page, webhook), page->through, *mark));
   const JsonTree body{{"webhooks", std::move(list)}, {"index", page->through}};
   co_return HttpResponse{.index = page->through, .body = to_text(body)};
 }
@@ -130,8 +138,10 @@ HandlerResult get_webhook(const ServedDatabase& served, const HttpRequest& reque
   if (!page) co_return fail(page);
   const std::optional<Webhook> webhook = find_webhook(page->notes, webhook_name(request));
   if (!webhook) co_return no_such_webhook(webhook_name(request));
+  const Result<std::string> mark = list_mark(served.access);
+  if (!mark) co_return fail(mark);
   const JsonTree body =
-      webhook_json(*webhook, known_state(*served.webhooks, *page, *webhook), page->through);
+      webhook_json(*webhook, known_state(*served.webhooks, *page, *webhook), page->through, *mark);
   co_return HttpResponse{.index = page->through, .body = to_text(body)};
 }
 
@@ -144,7 +154,12 @@ HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& reque
   if (!wanted) co_return fail(wanted);
   if (auto target = allowed_target(wanted->url, served.limits.history.webhook_hosts); !target)
     co_return fail(target);
-  if (wanted->after && wanted->after->index() > page->through) {
+  const Result<std::string> mark = list_mark(served.access);
+  if (!mark) co_return fail(mark);
+  if (auto own = check_list_mark(wanted->after_mark, *mark, "/after"); !own) co_return fail(own);
+  const FeedPosition after = wanted->after.value_or(FeedPosition());
+  const bool is_past = co_await has_log_reached(served.access, *page, after.index());
+  if (!is_past) {
     co_return fail(ErrorCode::malformed_request,
                    "/after is beyond the latest index, " + std::to_string(page->through) + ".");
   }
@@ -163,7 +178,8 @@ HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& reque
   const Result<WriteReceipt> receipt =
       co_await write_definition(served.access, *served.webhooks, request, name, to_note(webhook));
   if (!receipt) co_return fail(receipt);
-  JsonTree body = webhook_json(webhook, {.progress = {.position = position}}, receipt->index);
+  JsonTree body =
+      webhook_json(webhook, {.progress = {.position = position}}, receipt->index, *mark);
   if (is_new || wanted->secret) body["secret"] = webhook.secret;
   co_return HttpResponse{
       .headers = {{"Cache-Control", "no-store"}}, .index = receipt->index, .body = to_text(body)};

@@ -6,6 +6,7 @@
 #include <exception>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
 #include "core/util/version.hpp"
@@ -19,6 +20,11 @@ namespace {
 using boost::asio::awaitable;
 
 constexpr std::chrono::seconds kNewsTime{10};
+// Each read opens the database, so the webhooks of others than `main` all but wait to be woken.
+constexpr std::chrono::hours kClosingNewsTime{24};
+// The requests in progress of all databases but `main`. Each takes a descriptor.
+constexpr std::size_t kMostSharedRequests = 256;
+constexpr std::chrono::milliseconds kCrowdedPause{500};
 // While the node cannot be read, or does not lead.
 constexpr std::chrono::milliseconds kUnavailablePause{100};
 // After writes that were of no interest, so that a webhook does not read after each of them. With
@@ -57,13 +63,12 @@ bool is_leading(const ClusterStatus& status) {
   return !status.leader.empty() && status.source == status.leader;
 }
 
-WebhookDelivery::WebhookDelivery(DeliveryContext& context, Webhook webhook,
+WebhookDelivery::WebhookDelivery(std::shared_ptr<DeliveryContext> context, Webhook webhook,
                                  WebhookProgress progress)
-    : WebhookMessages(std::move(webhook),
-                      mark_of_cluster(context.feeds.access.cluster.known_cluster_id())),
-      context_(context),
+    : WebhookMessages(std::move(webhook), context->mark, context->database_name),
+      context_(std::move(context)),
       is_stopped_(progress.is_stopped),
-      signal_(std::make_shared<WakeSignal>(context.executor)),
+      signal_(std::make_shared<WakeSignal>(context_->shared.executor)),
       state_{.progress = std::move(progress)} {}
 
 DeliveryState WebhookDelivery::state() const {
@@ -74,13 +79,24 @@ DeliveryState WebhookDelivery::state() const {
 void WebhookDelivery::stop() {
   is_stopped_ = true;
   WakeSignal::wake(signal_);
-  context_.poster.wake();
+  context_->shared.poster.wake();
+}
+
+void WebhookDelivery::end_with_database() {
+  is_database_deleted_ = true;
+  stop();
+}
+
+std::string WebhookDelivery::label() const {
+  const std::string& database = context_->database_name;
+  return database.empty() ? webhook_.name : webhook_.name + " of the database " + database;
 }
 
 awaitable<void> WebhookDelivery::run(std::shared_ptr<WebhookDelivery> self,
                                      std::uint64_t known_index) {
   try {
     co_await self->follow(known_index);
+    if (self->is_database_deleted_) co_await self->send_last_message();
   } catch (const std::exception& exception) {
     self->give_up("Unexpected server error: " + std::string(exception.what()));
   }
@@ -90,7 +106,7 @@ awaitable<void> WebhookDelivery::run(std::shared_ptr<WebhookDelivery> self,
 // A message that has failed is dropped and made again, so that it takes no memory in between.
 awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
   using Step = HistoryCursor::Step;
-  ChangeHub& hub = context_.feeds.hub;
+  ChangeHub& hub = context_->feeds->hub;
   // It watches all tables: see pass().
   Subscription subscription(
       hub, nullptr, {.interest = {.has_all_tables = true}, .signal = signal_, .is_client = false},
@@ -98,24 +114,27 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
   const Interest interest{.has_all_tables = webhook_.tables.empty(), .tables = webhook_.tables};
   const FeedPosition start = state().progress.position;
   HistoryCursor::Spot message_start{.next = {.index = start.entry}, .position = start};
-  HistoryCursor cursor({.feeds = context_.feeds,
+  HistoryCursor cursor({.feeds = *context_->feeds,
                         .interest = interest,
                         .sink = *this,
                         .accepts = [this](const HistoryPage& head) { return accepts(head); },
                         .subscription = &subscription,
                         .goal = known_index},
                        message_start);
-  SubscriberMemory::Charge charge(hub.posting());
+  const std::chrono::seconds news_time = hub.id() == kMainDatabase ? kNewsTime : kClosingNewsTime;
+  SubscriberMemory::Charge charge(hub.pool().posting);
   for (bool has_delivered = false; !is_stopped_;) {
     if (std::chrono::steady_clock::now() < paused_until_) {
       co_await signal_->wait(paused_until_);
       continue;
     }
     if (message_.body.empty()) message_start = cursor.spot();
-    const Result<Step> step = co_await cursor.read(deadline_after(kNewsTime));
+    const Result<Step> step = co_await cursor.read(deadline_after(news_time));
     if (is_stopped_ || step == Step::stopped) co_return;
     if (cursor.is_damaged()) co_return give_up(step.error().message);
-    if (!step && !is_retryable(step.error().code))
+    // The dispatcher ends the webhooks of a deleted database.
+    if (!step && !is_retryable(step.error().code) &&
+        step.error().reason != ErrorReason::unknown_database)
       note_failure("The history cannot be read: " + step.error().message);
     if (!step) paused_until_ = std::max(paused_until_, deadline_after(kUnavailablePause));
     charge.set(message_.body.own.capacity());
@@ -128,6 +147,7 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
         message_.parts_before = sent.parts_before + (has_delivered ? 1 : 0);
     }
     pass(cursor.spot());
+    context_->has_progress = true;
     if (step != Step::caught_up) continue;
     note_success(std::nullopt);
     if (!std::exchange(has_delivered, false) && keep_bytes_ >= kAmpleHistoryBytes)
@@ -156,27 +176,30 @@ void WebhookDelivery::pass(const HistoryCursor::Spot& spot) {
   lock.unlock();
   if (spot.passed_bytes <= saved_bytes_ + keep_bytes_ / kUnsavedShare) return;
   saved_bytes_ = spot.passed_bytes;
-  context_.ask_to_save();
+  context_->shared.ask_to_save(context_->feeds->access.id);
 }
 
 // Makes one attempt. Returns true if the receiver has accepted the message.
 awaitable<bool> WebhookDelivery::deliver() {
-  if (!is_leading(context_.feeds.access.cluster.known_status())) {
+  if (!is_leading(context_->feeds->access.cluster.known_status())) {
     paused_until_ = deadline_after(kUnavailablePause);
     co_return false;
   }
+  const std::optional<SharedSlots::Slot> slot = take_request_slot();
+  if (!slot) paused_until_ = deadline_after(kCrowdedPause);
   {
     const std::lock_guard lock(mutex_);
     state_.pending_since_us = message_.time_us;
   }
-  const Result<ReceiverResponse> response = co_await attempt();
+  if (!slot) co_return false;
+  const Result<ReceiverResponse> response = co_await attempt(is_stopped_);
   if (response && response->status / 100 == 2) {
-    ++context_.delivered;
+    ++context_->shared.delivered;
     note_success(message_.position);
     co_return true;
   }
   if (is_stopped_) co_return false;
-  ++context_.failed;
+  ++context_->shared.failed;
   if (!response) {
     note_failure(response.error().message);
   } else if (response->status == kContentTooLarge) {
@@ -189,8 +212,27 @@ awaitable<bool> WebhookDelivery::deliver() {
   co_return false;
 }
 
-awaitable<Result<ReceiverResponse>> WebhookDelivery::attempt() {
-  const FeedServices& feeds = context_.feeds;
+// Nothing can be stored any more, so there is no retry.
+awaitable<void> WebhookDelivery::send_last_message() {
+  spdlog::info("webhook {} has ended: the database has been deleted", label());
+  const std::optional<SharedSlots::Slot> slot = take_request_slot();
+  if (!slot) co_return;
+  make_last_message();
+  const Result<ReceiverResponse> response = co_await attempt(context_->shared.is_stopping);
+  ++(response && response->status / 100 == 2 ? context_->shared.delivered
+                                             : context_->shared.failed);
+}
+
+std::optional<SharedSlots::Slot> WebhookDelivery::take_request_slot() {
+  const std::string& database = context_->database_name;
+  if (database.empty()) return SharedSlots::Slot();
+  SharedSlots::Slot slot = context_->shared.requests.take(database, kMostSharedRequests);
+  return slot ? std::optional(std::move(slot)) : std::nullopt;
+}
+
+awaitable<Result<ReceiverResponse>> WebhookDelivery::attempt(
+    const std::atomic<bool>& is_cancelled) {
+  const FeedServices& feeds = *context_->feeds;
   const Result<WebhookTarget> target = allowed_target(webhook_.url, feeds.options.webhook_hosts);
   if (!target) co_return fail(target);
   const std::optional<std::string> key = webhook_key(webhook_.secret);
@@ -204,13 +246,13 @@ awaitable<Result<ReceiverResponse>> WebhookDelivery::attempt() {
     headers.back() += webhook_signature(*key, message_.id, now_s, message_.body);
   };
   co_await feeds.hub.lanes().run(message_.body.size(), sign);
-  if (is_stopped_) co_return fail(server_is_stopping());
-  co_return co_await context_.poster.post(*target, headers, message_.body, is_stopped_);
+  if (is_cancelled) co_return fail(server_is_stopping());
+  co_return co_await context_->shared.poster.post(*target, headers, message_.body, is_cancelled);
 }
 
 void WebhookDelivery::note_success(const std::optional<FeedPosition>& position) {
   const std::lock_guard lock(mutex_);
-  if (!state_.progress.error.empty()) spdlog::info("webhook {} delivers again", webhook_.name);
+  if (!state_.progress.error.empty()) spdlog::info("webhook {} delivers again", label());
   state_ = {.progress = {.position = position.value_or(state_.progress.position),
                          .revision = webhook_.revision}};
 }
@@ -223,13 +265,13 @@ void WebhookDelivery::note_failure(const std::string& why, std::chrono::seconds 
     state_.progress.error = why;
     state_.progress.failing_since_us = unix_ms() * 1'000;
   }
-  if (attempts == 1) spdlog::warn("webhook {} has failed and is retried: {}", webhook_.name, why);
-  const std::chrono::milliseconds longest = context_.feeds.options.webhook_longest_pause;
+  if (attempts == 1) spdlog::warn("webhook {} has failed and is retried: {}", label(), why);
+  const std::chrono::milliseconds longest = context_->feeds->options.webhook_longest_pause;
   paused_until_ = deadline_after(retry_pause(attempts, retry_after, longest));
 }
 
 void WebhookDelivery::give_up(const std::string& why) {
-  spdlog::error("webhook {} has stopped: {}", webhook_.name, why);
+  spdlog::error("webhook {} has stopped: {}", label(), why);
   {
     const std::lock_guard lock(mutex_);
     state_.last_error = state_.progress.error = why;
@@ -237,7 +279,8 @@ void WebhookDelivery::give_up(const std::string& why) {
     if (state_.progress.failing_since_us == 0) state_.progress.failing_since_us = unix_ms() * 1'000;
   }
   is_stopped_ = true;
-  context_.ask_to_save();
+  context_->has_progress = true;
+  context_->shared.ask_to_save(context_->feeds->access.id);
 }
 
 }  // namespace quorate

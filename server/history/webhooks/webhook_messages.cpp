@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/util/digest.hpp"
+#include "core/util/unix_time.hpp"
 #include "server/history/change_json.hpp"
 
 namespace quorate {
@@ -26,10 +27,28 @@ std::string name_of_cut(const Webhook& webhook) {
 
 }  // namespace
 
+WebhookMessages::WebhookMessages(Webhook webhook, std::string mark, std::string_view database)
+    : ChangeSink(webhook.integers), webhook_(std::move(webhook)), mark_(std::move(mark)) {
+  if (!database.empty()) append_json_string(database_member_ += R"(,"database":)", database);
+}
+
+void WebhookMessages::make_last_message() {
+  message_ = {.id = "msg_" + webhook_.id + "_deleted" + mark_, .time_us = unix_ms() * 1'000};
+  open_body("deleted");
+  message_.body.own += "}}";
+}
+
+void WebhookMessages::open_body(std::string_view type) {
+  std::string& body = message_.body.own;
+  append_json_string(body += R"({"type":)", type);
+  append_json_string(body += R"(,"timestamp":)", history_time_text(message_.time_us));
+  body.append(database_member_).append(R"(,"data":{)");
+}
+
 // Returns false, and completes a part, if the message has changes and no room for so much more.
 bool WebhookMessages::make_room_for(std::size_t bytes) {
   if (message_.body.empty()) return true;
-  bytes += message_.body.size();
+  bytes += message_.body.size() + database_member_.size();
   const bool has_room = webhook_.part_bytes
                             ? kEnvelopeBytes + members_.size() + bytes < *webhook_.part_bytes
                             : bytes < kUnsetPartBytes;
@@ -65,10 +84,9 @@ void WebhookMessages::take_event(const DecidedEvent& event, FeedPosition positio
 void WebhookMessages::complete(std::string_view type, std::optional<FeedPosition> position) {
   const OutgoingText changes = std::exchange(message_.body, {});
   std::string& body = message_.body.own;
-  body.reserve(kEnvelopeBytes + members_.size() + changes.own.size());
-  append_json_string(body += R"({"type":)", type);
-  append_json_string(body += R"(,"timestamp":)", history_time_text(message_.time_us));
-  body.append(R"(,"data":{)").append(members_);
+  body.reserve(kEnvelopeBytes + members_.size() + database_member_.size() + changes.own.size());
+  open_body(type);
+  body += members_;
   std::string name = position ? to_string(*position) : "";
   if (!position || message_.parts_before != 0) {
     const std::string part = std::to_string(message_.parts_before + 1);

@@ -21,9 +21,12 @@ struct WebhookMessage {
 
 class WebhookMessages : public ChangeSink {
  protected:
-  // Positions and ids get `mark`: see mark_of_cluster().
-  WebhookMessages(Webhook webhook, std::string mark)
-      : ChangeSink(webhook.integers), webhook_(std::move(webhook)), mark_(std::move(mark)) {}
+  // Positions and ids get `mark`: see feed_mark(). Bodies name the database, unless `database` is
+  // empty.
+  WebhookMessages(Webhook webhook, std::string mark, std::string_view database);
+
+  // Replaces the message with the one that tells that the database has been deleted.
+  void make_last_message();
 
   bool is_full() const final { return !message_.id.empty(); }
 
@@ -36,10 +39,13 @@ class WebhookMessages : public ChangeSink {
   bool take_change(const DecidedEvent& transaction, const OutgoingText& change) final;
   void take_event(const DecidedEvent& event, FeedPosition position) final;
   bool make_room_for(std::size_t bytes);
+  void open_body(std::string_view type);
   void begin(const DecidedEvent& event);
   void complete(std::string_view type, std::optional<FeedPosition> position);
 
   const std::string mark_;
+  // The JSON member that names the database, or nothing.
+  std::string database_member_;
   // Of the message's event: its members, and its index and number within the entry.
   std::string members_;
   std::string transaction_name_;

@@ -15,7 +15,7 @@
 
 namespace quorate {
 
-// Each has at most one request in progress.
+// In one database. Each has at most one request in progress.
 inline constexpr std::size_t kMaxWebhooks = 64;
 
 struct ReceiverResponse {

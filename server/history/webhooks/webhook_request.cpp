@@ -73,6 +73,8 @@ Result<WebhookRequest> decode_webhook_request(std::string_view text, const JsonL
     } else if (name == "after") {
       store(expect_after(place, value), request.after, error);
       request.skips_to_now = !request.after;
+      if (const auto* const position = value.as<std::string>())
+        request.after_mark = mark_in(*position);
     } else if (name == "integers") {
       store(expect_integer_style(place, value), request.integers, error);
     } else if (name == "part_bytes") {

@@ -19,6 +19,8 @@ struct WebhookRequest {
   std::vector<std::string> tables = {};
   std::optional<std::string> secret = {};
   std::optional<FeedPosition> after = {};
+  // See mark_in().
+  std::string after_mark = {};
   // "after": "now"
   bool skips_to_now = false;
   IntegerStyle integers = IntegerStyle::number;

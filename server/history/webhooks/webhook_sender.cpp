@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <exception>
 #include <future>
 #include <set>
 #include <utility>
@@ -13,17 +12,17 @@
 #include "core/history/history_commands.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/history/database_marks.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::chrono::milliseconds kLookEvery{500};
 constexpr std::chrono::seconds kSaveEvery{1};
 constexpr std::chrono::seconds kNotesTime{5};
 constexpr std::chrono::seconds kLastSaveTime{1};
 
-// Like await_result(), but waits only for kLastSaveTime once the sender stops. The callback may
-// then outlive the sender's executor, so it cannot resume the coroutine.
+// Like await_result(), but waits only for kLastSaveTime once the dispatcher stops. The callback may
+// then outlive its executor, so it cannot resume the coroutine.
 template <typename T, typename Start>
 boost::asio::awaitable<Result<T>> await_until_stop(const std::atomic<bool>& is_stopping,
                                                    Deadline deadline, Start start) {
@@ -41,19 +40,10 @@ boost::asio::awaitable<Result<T>> await_until_stop(const std::atomic<bool>& is_s
 
 }  // namespace
 
-WebhookSender::WebhookSender(const FeedServices& feeds)
-    : context_{.feeds = feeds,
-               .executor = io_.get_executor(),
-               .poster = WebhookPoster(feeds.options),
-               .ask_to_save = [this] { wake(); }} {
-  boost::asio::co_spawn(context_.executor, run(), boost::asio::detached);
-  thread_ = std::jthread([this] { io_.run(); });
-}
-
-void WebhookSender::wake() {
-  is_woken_ = true;
-  WakeSignal::wake(signal_);
-}
+WebhookSender::WebhookSender(SharedDelivery& shared, std::shared_ptr<const FeedServices> feeds,
+                             std::string name)
+    : context_(std::make_shared<DeliveryContext>(DeliveryContext{
+          .shared = shared, .feeds = std::move(feeds), .database_name = std::move(name)})) {}
 
 std::optional<DeliveryState> WebhookSender::state_of(const Webhook& webhook) const {
   const std::lock_guard lock(mutex_);
@@ -63,8 +53,7 @@ std::optional<DeliveryState> WebhookSender::state_of(const Webhook& webhook) con
   return found->second->state();
 }
 
-WebhookCounts WebhookSender::counts() const {
-  WebhookCounts counts{.delivered = context_.delivered, .failed = context_.failed};
+void WebhookSender::count(WebhookCounts& counts) const {
   const std::lock_guard lock(mutex_);
   for (const auto& [name, delivery] : deliveries_) {
     const DeliveryState state = delivery->state();
@@ -73,64 +62,67 @@ WebhookCounts WebhookSender::counts() const {
     if (state.pending_since_us != 0 && !state.progress.is_stopped)
       counts.delay_ms = std::max(counts.delay_ms, unix_ms() - state.pending_since_us / 1'000);
   }
-  return counts;
 }
 
-void WebhookSender::stop() {
-  is_stopping_ = true;
-  wake();
-  thread_ = {};
-}
-
-boost::asio::awaitable<void> WebhookSender::run() {
-  while (true) {
-    co_await signal_->wait(deadline_after(kLookEvery));
-    if (is_stopping_) break;
-    try {
-      co_await look();
-    } catch (const std::exception& exception) {
-      spdlog::error("webhooks: {}", exception.what());
-    }
-  }
-  for (const auto& [name, delivery] : deliveries_) delivery->stop();
-  if (!deliveries_.empty()) co_await save(kLastSaveTime);
+void WebhookSender::begin_term(std::uint64_t term) {
   follow_notes({});
+  term_ = term;
+  notes_term_ = 0;
+}
+
+void WebhookSender::end(bool is_deleted) {
+  if (is_deleted) {
+    for (const auto& [name, delivery] : deliveries_) delivery->end_with_database();
+  }
+  begin_term(0);
+}
+
+boost::asio::awaitable<void> WebhookSender::finish(std::shared_ptr<WebhookSender> self) {
+  for (const auto& [name, delivery] : self->deliveries_) delivery->stop();
+  if (!self->deliveries_.empty()) co_await self->save(kLastSaveTime);
+  self->begin_term(0);
+}
+
+bool WebhookSender::needs_look() const {
+  return notes_term_ != term_ || context_->has_progress ||
+         context_->feeds->access.database.applied_index() != applied_index_;
 }
 
 boost::asio::awaitable<void> WebhookSender::look() {
-  const bool is_woken = is_woken_.exchange(false);
-  const ClusterStatus status = context_.feeds.access.cluster.known_status();
-  // In between two terms of this process, another leader may have come further.
-  if (!is_leading(status) || status.term != notes_term_) {
-    follow_notes({});
-    notes_term_ = 0;
-  }
-  if (!is_leading(status)) co_return;
-  const bool has_notes = co_await read_notes(status.term);
-  if (!has_notes || is_stopping_) co_return;
+  const bool saves_now = std::exchange(is_woken, false);
+  if (term_ == 0) co_return;
+  const bool has_notes = co_await read_notes();
+  if (!has_notes || context_->shared.is_stopping) co_return;
   follow_notes(webhooks_in(notes_));
   reached_.clear();
-  if (is_woken || std::chrono::steady_clock::now() >= next_save_) co_await save(kNotesTime);
+  context_->has_progress = true;
+  if (saves_now || std::chrono::steady_clock::now() >= next_save_) co_await save(kNotesTime);
 }
 
-boost::asio::awaitable<bool> WebhookSender::read_notes(std::uint64_t term) {
+boost::asio::awaitable<bool> WebhookSender::read_notes() {
+  const DatabaseAccess& access = context_->feeds->access;
+  const std::uint64_t term = term_;
   const bool is_new_term = term != notes_term_;
-  const std::uint64_t applied = context_.feeds.access.database.applied_index();
-  if (!is_new_term && applied == notes_index_) co_return true;
+  const std::uint64_t applied = access.database.applied_index();
+  if (!is_new_term && applied == applied_index_) co_return true;
   const HistoryQuery query{.wants_notes = true};
   const ReadOptions options{
       .consistency = is_new_term ? ReadConsistency::linearizable : ReadConsistency::local,
       .min_index = applied,
       .deadline = deadline_after(kNotesTime)};
   const auto start = [&](Database::Callback<QueryResponse> done) {
-    context_.feeds.access.database.query(to_query(query), options, std::move(done));
+    access.database.query(to_query(query), options, std::move(done));
   };
-  auto read = co_await await_until_stop<QueryResponse>(is_stopping_, options.deadline, start);
+  auto read = co_await await_until_stop<QueryResponse>(context_->shared.is_stopping,
+                                                       options.deadline, start);
   Result<HistoryPage> page = read ? history_page_in(std::move(read->result)) : fail(read);
-  if (!page) co_return false;
+  Result<std::string> mark = feed_mark(access);
+  if (!page || !mark || term != term_) co_return false;
+  context_->mark = std::move(*mark);
   notes_ = std::move(page->notes);
   notes_index_ = page->through;
   notes_term_ = term;
+  applied_index_ = applied;
   co_return true;
 }
 
@@ -152,9 +144,9 @@ void WebhookSender::follow_notes(const std::vector<Webhook>& webhooks) {
     auto delivery = std::make_shared<WebhookDelivery>(context_, webhook, std::move(progress));
     deliveries_[webhook.name] = delivery;
     // Posted, because a coroutine that began here would run under the lock.
-    boost::asio::post(io_, [this, delivery, index = notes_index_] {
-      boost::asio::co_spawn(context_.executor, WebhookDelivery::run(delivery, index),
-                            boost::asio::detached);
+    const boost::asio::any_io_executor& executor = context_->shared.executor;
+    boost::asio::post(executor, [executor, delivery, index = notes_index_] {
+      boost::asio::co_spawn(executor, WebhookDelivery::run(delivery, index), boost::asio::detached);
     });
   }
 }
@@ -178,12 +170,14 @@ boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time)
   for (const auto& [key, note] : notes_) {
     if (is_progress_key(key) && !used.contains(key)) add(key, std::nullopt);
   }
+  context_->has_progress = changes.has_value();
   if (!changes) co_return;
   const WriteOptions options{.deadline = deadline_after(time)};
   const auto start = [&](Database::Callback<WriteReceipt> done) {
-    context_.feeds.access.database.write(std::move(*changes), options, std::move(done));
+    context_->feeds->access.database.write(std::move(*changes), options, std::move(done));
   };
-  const auto saved = co_await await_until_stop<WriteReceipt>(is_stopping_, options.deadline, start);
+  const auto saved = co_await await_until_stop<WriteReceipt>(context_->shared.is_stopping,
+                                                             options.deadline, start);
   if (!saved) spdlog::debug("webhooks: cannot save their positions: {}", saved.error().message);
   next_save_ = deadline_after(kSaveEvery);
 }

@@ -1,11 +1,8 @@
-// Runs a WebhookDelivery for each webhook while a node of this process leads, and saves their
-// progress through the log, where the next leader finds it. It looks at the notes on a timer, not
-// after each write, so writes cost the same without webhooks. One thread runs all of that.
-// Thread-safe.
+// Runs a WebhookDelivery for each webhook of one database, and saves their progress through the
+// log, where the next leader finds it. It reads the notes only after the database has moved, so a
+// quiet database can close. Runs on the WebhookDispatcher's thread, except for state_of() and
+// count().
 #pragma once
-
-#include <boost/asio/io_context.hpp>
-#include <thread>
 
 #include "server/history/feeds/feed_services.hpp"
 #include "server/history/webhooks/webhook_delivery.hpp"
@@ -26,45 +23,54 @@ struct WebhookCounts {
 
 class WebhookSender {
  public:
-  // `feeds` must outlive it.
-  explicit WebhookSender(const FeedServices& feeds);
-  ~WebhookSender() { stop(); }
+  // `shared` must outlive it and its deliveries. The name is empty for `main`.
+  WebhookSender(SharedDelivery& shared, std::shared_ptr<const FeedServices> feeds,
+                std::string name);
 
-  // Has it read the notes and save all progress now. Does not block.
-  void wake();
+  DatabaseId database() const { return context_->feeds->access.id; }
   // Returns nullopt unless this process sends this revision of the webhook.
   std::optional<DeliveryState> state_of(const Webhook& webhook) const;
-  WebhookCounts counts() const;
-  // Ends all deliveries and tries briefly to save their progress. Not from two threads.
-  void stop();
+  // Adds its webhooks, but not their attempts.
+  void count(WebhookCounts& counts) const;
+
+  // Stops all deliveries, because another leader may have come further. With a term of 0, this
+  // process does not lead.
+  void begin_term(std::uint64_t term);
+  // Whether the notes may have changed, or progress may be unsaved. Cheap.
+  bool needs_look() const;
+  // Reads the notes, starts and stops deliveries, and saves. One at a time.
+  boost::asio::awaitable<void> look();
+  // Stops for good, because the catalog no longer has the database.
+  void end(bool is_deleted);
+  // Ends all deliveries and tries briefly to save their progress.
+  static boost::asio::awaitable<void> finish(std::shared_ptr<WebhookSender> self);
+
+  // The next look saves, however recent the last save is.
+  bool is_woken = false;
+  // For the dispatcher: a look is in progress, or waits to begin.
+  bool has_turn = false;
 
  private:
-  boost::asio::awaitable<void> run();
-  boost::asio::awaitable<void> look();
-  boost::asio::awaitable<bool> read_notes(std::uint64_t term);
+  boost::asio::awaitable<bool> read_notes();
   void follow_notes(const std::vector<Webhook>& webhooks);
   boost::asio::awaitable<void> save(std::chrono::milliseconds time);
 
-  boost::asio::io_context io_{1};
-  DeliveryContext context_;
-  const std::shared_ptr<WakeSignal> signal_ = std::make_shared<WakeSignal>(context_.executor);
-  std::atomic<bool> is_woken_ = false;
-  std::atomic<bool> is_stopping_ = false;
-
-  // Used only by the thread. The notes are as of this index, and were read in this term.
+  const std::shared_ptr<DeliveryContext> context_;
+  std::uint64_t term_ = 0;
+  // The notes are as of this index, and were read in this term.
   HistoryNotes notes_;
   std::uint64_t notes_index_ = 0;
   std::uint64_t notes_term_ = 0;
+  // Database::applied_index() before they were read. It is higher within a large batch.
+  std::uint64_t applied_index_ = 0;
   Deadline next_save_;
   // How far earlier deliveries of this process have come, by progress_key(). That may be further
   // than what is saved.
   std::map<std::string, FeedPosition> reached_;
 
   mutable std::mutex mutex_;
-  // By name. Only the thread changes it, and holds mutex_ then.
+  // By name. Only the dispatcher's thread changes it, and holds mutex_ then.
   std::map<std::string, std::shared_ptr<WebhookDelivery>> deliveries_;
-
-  std::jthread thread_;
 };
 
 }  // namespace quorate

@@ -1,0 +1,33 @@
+#include "server/history/database_marks.hpp"
+
+#include "core/catalog/database_meta.hpp"
+#include "server/history/feed_position.hpp"
+
+namespace quorate {
+
+Result<std::string> history_identity(const DatabaseAccess& access) {
+  const std::string cluster_id = access.cluster.known_cluster_id();
+  if (cluster_id.empty())
+    return fail(ErrorCode::node_unavailable, "No node is running here yet. Retry shortly.");
+  return access.id == kMainDatabase ? cluster_id : identity_of_database(cluster_id, access.id);
+}
+
+Result<std::string> feed_mark(const DatabaseAccess& access) {
+  const Result<std::string> identity = history_identity(access);
+  if (!identity) return fail(identity);
+  return access.id == kMainDatabase ? mark_of_cluster(*identity) : mark_of_database(*identity);
+}
+
+Result<std::string> list_mark(const DatabaseAccess& access) {
+  return access.id == kMainDatabase ? std::string() : feed_mark(access);
+}
+
+Result<void> check_list_mark(std::string_view given, std::string_view own, std::string_view name) {
+  if (given.empty() || given == own || (own.empty() && !is_mark_of_database(given))) return {};
+  return fail(ErrorCode::malformed_request,
+              std::string(name) +
+                  " is a position of another database or cluster. Use one of this database, or an "
+                  "index.");
+}
+
+}  // namespace quorate
