@@ -46,8 +46,8 @@ class CounterCluster : public NodeFixture {
 
   std::vector<Row> rows_on(const NodeId& id) {
     std::optional<Result<QueryResponse>> response;
-    nodes[id]->reads().query({.sql = "SELECT * FROM counters"}, nodes["a"]->applied_index(),
-                             executor.time_us + kPatienceUs,
+    nodes[id]->reads().query(kMainDatabase, {.sql = "SELECT * FROM counters"},
+                             nodes["a"]->applied_index(), executor.time_us + kPatienceUs,
                              [&](Result<QueryResponse> given) { response = std::move(given); });
     settle();
     REQUIRE((response && *response));
@@ -56,7 +56,7 @@ class CounterCluster : public NodeFixture {
 
   VerifyReport compare_replicas() {
     std::optional<Result<CallResponse>> response;
-    nodes["a"]->serve(VerifyCall{}, {}, executor.time_us + kPatienceUs,
+    nodes["a"]->serve({.timeout_us = kPatienceUs, .body = VerifyCall{}},
                       [&](Result<CallResponse> given) { response = std::move(given); });
     settle();
     REQUIRE((response && *response));

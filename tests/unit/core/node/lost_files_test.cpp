@@ -10,8 +10,8 @@ TEST_CASE("what a node had applied before it lost its files says nothing of it n
   const auto node = surroundings.start();
   const auto join = [&](Instance instance) {
     std::optional<Result<CallResponse>> answer;
-    node->serve(MemberCall{.member = {.id = "b", .instance = instance, .voter = false}}, {},
-                executor.time_us + 1'000'000,
+    node->serve({.timeout_us = 1'000'000,
+                 .body = MemberCall{.member = {.id = "b", .instance = instance, .voter = false}}},
                 [&answer](Result<CallResponse> given) { answer = std::move(given); });
     executor.run();
     REQUIRE(answer);

@@ -67,7 +67,7 @@ TEST_CASE("no write waits for a transfer to a node that is being repaired") {
   Pair pair;
   REQUIRE_FALSE(pair.hands_over(true, NodeState::repairing));
   std::optional<Result<CallResponse>> answer;
-  pair.node->serve(TransferCall{.to = "b"}, {}, pair.executor.time_us + 1'000'000,
+  pair.node->serve({.timeout_us = 1'000'000, .body = TransferCall{.to = "b"}},
                    [&answer](Result<CallResponse> given) { answer = std::move(given); });
   pair.talk(4, true, NodeState::repairing);
   REQUIRE(answer);

@@ -23,7 +23,7 @@ std::size_t rows_after_insert(std::optional<Rule> broken) {
   CHECK(node->applied_index() < (*written)->index);
 
   std::optional<Result<QueryResponse>> found;
-  node->reads().query({.sql = "SELECT id FROM t", .parameters = {}}, 0,
+  node->reads().query(kMainDatabase, {.sql = "SELECT id FROM t", .parameters = {}}, 0,
                       executor.time_us + 10'000'000,
                       [&found](Result<QueryResponse> answer) { found = std::move(answer); });
   executor.run_newest();

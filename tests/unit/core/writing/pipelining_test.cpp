@@ -115,7 +115,7 @@ TEST_CASE("after the draft is dropped, nothing runs until the batches in flight 
 bool survives_refused_batch(std::optional<Rule> broken) {
   NodePair pair(broken);
   const std::int64_t timeout_us = to_us(Timing{}.election_timeout);
-  pair.a->serve(TransferCall{.to = "b"}, {}, pair.executor.time_us + 1, [](const auto&) {});
+  pair.a->serve({.timeout_us = 1, .body = TransferCall{.to = "b"}}, [](const auto&) {});
   pair.settle();
   pair.wait(timeout_us / 2);
   // The follower's reply keeps the leader from stepping down.
