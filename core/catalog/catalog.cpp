@@ -96,12 +96,16 @@ Result<void> Catalog::apply(const Entry& entry) {
 }
 
 Result<void> Catalog::create(const CatalogChange& change) {
-  if (was_dropped(change.id)) return fail(database_gone());
   if (const DatabaseRecord* present = find(change.id)) {
     if (change.name.empty() || change.name == present->info.name) return {};
     return fail(ErrorCode::malformed_request, "Another database has this id.");
   }
-  if (auto free = check_free(change.name); !free) return free;
+  if (auto free = check_free(change.name); !free) {
+    // A copy of the request may still be on its way, and find the name free.
+    drop(change.id);
+    return free;
+  }
+  if (was_dropped(change.id)) return fail(database_gone());
   if (records_.size() >= kMaxDatabases) {
     return fail(ErrorCode::limit_exceeded, "A cluster can have " + std::to_string(kMaxDatabases) +
                                                " databases. Delete one first.");

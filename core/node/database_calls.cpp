@@ -29,6 +29,9 @@ void DatabaseCalls::serve(NodeId from, Call call, Answer done) {
     return reads_.query_as_leader(call.database, std::move(*read), deadline_us,
                                   answer_with<QueryResponse>(std::move(done)));
   }
+  // Its sender has turned to a later leader, and may have been refused there.
+  if (call.term != 0 && call.term != driver_.leadership().term)
+    return done(fail(not_leader(node_.id())));
   // The others must see the catalog and the accounts as they were when they were sent.
   auto then = [this, call = std::move(call), deadline_us,
                done = std::move(done)](ReadAnswer answer) mutable {

@@ -59,9 +59,11 @@ TEST_CASE("a name belongs to one database at a time") {
 
   REQUIRE(log.drop(1));
   CHECK(log.catalog.find("shop") == nullptr);
-  REQUIRE(log.create(2, "shop"));
+  // A late copy of a request that was refused.
+  CHECK_FALSE(log.create(2, "shop"));
+  REQUIRE(log.create(3, "shop"));
   CHECK(log.drop(1));
-  CHECK(log.catalog.find("shop")->info.id == 2);
+  CHECK(log.catalog.find("shop")->info.id == 3);
   CHECK(log.catalog.find("shop")->info.max_bytes == 0);
 }
 
@@ -87,6 +89,16 @@ TEST_CASE("a database gets its name once, and is not listed before") {
   CHECK(is_refused_as(log.name(2, "a"), ErrorReason::database_exists));
   REQUIRE(log.drop(2));
   CHECK(log.names({.limit = 10}) == "a");
+}
+
+TEST_CASE("a database is discarded only while it has no name") {
+  CatalogLog log;
+  REQUIRE(log.create(1, ""));
+  REQUIRE(log.create(2, "a"));
+  for (const DatabaseId id : {1, 2})
+    REQUIRE(log.change({.kind = CatalogChange::Kind::discard, .id = id}));
+  CHECK(log.catalog.was_dropped(1));
+  CHECK(log.catalog.find(2) != nullptr);
 }
 
 TEST_CASE("an update of a database changes only the settings that it gives") {
