@@ -39,7 +39,9 @@ void LaneFeed::read_missed() {
     is_reading_ = false;
     if (!health_.is_running()) return;
     if (!entries) {
-      return health_.go_down({.code = ErrorCode::quarantined,
+      // A checkpoint may have freed entries of other databases only. The next opening tells.
+      return health_.go_down(NodeState::failed,
+                             {.code = ErrorCode::node_unavailable,
                               .message = "Its copy cannot catch up. " + entries.error().message});
     }
     missed_.after = entries->back().index;
