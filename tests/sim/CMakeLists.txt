@@ -18,6 +18,9 @@ add_executable(quorate-sim
   sim_disk.cpp
   sim_log.cpp
   sim_engine.cpp
+  tenant_checks.cpp
+  tenant_faults.cpp
+  tenants.cpp
   turns.cpp
   upgrade.cpp
   world.cpp

@@ -83,7 +83,8 @@ void World::check_failed_handover() {
   network_.slow_down_to(id, timeout_us * 3 / 2);
   MultiDbCoordinator& coordinator = coordinator_of(*before);
   const Index last = before->log.last_index();
-  Write& write = new_write(false);
+  Ledger& ledger = any_ledger();
+  Write& write = new_write(ledger, false);
   send_write_to(coordinator, write, [] {}, timeout_us / 10);
   run_until_true([&] { return before->log.last_index() > last; }, timeout_us / 10);
   coordinator.transfer_leadership(
@@ -92,7 +93,7 @@ void World::check_failed_handover() {
         trace(index ? "leadership is handed over" : "no handover: " + index.error().message);
       });
   run_until_true([&] { return write.answered == write.sent; }, timeout_us / 4);
-  for (int i = 0; i < 3; ++i) send_write_to(coordinator, new_write(false), [] {});
+  for (int i = 0; i < 3; ++i) send_write_to(coordinator, new_write(ledger, false), [] {});
   run_until(scheduler_.now_us() + 2 * timeout_us);
   network_.heal();
   const auto are_answered = [this] {

@@ -80,6 +80,12 @@ class Campaign {
     total_.restores += one.restores;
     total_.put_back += one.put_back;
     total_.victims += one.victims;
+    for (const auto count :
+         {&DatabaseCounts::created, &DatabaseCounts::forked, &DatabaseCounts::dropped,
+          &DatabaseCounts::writes, &DatabaseCounts::full, &DatabaseCounts::opened,
+          &DatabaseCounts::snapshots, &DatabaseCounts::damaged, &DatabaseCounts::quarantines,
+          &DatabaseCounts::damaged_catalogs})
+      total_.databases.*count += one.databases.*count;
   }
 
   void report_progress(const std::stop_token& stop) {
@@ -113,6 +119,16 @@ class Campaign {
     std::printf(
         "  members:  %llu snapshots installed, %llu transfers and removals, %llu nodes wiped\n",
         number(total_.snapshots), number(total_.changes), number(total_.wipes));
+    const DatabaseCounts& others = total_.databases;
+    std::printf(
+        "  tenants:  %llu created, %llu forked, %llu deleted; %llu writes, %llu over a limit\n",
+        number(others.created), number(others.forked), number(others.dropped),
+        number(others.writes), number(others.full));
+    std::printf(
+        "  lanes:    %llu opened, %llu snapshots and bases, %llu damaged, %llu quarantines, %llu "
+        "catalogs lost\n",
+        number(others.opened), number(others.snapshots), number(others.damaged),
+        number(others.quarantines), number(others.damaged_catalogs));
   }
 
   const std::uint64_t first_;

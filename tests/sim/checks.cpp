@@ -35,6 +35,7 @@ void World::check_view(Host& host) {
   if (view.last_index < view.commit)
     throw Violation(host.config.id + " dropped a committed entry" + at(view.commit));
   host.checked_commit = view.commit;
+  if (has_databases_) follow_log(host, view.commit);
 }
 
 // Checks election safety and leader completeness (Raft, figure 3).
@@ -86,19 +87,22 @@ void World::check_applied(Host& host) {
   }
   const auto [position, digest] =
       std::pair(host.disk->current()->meta->applied, host.disk->current()->meta->digest);
-  // The node's writer is in the middle of applying several entries.
-  if (position.index != applied) return;
-  const auto [known, is_new] = digests_.emplace(applied, digest);
+  // The node's writer is in the middle of applying several entries. Those of other databases do
+  // not move the position of `main`.
+  if (position.index != applied && !has_databases_) return;
+  const auto [known, is_new] = digests_.emplace(position.index, digest);
   if (!is_new && known->second != digest)
     throw Violation(host.config.id + " has another digest than others" + at(applied));
 }
 
-void World::check_read(std::int64_t value, std::int64_t floor, const char* kind) {
+void World::check_read(const Ledger& ledger, std::int64_t value, std::int64_t floor,
+                       const char* kind) {
   if (value < floor) {
     throw Violation(std::string("a ") + kind + " read saw " + std::to_string(value) + " after " +
-                    std::to_string(floor) + " had been acknowledged");
+                    std::to_string(floor) + " had been acknowledged" + in(ledger));
   }
-  if (value > attempts_) throw Violation("a read saw more than was ever written");
+  if (value > ledger.attempts || value < ledger.origin)
+    throw Violation("a read saw what was never written" + in(ledger));
 }
 
 void World::check_prepared_everywhere(const WriteReceipt& receipt) {
@@ -349,30 +353,42 @@ void World::check_outcome() {
     if (!content) content = own;
     if (*content != own)
       throw Violation(host->config.id + " has other content than others" + at(highest));
-    MemoryEngine engine(host->disk);
-    auto reader = engine.open_reader();
-    const auto journal = (*reader)->query({.sql = "SELECT key FROM journal", .parameters = {}});
-    std::unordered_map<std::int64_t, int> rows;
-    for (const Row& row : journal->rows) ++rows[std::get<std::int64_t>(row.at(0))];
-    for (const auto& [key, write] : writes_) {
-      const auto found = rows.find(key);
-      const int count = found == rows.end() ? 0 : found->second;
-      const auto fails = [&](const char* how) {
-        throw Violation("write " + std::to_string(key) + " on " + host->config.id + how);
-      };
-      if (write.answered != write.sent) fails(" was never answered");
-      if (count == 1) fails(" is half there");
-      if (count > 2) fails(" happened more than once");
-      if (*write.outcome == Outcome::applied && count != 2) fails(" was acknowledged and is lost");
-      if ((write.is_refused || write.outcome == Outcome::not_applied) && count != 0)
-        fails(" was reported not_applied and is there");
+    check_journal(*host, main_);
+  }
+}
+
+void World::check_journal(const Host& host, const Ledger& ledger) {
+  const std::string where = " on " + host.config.id + in(ledger);
+  const auto disk = std::make_shared<MemoryDisk>();
+  disk->replace(host.content_of(ledger.info.id));
+  auto reader = MemoryEngine(disk).open_reader();
+  const auto journal = (*reader)->query({.sql = "SELECT key FROM journal", .parameters = {}});
+  if (!journal) throw Violation("the tables are lost" + where);
+  std::unordered_map<std::int64_t, int> rows;
+  for (const Row& row : journal->rows) ++rows[std::get<std::int64_t>(row.at(0))];
+  for (const auto& [key, write] : writes_) {
+    const auto found = rows.find(key);
+    const int count = found == rows.end() ? 0 : found->second;
+    const auto fails = [&](const char* how) {
+      throw Violation("write " + std::to_string(key) + where + how);
+    };
+    if (write.answered != write.sent) fails(" was never answered");
+    if (count == 1) fails(" is half there");
+    if (count > 2) fails(" happened more than once");
+    if (write.ledger != &ledger) {
+      if ((count != 0) != ledger.inherited.contains(key))
+        fails(count != 0 ? " is of another database" : " was in the base and is lost");
+      continue;
     }
-    const auto counter =
-        (*reader)->query({.sql = "SELECT value FROM counter WHERE id = 1", .parameters = {}});
-    if (std::get<std::int64_t>(counter->rows.at(0).at(0)) !=
-        static_cast<std::int64_t>(rows.size())) {
-      throw Violation("the counter on " + host->config.id + " does not count the journal");
-    }
+    if (*write.outcome == Outcome::applied && count != 2) fails(" was acknowledged and is lost");
+    if ((write.is_refused || write.outcome == Outcome::not_applied) && count != 0)
+      fails(" was reported not_applied and is there");
+  }
+  const auto counter =
+      (*reader)->query({.sql = "SELECT value FROM counter WHERE id = 1", .parameters = {}});
+  if (std::get<std::int64_t>(counter->rows.at(0).at(0)) - ledger.origin !=
+      static_cast<std::int64_t>(rows.size())) {
+    throw Violation("the counter" + where + " does not count the journal");
   }
 }
 

@@ -46,8 +46,8 @@ void World::check_deadly_request() {
   const auto kind = static_cast<Harm::Kind>(scheduler_.random.between(0, embedded_ ? 1 : 3));
   const Host* const sender = any_follower();
   if (sender == nullptr || committed_membership()->voters() < 3 || has_corrupted_) return;
-  Write& deadly = new_write(false);
-  Write& innocent = new_write(false);
+  Write& deadly = new_write(main_, false);
+  Write& innocent = new_write(main_, false);
   harm_ = {.kind = kind, .transaction = "t" + std::to_string(deadly.key) + ".1", .sender = sender};
   // The connections of a process that dies are closed.
   const bool told = std::exchange(network_.tells_of_crashes, true);

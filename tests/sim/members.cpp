@@ -60,6 +60,8 @@ void World::wipe(Host& host) {
   ++summary_.wipes;
   if (is_up(host)) crash(host, false);
   host.disk = std::make_shared<MemoryDisk>();
+  host.databases = {};
+  host.damage.clear();
   host.files.wipe();
   host.log = {.on_write = std::move(host.log.on_write)};
   open_log(host);
@@ -71,6 +73,7 @@ void World::wipe(Host& host) {
 // Acts as the operator: gives removed nodes new files after a while, and lets nodes without files
 // join.
 void World::reconcile() {
+  note_repairs();
   if (const Membership* decided = committed_membership(); decided != nullptr) {
     for (auto& host : hosts_) {
       if (host->is_out) {
@@ -111,6 +114,7 @@ void World::join(Host& host) {
   coordinator_of(asked).change_member(
       {.member = wanted}, {.deadline = deadline_at(scheduler_.now_us() + kSecond)},
       [this, id = host.config.id](const Result<std::uint64_t>& index) {
+        if (index) settings_index_ = std::max(settings_index_, *index);
         trace(id + (index ? " joins at " + std::to_string(*index)
                           : " cannot join: " + index.error().message));
       });
@@ -119,6 +123,14 @@ void World::join(Host& host) {
 // Returns whether every member has everything it should. Faults that destroy data require this, so
 // that at most one member is affected, and a majority without it has all that was acknowledged.
 bool World::is_whole() {
+  const auto is_sound = [](const auto& host) {
+    return host->damage.empty() && (!host->node || has_all(*host));
+  };
+  return has_all_members() && std::ranges::all_of(hosts_, is_sound);
+}
+
+// The same, but further databases may be damaged.
+bool World::has_all_members() {
   const Membership* decided = committed_membership();
   const auto well = [&](const Member& member) {
     if (!member.voter || member.out) return false;

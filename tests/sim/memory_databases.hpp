@@ -2,7 +2,6 @@
 // files on a Disk. Not thread-safe.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -80,26 +79,16 @@ class MemoryDatabaseStore : public DatabaseStore {
 
   std::uint64_t bytes(DatabaseId id) override {
     const MemoryDisk::Version content = databases_.content_of(id);
-    return content == nullptr ? 0 : size_of(*content);
+    return content == nullptr ? 0 : content_bytes(*content);
   }
 
   Disk& disk() override { return disk_; }
   std::filesystem::path catalog_file() const override { return directory_ / "catalog"; }
 
-  // Counts one byte for each row.
-  static std::uint64_t size_of(const MemoryContent& content) {
-    std::uint64_t rows = 0;
-    content.tables.for_each([&](const std::string&, const MemoryTable& table) {
-      rows += table.rows.size();
-      return true;
-    });
-    return rows;
-  }
-
  protected:
   virtual std::unique_ptr<ReplicatedEngine> open_engine(
       DatabaseId, const std::shared_ptr<MemoryDisk>& content) {
-    return std::make_unique<MemoryEngine>(content);
+    return std::make_unique<MemoryEngine>(content, true);
   }
 
  private:

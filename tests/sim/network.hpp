@@ -40,6 +40,8 @@ class Network final : public Transport {
   bool keeps_order = true;
   bool tells_of_crashes = true;
   std::int64_t max_delay_us = 2'000;
+  // Its reports arrive as if it ran release 0.3. Empty for none.
+  NodeId former_release;
   std::uint64_t sent = 0;
 
  private:

@@ -11,13 +11,16 @@ struct World::OldCopy {
   SimDisk::Image files;
   MemoryDisk::Version database;
   ExpectedLog log;
+  std::map<DatabaseId, MemoryDisk::Version> others = {};
 };
 
 // Returns null unless the node is well.
 std::shared_ptr<World::OldCopy> World::copy_of(const Host& host) {
   const bool is_well = (host.node || host.witness) && !host.crash_scheduled && !host.repairs;
-  if (!is_well || !host.log.is_certain) return nullptr;
-  return std::make_shared<OldCopy>(host.files.image(), host.disk->current(), host.log);
+  if (!is_well || !host.log.is_certain || !host.damage.empty()) return nullptr;
+  auto copy = std::make_shared<OldCopy>(host.files.image(), host.disk->current(), host.log);
+  for (const auto& [id, content] : host.databases.disks) copy->others[id] = content->current();
+  return copy;
 }
 
 // Returns whether the node would forget no vote, and only entries that all other nodes have.
@@ -43,6 +46,8 @@ void World::put_back(Host& host, const OldCopy& copy) {
   crash(host, false);
   host.files.put_back(copy.files);
   host.disk->replace(copy.database);
+  host.databases = {};
+  for (const auto& [id, content] : copy.others) host.put_database(id, content);
   host.log = copy.log;
   host.log.next_write = ExpectedLog::Fault::none;
   host.log.is_full = false;

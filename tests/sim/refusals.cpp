@@ -13,8 +13,8 @@ constexpr std::size_t kVersionColumn = 2;
 constexpr std::int64_t kDamaged = -1;
 
 // Returns 0 if the register does not exist yet.
-std::int64_t version_on(const MemoryDisk& disk, std::int64_t id) {
-  const MemoryDisk::Version content = disk.current();
+std::int64_t version_on(const MemoryDisk::Version& content, std::int64_t id) {
+  if (content == nullptr) return 0;
   const MemoryTable* registers = content->tables.find("registers");
   const MemoryTable::SharedRow* row = registers == nullptr ? nullptr : registers->rows.find(id);
   if (row == nullptr) return 0;
@@ -26,9 +26,10 @@ std::int64_t version_on(const MemoryDisk& disk, std::int64_t id) {
 
 // Returns the latest version that any node has applied. Versions only grow, and only committed
 // entries are applied.
-std::int64_t World::register_version(std::int64_t id) {
-  std::int64_t& latest = register_versions_[id];
-  for (const auto& host : hosts_) latest = std::max(latest, version_on(*host->disk, id));
+std::int64_t World::register_version(Ledger& ledger, std::int64_t id) {
+  std::int64_t& latest = ledger.register_versions[id];
+  for (const auto& host : hosts_)
+    latest = std::max(latest, version_on(host->content_of(ledger.info.id), id));
   return latest;
 }
 
@@ -46,12 +47,13 @@ void World::check_refusal(const Write& write, std::int64_t version_before, const
 // another node shows what the entry did.
 void World::check_refusal_at(const Write& write, Index committed) {
   const auto [id, version] = *write.expected;
-  if (version != register_version(id)) return;
-  if (decided_.size() <= committed)
+  Ledger& ledger = *write.ledger;
+  if (version != register_version(ledger, id) || ledger.may_be_dropped) return;
+  if (decided_.size() <= committed || !is_applied_somewhere(ledger))
     return later(1'000, [this, &write, committed] { check_refusal_at(write, committed); });
   // The saboteur's wrong row may be this register.
   const auto is_damaged = [&](const auto& host) {
-    return version_on(*host->disk, write.expected->first) == kDamaged;
+    return version_on(host->content_of(ledger.info.id), write.expected->first) == kDamaged;
   };
   if (std::ranges::any_of(hosts_, is_damaged)) return;
   throw Violation("write " + std::to_string(write.key) + " was refused, but register " +
@@ -71,11 +73,12 @@ std::int64_t World::longest_election_timeout_us() const {
 // writes. This includes changes to registers whose version only the successor knows.
 void World::question(Host& former) {
   MultiDbCoordinator& coordinator = coordinator_of(former);
-  read_from(coordinator, ReadConsistency::linearizable, "", [] {});
-  read_from(coordinator, ReadConsistency::leader, "", [] {});
-  Write& write = new_write(true);
+  Ledger& ledger = any_ledger();
+  read_from(coordinator, ledger, ReadConsistency::linearizable, "", [] {});
+  read_from(coordinator, ledger, ReadConsistency::leader, "", [] {});
+  Write& write = new_write(ledger, true);
   const auto [id, version] = *write.expected;
-  const bool is_news = version > version_on(*former.disk, id);
+  const bool is_news = version > version_on(former.content_of(ledger.info.id), id);
   send_write_to(is_news ? coordinator : coordinator_for_client(), write, [] {});
 }
 
@@ -92,8 +95,7 @@ void World::check_sleeping_leader() {
   Host* former = leader();
   if (embedded_ || committed_membership()->voters() < 3 || former == nullptr) return;
   const std::int64_t wakes_us = scheduler_.now_us() + 5 * longest_election_timeout_us();
-  former->consensus->block_until(wakes_us);
-  former->writer->block_until(wakes_us);
+  former->pause_until(wakes_us);
   run_until_true([&] { return leader() != former; }, 4 * longest_election_timeout_us());
   while (scheduler_.now_us() < wakes_us) {
     question(*former);
@@ -110,8 +112,9 @@ void World::check_overtaken_attempt() {
   const auto other = std::ranges::find_if(
       hosts_, [&](const auto& host) { return host.get() != head && host->node; });
   if (embedded_ || head == nullptr || other == hosts_.end()) return;
-  const auto write_at = [this](std::int64_t version) -> Write& {
-    Write& write = new_write(true);
+  Ledger& ledger = any_ledger();
+  const auto write_at = [this, &ledger](std::int64_t version) -> Write& {
+    Write& write = new_write(ledger, true);
     write.expected = {0, version};
     write.transaction.statements.back().parameters.positional = {write.key, 0, version};
     return write;
@@ -121,7 +124,7 @@ void World::check_overtaken_attempt() {
     network_.heal();
     run_until_true([&] { return write.answered == write.sent; }, 2'000'000);
   };
-  const std::int64_t version = register_version(0);
+  const std::int64_t version = register_version(ledger, 0);
   Write& late = write_at(version + 1);
   late.transaction.key = {.key = "late", .request = {}, .keep_us = 1'000'000'000};
   network_.slow_down_to(head->config.id, scheduler_.random.between(50'000, 500'000));
@@ -130,9 +133,12 @@ void World::check_overtaken_attempt() {
   send(*head, write_at(version), 1'000'000);
   run_until(scheduler_.now_us() + 1'000'000);
   // An attempt that comes after the refusal must run, through whichever node.
-  if (scheduler_.random.chance(500) || !late.is_refused || register_version(0) == version) return;
+  if (scheduler_.random.chance(500) || !late.is_refused || register_version(ledger, 0) == version)
+    return;
   send(**other, late, 1'000'000);
-  if (late.is_refused) throw Violation("a write stays refused although it would succeed now");
+  const bool has_other_reason = ledger.may_be_dropped || ledger.info.max_bytes != 0;
+  if (late.is_refused && !has_other_reason)
+    throw Violation("a write stays refused although it would succeed now");
 }
 
 // Only the database of a leader hangs, not its consensus: another node must take over. That

@@ -30,6 +30,7 @@ void World::choose_faults() {
     faults_.insert(faults_.end(), static_cast<std::size_t>(times), fault);
   }
   faults_.push_back(&World::heal);
+  if (has_databases_) choose_database_faults();
   most_us_between_faults_ = random.chance(300) ? 400'000 : 1'200'000;
 }
 
@@ -60,8 +61,7 @@ void World::pause_one() {
   Host& host = any_host();
   if (!is_up(host)) return;
   const std::int64_t until = scheduler_.now_us() + scheduler_.random.between(10'000, 2 * kSecond);
-  host.consensus->block_until(until);
-  if (host.writer) host.writer->block_until(until);
+  host.pause_until(until);
   paused_until_us_ = std::max(paused_until_us_, until);
   trace(host.config.id + " is paused");
 }
@@ -99,10 +99,11 @@ void World::corrupt_one() {
 
 // Takes the bytes from a snapshot that some node lends, which is often the right one, and spoils or
 // shortens some guesses.
-std::string World::guess_snapshot(std::uint64_t offset, std::size_t bytes) {
+std::string World::guess_snapshot(const std::filesystem::path& lent, std::uint64_t offset,
+                                  std::size_t bytes) {
   for (const auto& host : hosts_) {
-    if (host->files.size_of("db.lent").value_or(0) <= offset) continue;
-    std::string guess = host->files.content("db.lent").substr(offset, bytes);
+    if (host->files.size_of(lent).value_or(0) <= offset) continue;
+    std::string guess = host->files.content(lent).substr(offset, bytes);
     if (offset / bytes % 4 == 1) guess.front() ^= 1;
     if (offset / bytes % 4 == 2) guess.pop_back();
     return guess;

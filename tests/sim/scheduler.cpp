@@ -24,7 +24,21 @@ bool Scheduler::step() {
   return true;
 }
 
+void SimExecutor::drop_tasks() {
+  const auto dropped = std::exchange(self_, std::make_shared<SimExecutor*>(this));
+  *dropped = nullptr;
+  std::vector<Task> tasks;
+  for (Scheduler::Work& work : scheduler_.slots_) {
+    if (work.owner == dropped) tasks.push_back(std::exchange(work.task, nullptr));
+  }
+  // Their destructors may post further ones.
+  if (tasks.empty()) return;
+  tasks.clear();
+  drop_tasks();
+}
+
 void SimExecutor::post(Task task) {
+  if (pool_delay_us) return schedule(scheduler_.now_us() + pool_delay_us(), std::move(task));
   // Tasks run in order, after a scheduling delay that is usually short.
   const std::int64_t delay_us = scheduler_.random.chance(5) ? scheduler_.random.between(0, 20'000)
                                                             : scheduler_.random.between(0, 60);

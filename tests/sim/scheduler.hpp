@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <queue>
 #include <vector>
@@ -92,6 +93,11 @@ class SimExecutor final : public Executor {
   void block_until(std::int64_t when_us) {
     blocked_until_us_ = std::max(blocked_until_us_, when_us);
   }
+  // Destroys the tasks that wait, as a thread does that is stopped.
+  void drop_tasks();
+
+  // If set, this is a pool of threads: each task starts after its own delay, in any order.
+  std::function<std::int64_t()> pool_delay_us;
 
  private:
   friend class Scheduler;

@@ -9,7 +9,8 @@ namespace quorate::sim {
 
 struct World::Sequence {
   int client = 0;
-  MultiDbCoordinator& coordinator;
+  Ledger& ledger;
+  std::shared_ptr<Database> database;
   std::uint64_t id = 0;
   std::int64_t unsent = 0;
   std::int64_t unanswered = 0;
@@ -17,20 +18,22 @@ struct World::Sequence {
   std::map<std::int64_t, std::int64_t> values = {};
 };
 
-void World::write_sequence(int client) {
+void World::write_sequence(int client, Ledger& ledger) {
   const std::int64_t length = scheduler_.random.between(2, 12);
   write_next(std::make_shared<Sequence>(Sequence{.client = client,
-                                                 .coordinator = coordinator_for_client(),
+                                                 .ledger = ledger,
+                                                 .database = way_to(ledger),
                                                  .id = static_cast<std::uint64_t>(next_key_),
                                                  .unsent = length}));
 }
 
 void World::write_next(const std::shared_ptr<Sequence>& sequence) {
   if (!clients_run_) return;
-  Write& write = new_write(scheduler_.random.chance(100));
+  Write& write = new_write(sequence->ledger, scheduler_.random.chance(100));
   Transaction transaction = write.transaction;
   transaction.id = "t" + std::to_string(write.key) + "." + std::to_string(++write.sent);
-  trace("writes " + transaction.id + " in sequence " + std::to_string(sequence->id));
+  trace("writes " + transaction.id + " in sequence " + std::to_string(sequence->id) +
+        in(sequence->ledger));
   --sequence->unsent;
   ++sequence->unanswered;
   const auto answered = [this, sequence, &write](const Result<WriteReceipt>& receipt) {
@@ -46,7 +49,7 @@ void World::write_next(const std::shared_ptr<Sequence>& sequence) {
     const std::int64_t pause_us = scheduler_.random.chance(700) ? 0 : 20'000;
     later(scheduler_.random.between(0, pause_us), [this, sequence] { write_next(sequence); });
   }
-  sequence->coordinator.write(
+  sequence->database->write(
       std::move(transaction),
       {.deadline = deadline_at(scheduler_.now_us() + patience_us), .sequence = sequence->id},
       answered);

@@ -31,14 +31,14 @@ class SimEngine final : public MemoryEngine {
   // transactions may be added to one. `on_changes` gets all changes of a prepared batch.
   // `before_apply` gets the changes for the copy, accumulated part by part. `guess` stands for
   // guess_snapshot(). `on_run` is called while a transaction of a batch runs.
-  SimEngine(std::shared_ptr<MemoryDisk> content, SimDisk& disk, DraftCounts& counts,
+  SimEngine(std::shared_ptr<MemoryDisk> content, bool is_plain, SimDisk& disk, DraftCounts& counts,
             std::function<void(const Batch&)> before_prepare,
             std::function<bool(const Batch&)> may_extend,
             std::function<void(std::string_view)> on_changes,
             std::function<void(std::string_view)> before_apply,
             std::function<std::string(std::uint64_t, std::size_t)> guess,
             std::function<void(const Transaction&)> on_run)
-      : MemoryEngine(content),
+      : MemoryEngine(content, is_plain),
         content_(std::move(content)),
         disk_(disk),
         counts_(counts),

@@ -11,6 +11,7 @@ namespace quorate::sim {
 
 struct World::Turn {
   int client = 0;
+  Ledger& ledger;
   std::uint64_t number = 0;
   std::vector<Statement> answered = {};
   // Last one first.
@@ -26,9 +27,9 @@ struct World::Turn {
   }
 };
 
-void World::write_in_turn(int client) {
+void World::write_in_turn(int client, Ledger& ledger) {
   const auto turn = std::make_shared<Turn>(
-      Turn{.client = client, .number = static_cast<std::uint64_t>(++next_turn_)});
+      Turn{.client = client, .ledger = ledger, .number = static_cast<std::uint64_t>(++next_turn_)});
   // Without answers to compare, every step would commit, and that alone would be noticed.
   if (broken_ != Rule::compare_answers)
     turn->to_send.emplace_back("INSERT INTO journal (key, stamp) VALUES (-1, random())");
@@ -50,14 +51,14 @@ void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
     step.lock = LockStep::release(turn->number);
   }
   auto go_on = [this, turn, step, gives_up,
-                floor = acknowledged_](const Result<WriteReceipt>& receipt) {
+                floor = turn->ledger.acknowledged](const Result<WriteReceipt>& receipt) {
     const bool is_lost = !receipt && must_reopen(receipt.error());
     if (is_lost) return later(0, [this, turn] { send_step(turn, true); });
     if (!receipt || gives_up || scheduler_.random.chance(50)) return run_client(turn->client);
     const StatementResult& result = receipt->result.statements.back();
     if (turn->answered.empty()) {
       turn->counter = std::get<std::int64_t>(result.rows.at(0).at(0));
-      check_read(turn->counter, floor, "opening");
+      check_read(turn->ledger, turn->counter, floor, "opening");
     }
     Statement answered = step.statements.back();
     Repetition told = answered.repetition.value_or(Repetition{});
@@ -69,12 +70,13 @@ void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
     const std::int64_t most_us = scheduler_.random.chance(300) ? 150'000 : 2'000;
     later(scheduler_.random.between(0, most_us), [this, turn] { send_step(turn, false); });
   };
-  coordinator_for_client().write(
-      std::move(step), {.deadline = deadline_at(scheduler_.now_us() + kSecond)}, std::move(go_on));
+  way_to(turn->ledger)
+      ->write(std::move(step), {.deadline = deadline_at(scheduler_.now_us() + kSecond)},
+              std::move(go_on));
 }
 
 void World::commit_turn(const std::shared_ptr<Turn>& turn, bool replays) {
-  Write& write = new_write(false);
+  Write& write = new_write(turn->ledger, false);
   std::vector<Statement>& statements = write.transaction.statements;
   statements.front() = {.sql = "UPDATE counter SET value = ?, version = version + 1 WHERE id = 1",
                         .parameters = {.positional = {turn->counter + 1}, .named = {}}};

@@ -15,6 +15,11 @@ void check_fit(const NodeId& id, const std::string& complaint) {
     throw Violation(id + " got changes that do not fit: " + complaint);
 }
 
+// The control of a rule needs further databases exactly if the rule is about them.
+bool has_databases(std::uint64_t seed, std::optional<Rule> broken) {
+  return broken ? *broken >= Rule::databases_need_all_members : seed % 2 == 1;
+}
+
 }  // namespace
 
 World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
@@ -22,7 +27,8 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
       executor_(scheduler_, no_offset_),
       network_(scheduler_, executor_),
       broken_(broken),
-      verbose_(verbose) {
+      verbose_(verbose),
+      has_databases_(has_databases(seed, broken)) {
   Random& random = scheduler_.random;
   hunts_leaders_ = random.chance(450);
   const std::int64_t sizes[] = {3, 3, 3, 3, 5, 2};
@@ -73,6 +79,9 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
         .limits = {},
         .on_node_down = [this](const NodeId& id, NodeState state,
                                const Error& why) { on_down(id, state, why); },
+        .on_database_down =
+            [this](const NodeId& id, const DatabaseInfo& database, NodeState state,
+                   const Error& why) { on_database_down(id, database.id, state, why); },
         .broken = broken_}));
   }
   for (std::size_t i = 1; i <= count; ++i) {
@@ -96,8 +105,10 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
     open_log(host);
   }
   settle_settings();
-  memberships_[0] = first_membership();
-  first_mode_ = mode;
+  logged_members_[0] = memberships_[0] = first_membership();
+  logged_modes_[0] = first_mode_ = mode;
+  if (has_databases_ && random.chance(200))
+    network_.former_release = memberships_[0].members.back().id;
   for (auto& host : hosts_) {
     if (!host->is_out) begin(*host);
   }
@@ -152,6 +163,9 @@ void World::start(Host& host) {
   if (broken_ == Rule::bound_clock_steps) host.disk->most_clock_step_us = INT64_MAX;
   host.writer = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
   host.readers = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
+  host.lanes = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
+  host.lanes->pool_delay_us = [this] { return lane_delay_us(); };
+  host.lane_timers = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
   MultiDbCoordinator& coordinator = coordinator_of(host);
   auto snapshots = open_snapshot_files("db", host.files);
   if (snapshots->completed()) {
@@ -166,21 +180,15 @@ void World::start(Host& host) {
        .dual_write_degrade = degrades_,
        .repair = host.repairs,
        .engine_name = "memory",
-       .engine = std::make_unique<SimEngine>(
-           host.disk, host.files, summary_.drafts,
-           [this, &host](const Batch& batch) { see_prepare(host, batch); },
-           [this, &host](const Batch& batch) { return see_extension(host, batch); },
-           [this, &host](std::string_view changes) { see_changes(host, changes); },
-           [this, &host](std::string_view changes) { see_apply(host, changes); },
-           [this](std::uint64_t offset, std::size_t bytes) {
-             return guess_snapshot(offset, bytes);
-           },
-           [this, &host](const Transaction& running) { see_run(host, running); }),
+       .engine = open_engine(host, kMainDatabase, host.disk, "db.lent"),
        .log = std::move(log),
        .snapshots = std::move(snapshots),
+       .databases = open_store(host),
        .consensus = *host.consensus,
        .writer = *host.writer,
        .readers = *host.readers,
+       .lanes = *host.lanes,
+       .lane_timers = *host.lane_timers,
        .transport = network_,
        .observer = coordinator.observer(),
        .part_bytes = part_bytes_,
@@ -251,32 +259,47 @@ void World::on_down(const NodeId& id, NodeState state, const Error& why) {
   }
 }
 
-void World::see_prepare(Host& host, const Batch& batch) {
-  host.transactions.clear();
-  see_held(host, batch);
+std::unique_ptr<SimEngine> World::open_engine(Host& host, DatabaseId id,
+                                              std::shared_ptr<MemoryDisk> content,
+                                              const std::filesystem::path& lent) {
+  return std::make_unique<SimEngine>(
+      std::move(content), id != kMainDatabase, host.files, summary_.drafts,
+      [this, &host, id](const Batch& batch) { see_prepare(host, id, batch); },
+      [this, &host, id](const Batch& batch) { return see_extension(host, id, batch); },
+      [this, &host, id](std::string_view changes) { see_changes(host, id, changes); },
+      [this, &host, id](std::string_view changes) { see_apply(host, id, changes); },
+      [this, lent](std::uint64_t offset, std::size_t bytes) {
+        return guess_snapshot(lent, offset, bytes);
+      },
+      [this, &host](const Transaction& running) { see_run(host, running); });
 }
 
-void World::see_held(Host& host, const Batch& batch) {
+void World::see_prepare(Host& host, DatabaseId id, const Batch& batch) {
+  host.transactions[id].clear();
+  see_held(host, id, batch);
+}
+
+void World::see_held(Host& host, DatabaseId id, const Batch& batch) {
   for (const Transaction& transaction : batch) {
-    host.transactions.push_back(transaction.id);
+    host.transactions[id].push_back(transaction.id);
     prepared_[transaction.id].insert(host.config.id);
   }
 }
 
-void World::see_changes(Host& host, std::string_view changes) {
-  if (!changes.empty()) changed_by_[digest_of(changes)] = host.transactions;
+void World::see_changes(Host& host, DatabaseId id, std::string_view changes) {
+  if (!changes.empty()) changed_by_[digest_of(changes)] = host.transactions[id];
 }
 
-void World::see_apply(Host& host, std::string_view changes) {
+void World::see_apply(Host& host, DatabaseId id, std::string_view changes) {
   for (const std::string& transaction : changed_by_[digest_of(changes)])
     prepared_[transaction].insert(host.config.id);
-  host.disk->corrupt_next_batch |= std::exchange(host.corrupts, false);
+  if (id == kMainDatabase) host.disk->corrupt_next_batch |= std::exchange(host.corrupts, false);
 }
 
 // Returns false if the whole batch has to be re-run.
-bool World::see_extension(Host& host, const Batch& more) {
+bool World::see_extension(Host& host, DatabaseId id, const Batch& more) {
   ++summary_.extensions;
-  see_held(host, more);
+  see_held(host, id, more);
   return !scheduler_.random.chance(200);
 }
 
@@ -286,9 +309,16 @@ void World::close(Host& host) {
   network_.detach(host.config.id);
   if (scheduler_.random.chance(500)) network_.lose_in_flight_from(host.config.id);
   coordinator_of(host).detach(host.config.id, "failed", "crashed");
+  // Their tasks may hold a database open.
+  for (const auto* executor :
+       {&host.consensus, &host.writer, &host.readers, &host.lanes, &host.lane_timers}) {
+    if (has_databases_ && *executor) (*executor)->drop_tasks();
+  }
   host.consensus.reset();
   host.writer.reset();
   host.readers.reset();
+  host.lanes.reset();
+  host.lane_timers.reset();
   host.node.reset();
   host.witness.reset();
   host.disk->fault = nullptr;
@@ -301,11 +331,17 @@ void World::crash(Host& host, bool restarts) {
   ++summary_.crashes;
   close(host);
   // A refusal may be under way that rests on a version which no database has after this.
-  for (const auto& [id, known] : register_versions_) register_version(id);
-  const auto lost = [&] { return scheduler_.random.next() % (2 * host.disk->unflushed() + 1); };
-  const std::uint64_t copy = lost();
-  const std::uint64_t state = lost();
-  host.disk->crash(copy, state, lost());
+  for (auto& [database, ledger] : ledgers_) {
+    for (const auto& [id, known] : ledger.register_versions) register_version(ledger, id);
+  }
+  const auto lose_unflushed = [this](MemoryDisk& disk) {
+    const auto lost = [&] { return scheduler_.random.next() % (2 * disk.unflushed() + 1); };
+    const std::uint64_t copy = lost();
+    const std::uint64_t state = lost();
+    disk.crash(copy, state, lost());
+  };
+  lose_unflushed(*host.disk);
+  for (const auto& [id, disk] : host.databases.disks) lose_unflushed(*disk);
   host.files.cut_power();
   if (restarts) start_later(host);
 }
@@ -355,8 +391,12 @@ Summary World::run() {
     if (!host->is_out && !is_up(*host)) start(*host);
   }
   create_tables();
+  if (!network_.former_release.empty()) check_former_release();
   reconcile();
   clients_run_ = true;
+  // Faults may keep any database from being created, so most seeds begin with some.
+  for (int i = 0; has_databases_ && i < 2; ++i) create_database();
+  if (has_databases_ && scheduler_.random.chance(800)) run_until(scheduler_.now_us() + kSecond);
   disturbs_ = true;
   if (hunts_leaders_) roughen_network();
   const auto clients =
@@ -366,6 +406,7 @@ Summary World::run() {
   run_until(scheduler_.now_us() + scheduler_.random.between(4, hunts_leaders_ ? 20 : 12) * kSecond);
   calm_down();
   check_progress();
+  await_repairs();
   check_membership();
   check_transfer();
   check_stranger();
@@ -385,8 +426,10 @@ Summary World::run() {
   if (scheduler_.random.chance(250)) check_deadly_request();
   check_membership();
   check_restore();
+  if (has_databases_ && scheduler_.random.chance(300)) check_compaction();
   check_copies();
   check_outcome();
+  if (has_databases_) check_databases();
   summary_.events = scheduler_.events_run();
   summary_.leaders = leaders_.size();
   return summary_;

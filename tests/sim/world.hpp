@@ -1,11 +1,12 @@
 // A whole cluster in simulated time, with clients that write and read and a saboteur that injects
 // faults, while the guarantees are checked throughout. The seed determines everything. The code
 // under test is the real one: consensus core, driver, DbNode, CommitQueue, MultiDbCoordinator, and
-// the files of log and snapshots. The engine is the memory engine.
+// the files of log, catalog and snapshots. The engine is the memory engine. Odd seeds have further
+// databases besides `main`.
 #pragma once
 
 #include <concepts>
-#include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,9 +15,12 @@
 #include <string>
 #include <vector>
 
+#include "core/catalog/catalog.hpp"
 #include "core/coordinator/coordinator.hpp"
 #include "core/node/db_node.hpp"
 #include "core/node/witness_node.hpp"
+#include "tests/sim/ledger.hpp"
+#include "tests/sim/memory_databases.hpp"
 #include "tests/sim/network.hpp"
 #include "tests/sim/scheduler.hpp"
 #include "tests/sim/sim_engine.hpp"
@@ -31,6 +35,23 @@ inline constexpr std::int64_t kDay = 86'400 * kSecond;
 // A guarantee that did not hold.
 struct Violation : std::runtime_error {
   using std::runtime_error::runtime_error;
+};
+
+// Counts what has happened to the databases besides `main`.
+struct DatabaseCounts {
+  std::uint64_t created = 0;
+  std::uint64_t forked = 0;
+  std::uint64_t dropped = 0;
+  // Writes that were applied, and that a size limit has refused.
+  std::uint64_t writes = 0;
+  std::uint64_t full = 0;
+  // Replicas that were opened, that installed a snapshot or a base, that were damaged, and that
+  // were quarantined.
+  std::uint64_t opened = 0;
+  std::uint64_t snapshots = 0;
+  std::uint64_t damaged = 0;
+  std::uint64_t quarantines = 0;
+  std::uint64_t damaged_catalogs = 0;
 };
 
 struct Summary {
@@ -56,6 +77,7 @@ struct Summary {
   // Number of disks that went back in time, and of leaders that a request stalled or killed.
   std::uint64_t put_back = 0;
   std::uint64_t victims = 0;
+  DatabaseCounts databases;
   // Hash over the whole run. Equal for equal seeds.
   std::uint64_t trace = 0;
 };
@@ -69,12 +91,24 @@ class World {
   Summary run();
 
  private:
+  // What was done to a replica or a catalog, until it is repaired.
+  struct Damage {
+    // How far it had come.
+    Index lost_index = 0;
+    // It can be opened, but not be changed or copied.
+    bool has_wrong_pages = false;
+  };
   struct Host {
     explicit Host(Random& random) : files(random) {}
     NodeConfig config;
     std::int64_t wall_offset_us = 0;
     std::shared_ptr<MemoryDisk> disk = std::make_shared<MemoryDisk>();
-    // Stores the log and the snapshots.
+    MemoryDatabases databases;
+    // By database. That of the catalog is listed under `main`.
+    std::map<DatabaseId, Damage> damage;
+    // Databases whose replica here was ever damaged.
+    std::set<DatabaseId> was_damaged;
+    // Stores the log, the catalog and the snapshots.
     SimDisk files;
     ExpectedLog log;
     bool is_witness = false;
@@ -93,10 +127,12 @@ class World {
     std::unique_ptr<SimExecutor> consensus;
     std::unique_ptr<SimExecutor> writer;
     std::unique_ptr<SimExecutor> readers;
+    std::unique_ptr<SimExecutor> lanes;
+    std::unique_ptr<SimExecutor> lane_timers;
     // The next changes that it applies are stored with a wrong row.
     bool corrupts = false;
-    // Ids of the transactions that its engine holds.
-    std::vector<std::string> transactions;
+    // Ids of the transactions that each of its engines holds.
+    std::map<DatabaseId, std::vector<std::string>> transactions;
     bool crash_scheduled = false;
     // Its writer thread computes without a pause.
     bool spins = false;
@@ -114,13 +150,27 @@ class World {
     std::uint64_t views_published() const {
       return node ? node->views_published() : witness->views_published();
     }
+    // Stops the whole process until then.
+    void pause_until(std::int64_t when_us) const {
+      for (const auto* executor : {&consensus, &writer, &lanes, &lane_timers}) {
+        if (*executor) (*executor)->block_until(when_us);
+      }
+    }
+    // Returns null if it has no replica of that database.
+    MemoryDisk::Version content_of(DatabaseId id) const;
+    bool is_open(DatabaseId id) const;
+    void put_database(DatabaseId id, MemoryDisk::Version content);
   };
   struct Write {
     std::int64_t key = 0;
+    Ledger* ledger = nullptr;
     // Without its id, which is different for each request.
     Transaction transaction;
     // Id and expected version of the register that it changes.
     std::optional<std::pair<std::int64_t, std::int64_t>> expected = {};
+    // When it was made: World::settings_index_, and whether its database was known to be deleted.
+    Index settings_index = 0;
+    bool is_too_late = false;
     int sent = 0;
     int answered = 0;
     // Combined outcome of all responses: applied if any was, else unknown if any was.
@@ -143,11 +193,15 @@ class World {
   void close(Host& host);
   void start_later(Host& host);
   void crash(Host& host, bool restarts);
-  void see_prepare(Host& host, const Batch& batch);
-  void see_held(Host& host, const Batch& batch);
-  bool see_extension(Host& host, const Batch& more);
-  void see_changes(Host& host, std::string_view changes);
-  void see_apply(Host& host, std::string_view changes);
+  // `lent` is the file of the snapshot that it lends.
+  std::unique_ptr<SimEngine> open_engine(Host& host, DatabaseId id,
+                                         std::shared_ptr<MemoryDisk> content,
+                                         const std::filesystem::path& lent);
+  void see_prepare(Host& host, DatabaseId id, const Batch& batch);
+  void see_held(Host& host, DatabaseId id, const Batch& batch);
+  bool see_extension(Host& host, DatabaseId id, const Batch& more);
+  void see_changes(Host& host, DatabaseId id, std::string_view changes);
+  void see_apply(Host& host, DatabaseId id, std::string_view changes);
   void run_until(std::int64_t when_us);
   // Returns false if the condition does not become true within `limit_us`.
   bool run_until_true(std::predicate auto condition, std::int64_t limit_us) {
@@ -164,20 +218,24 @@ class World {
   }
   MultiDbCoordinator& coordinator_of(const Host& host);
   MultiDbCoordinator& coordinator_for_client();
+  std::shared_ptr<Database> way_to(const Ledger& ledger) {
+    return coordinator_for_client().database(ledger.info);
+  }
   bool is_up(const Host& host) const { return host.node != nullptr || host.witness != nullptr; }
   void trace(const std::string& text);
 
   // clients.cpp
+  static Transaction tables_of(const Ledger& ledger);
   void create_tables();
   void run_client(int client);
-  void write_once(int client);
-  void write_interactively(int client);
+  void write_once(int client, Ledger& ledger);
+  void write_interactively(int client, Ledger& ledger);
   // A transaction that takes a turn. See turns.cpp.
   struct Turn;
-  void write_in_turn(int client);
+  void write_in_turn(int client, Ledger& ledger);
   void send_step(const std::shared_ptr<Turn>& turn, bool replays);
   void commit_turn(const std::shared_ptr<Turn>& turn, bool replays);
-  Write& new_write(bool changes_register);
+  Write& new_write(Ledger& ledger, bool changes_register);
   void send_write(Write& write, std::function<void()> then);
   // Without `patience_us`, the deadline is random.
   void send_write_to(MultiDbCoordinator& coordinator, Write& write, std::function<void()> then,
@@ -185,22 +243,22 @@ class World {
   void see_answer(Write& write, const Result<WriteReceipt>& receipt);
   void see_applied(Write& write, const WriteReceipt& receipt);
   void ask_for_key(Write& write);
-  void read_once(int client);
-  void read_from(MultiDbCoordinator& coordinator, ReadConsistency consistency, const NodeId& node,
-                 std::function<void()> then);
-  void acknowledge(std::int64_t value);
-  std::int64_t least_to_read(ReadConsistency consistency);
+  void read_once(int client, Ledger& ledger);
+  void read_from(MultiDbCoordinator& coordinator, Ledger& ledger, ReadConsistency consistency,
+                 const NodeId& node, std::function<void()> then);
+  void acknowledge(Ledger& ledger, std::int64_t value);
+  std::int64_t least_to_read(Ledger& ledger, ReadConsistency consistency);
   void later(std::int64_t delay_us, Task task) {
     executor_.post_at(scheduler_.now_us() + delay_us, std::move(task));
   }
 
   // sequences.cpp
   struct Sequence;
-  void write_sequence(int client);
+  void write_sequence(int client, Ledger& ledger);
   void write_next(const std::shared_ptr<Sequence>& sequence);
 
   // refusals.cpp
-  std::int64_t register_version(std::int64_t id);
+  std::int64_t register_version(Ledger& ledger, std::int64_t id);
   void check_refusal_at(const Write& write, Index committed);
   void check_refusal(const Write& write, std::int64_t version_before, const Error& error);
   void question(Host& former);
@@ -212,11 +270,61 @@ class World {
 
   // restores.cpp
   void check_restore();
-  void create_table_in_calm(const std::string& name);
-  void check_not_marked();
-  Result<std::uint64_t> send_restore(const std::string& file, const RestoreEnd& end,
+  void create_table_in_calm(Ledger& ledger, const std::string& name);
+  void check_not_marked(Ledger& ledger);
+  Result<std::uint64_t> send_restore(Ledger& ledger, const std::string& file, const RestoreEnd& end,
                                      bool may_strike);
-  Result<std::uint64_t> send_restore(const RestoreRecord& record);
+  Result<std::uint64_t> send_restore(Ledger& ledger, const RestoreRecord& record);
+
+  // tenants.cpp
+  struct Fork;
+  // Returns words that name the database in a message; none for `main`.
+  static std::string in(const Ledger& ledger);
+  Ledger& any_ledger();
+  Ledger& pick_ledger(const std::function<bool(const Ledger&)>& matches);
+  Ledger& new_ledger();
+  WriteOptions operator_options();
+  void run_operator();
+  void change_catalog(const CatalogChange& change,
+                      std::function<void(const Result<DatabaseInfo>&)> done, int tries = 1,
+                      bool is_in_doubt = false);
+  void settle(Ledger& ledger);
+  void create_database();
+  void fill_database(Ledger& ledger, int tries);
+  void fork_database();
+  void send_base(const std::shared_ptr<Fork>& fork);
+  void drop_database();
+  void lift_limit();
+  void list_databases();
+  void compare_database();
+  void switch_mode();
+
+  // tenant_faults.cpp
+  class Store;
+  std::shared_ptr<DatabaseStore> open_store(Host& host);
+  std::optional<Error> fault_in(Host& host, DatabaseId id, std::string_view operation);
+  void on_database_down(const NodeId& node, DatabaseId id, NodeState state, const Error& why);
+  void choose_database_faults();
+  std::int64_t lane_delay_us();
+  bool can_spare_database(const Host& host, DatabaseId id);
+  void damage_database();
+  void damage_catalog();
+  static bool has_all(const Host& host);
+  void note_repairs();
+  void await_repairs();
+
+  // tenant_checks.cpp
+  void follow_log(const Host& host, Index commit);
+  bool is_applied_somewhere(const Ledger& ledger) const;
+  void see_naming(Ledger& ledger, const Result<DatabaseInfo>& info);
+  void check_list(const std::map<DatabaseId, Ledger>& before, const DatabasePage& page);
+  void check_failure(const Ledger& ledger, const Error& error);
+  void check_receipt(const Write& write, const WriteReceipt& receipt);
+  void check_former_release();
+  void check_compaction();
+  std::string left_to_do(Host& host);
+  void check_databases();
+  void check_replica(const Host& host, const Ledger& ledger);
 
   // upgrade.cpp
   void start_with_upgrade();
@@ -231,6 +339,7 @@ class World {
   void begin(Host& host);
   void disturb_membership();
   bool is_whole();
+  bool has_all_members();
   bool can_spare(const Host& lost);
   void check_stranger();
 
@@ -283,7 +392,8 @@ class World {
   void pause_one();
   void fill_disk();
   void corrupt_one();
-  std::string guess_snapshot(std::uint64_t offset, std::size_t bytes);
+  std::string guess_snapshot(const std::filesystem::path& lent, std::uint64_t offset,
+                             std::size_t bytes);
   void hunt(Host& leader);
   void strike(Host& leader);
   void calm_down();
@@ -293,7 +403,7 @@ class World {
   void check_view(Host& host);
   void check_leader(Host& host, Term term);
   void check_applied(Host& host);
-  void check_read(std::int64_t value, std::int64_t floor, const char* kind);
+  void check_read(const Ledger& ledger, std::int64_t value, std::int64_t floor, const char* kind);
   void check_prepared_everywhere(const WriteReceipt& receipt);
   void check_progress();
   void check_cut_off_follower();
@@ -304,6 +414,7 @@ class World {
   std::string state_of_hosts();
   void check_transfer();
   void check_outcome();
+  void check_journal(const Host& host, const Ledger& ledger);
   Host* leader();
   void isolate(Host& host);
 
@@ -314,6 +425,8 @@ class World {
   Network network_;
   std::optional<Rule> broken_;
   bool verbose_;
+  // Whether there are further databases besides `main`.
+  bool has_databases_;
   std::vector<std::unique_ptr<Host>> hosts_;
   // One for all hosts, or one per host.
   std::vector<std::unique_ptr<MultiDbCoordinator>> coordinators_;
@@ -345,6 +458,9 @@ class World {
   std::optional<Harm> harm_;
   bool clients_run_ = false;
   int slow_disk_per_thousand_ = 0;
+  int slow_lanes_per_thousand_ = 0;
+  // Number of names that databases may have.
+  std::int64_t names_ = 1;
   // Number of snapshot chunks that will still be sent with a wrong byte, even when all is calm.
   std::int64_t misreads_left_ = 0;
 
@@ -364,13 +480,16 @@ class World {
   std::map<Digest, std::vector<std::string>> changed_by_;
   std::int64_t next_turn_ = 0;
   std::int64_t next_key_ = 1;
-  // Highest counter value that any client has been shown.
-  std::int64_t acknowledged_ = 0;
-  // When acknowledged_ grew, and to which value. Only kept as long as it matters.
-  std::deque<std::pair<std::int64_t, std::int64_t>> acknowledgements_;
-  // Latest known version of each register, by id.
-  std::map<std::int64_t, std::int64_t> register_versions_;
-  std::int64_t attempts_ = 0;
+  // Of every database that an operator has asked for, and of `main`.
+  std::map<DatabaseId, Ledger> ledgers_;
+  Ledger& main_ = ledgers_[kMainDatabase];
+  // With further databases: the catalog as of the last entry that is known to be committed, and the
+  // modes and memberships up to there, by the index of their entry.
+  Catalog catalog_;
+  std::map<Index, ConsistencyMode> logged_modes_;
+  std::map<Index, Membership> logged_members_;
+  // The last change of the mode or the members that a client has been told of.
+  Index settings_index_ = 0;
   Summary summary_;
 };
 

@@ -43,7 +43,8 @@ class NodePair : public NodeFixture {
     transaction.key = std::move(key);
     a->submit({.transaction = std::move(transaction),
                .deadline_us = executor.time_us + 60'000'000,
-               .done = [&answer](Result<WriteReceipt> given) { answer = std::move(given); }});
+               .done = [&answer](Result<WriteReceipt> given) { answer = std::move(given); },
+               .database = database});
     return answer;
   }
   const Answer& insert(int id, std::optional<IdempotencyKey> key = {}) {
@@ -51,10 +52,12 @@ class NodePair : public NodeFixture {
   }
 
   // Lets enough time pass for the next batch to follow one in flight.
-  void wait(std::int64_t us = 10'000) { consensus.time_us = executor.time_us += us; }
+  void wait(std::int64_t us = 10'000) {
+    lanes.time_us = consensus.time_us = executor.time_us += us;
+  }
   // Runs all tasks, but delivers no message.
   void work() {
-    while (executor.run_one() || consensus.run_one()) {
+    while ((!is_writer_busy && executor.run_one()) || consensus.run_one() || lanes.run_one()) {
     }
   }
   // Also delivers messages, until there are no more. b never hears that it should take over.
@@ -90,8 +93,8 @@ class NodePair : public NodeFixture {
                               .consensus = consensus,
                               .writer = executor,
                               .readers = executor,
-                              .lanes = executor,
-                              .lane_timers = executor,
+                              .lanes = lanes,
+                              .lane_timers = lanes,
                               .transport = transport,
                               .observer = observer,
                               .broken = broken});
@@ -104,6 +107,11 @@ class NodePair : public NodeFixture {
 
  public:
   ManualExecutor consensus;
+  ManualExecutor lanes;
+  // While this is set, `executor` runs nothing.
+  bool is_writer_busy = false;
+  // Where submit() writes.
+  DatabaseId database = kMainDatabase;
   // a's database.
   std::shared_ptr<MemoryDisk> content = std::make_shared<MemoryDisk>();
   std::unique_ptr<DbNode> a;

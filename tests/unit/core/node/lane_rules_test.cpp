@@ -1,0 +1,113 @@
+// Tests the rules of further databases that random runs hardly ever need, each with its control.
+#include <doctest/doctest.h>
+
+#include "tests/unit/core/node/node_pair.hpp"
+
+namespace quorate {
+namespace {
+
+// Writes to a further database, which has the table t.
+struct PairWithTenant : NodePair {
+  explicit PairWithTenant(std::optional<Rule> broken) : NodePair(broken) {
+    // The upgrade needs a report from b.
+    wait(150'000);
+    executor.run_later();
+    settle();
+    database = 7;
+    ask(CatalogCall{{.id = database, .name = "shop"}});
+    settle();
+    REQUIRE((response && *response));
+    const Answer& created = submit("CREATE TABLE t (id INTEGER PRIMARY KEY)");
+    settle();
+    REQUIRE(is_applied(created));
+  }
+
+  void ask(CallBody body, Term term = 0) {
+    response.reset();
+    a->serve({.term = term, .timeout_us = 60'000'000, .body = std::move(body)},
+             [this](Result<CallResponse> given) { response = std::move(given); });
+  }
+
+  // Lets a lane that has failed be opened again. For the consensus, no time passes.
+  void rest() {
+    for (int second = 0; second < 3; ++second) {
+      lanes.time_us = executor.time_us += 1'000'000;
+      lanes.run_later();
+      work();
+    }
+  }
+
+  std::optional<Result<CallResponse>> response;
+};
+
+bool builds_on_stale_copy(std::optional<Rule> broken) {
+  PairWithTenant pair(broken);
+  pair.wait();
+  pair.insert(1);
+  pair.work();
+  const Index proposed = pair.a->consensus_view().last_index;
+  REQUIRE(pair.a->consensus_view().commit < proposed);
+
+  MemoryDisk& disk = *pair.databases["a"].disks.at(pair.database);
+  disk.fault = [](std::string_view) { return Error{.code = ErrorCode::io_error, .message = ""}; };
+  pair.wait();
+  pair.insert(2);
+  pair.work();
+  disk.fault = nullptr;
+  REQUIRE(pair.a->counts().lacking_databases == 1);
+  pair.rest();
+  REQUIRE(pair.a->counts().lacking_databases == 0);
+  pair.insert(3);
+  pair.work();
+  if (pair.a->consensus_view().last_index > proposed) return true;
+
+  pair.settle();
+  const auto& next = pair.insert(4);
+  pair.settle();
+  CHECK(NodePair::is_applied(next));
+  CHECK(disk.current()->tables.find("t")->rows.size() == 2);
+  return false;
+}
+
+TEST_CASE("a database that is opened again writes nothing before its own proposals are applied") {
+  CHECK_FALSE(builds_on_stale_copy({}));
+  CHECK(builds_on_stale_copy(Rule::wait_for_own_proposals));
+}
+
+bool overtakes_change_of_mode(std::optional<Rule> broken) {
+  PairWithTenant pair(broken);
+  pair.ask(ModeCall{ConsistencyMode::dual_write});
+  pair.work();
+  pair.is_writer_busy = true;
+  pair.settle();
+  const Index changed = pair.a->consensus_view().last_index;
+  REQUIRE(pair.a->consensus_view().commit == changed);
+
+  std::optional<ConsistencyMode> seen;
+  pair.a->reads().when_applied(pair.database, changed, pair.executor.time_us + 1'000'000,
+                               [&](const Result<void>& reached) {
+                                 if (reached) seen = pair.a->mode();
+                               });
+  pair.settle();
+  pair.is_writer_busy = false;
+  pair.settle();
+  REQUIRE(seen.has_value());
+  return seen != ConsistencyMode::dual_write;
+}
+
+TEST_CASE("a database passes a change of the mode only once main has applied it") {
+  CHECK_FALSE(overtakes_change_of_mode({}));
+  CHECK(overtakes_change_of_mode(Rule::follow_cluster_entries));
+}
+
+TEST_CASE("a change of the catalog that was sent in another term has no effect") {
+  PairWithTenant pair({});
+  pair.ask(CatalogCall{{.id = 8, .name = "late"}}, pair.a->leadership().term + 1);
+  pair.settle();
+  REQUIRE((pair.response && !*pair.response));
+  CHECK(pair.response->error().code == ErrorCode::no_leader);
+  CHECK_FALSE(pair.a->catalog().find(8));
+}
+
+}  // namespace
+}  // namespace quorate
