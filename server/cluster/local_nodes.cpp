@@ -50,6 +50,8 @@ void log_served_call(const ServedCall& call, RepeatedEvents& failures) {
 
 void log_database_down(const NodeId& node, const DatabaseInfo& database, NodeState state,
                        const Error& why) {
+  // Nobody knows it yet: it is being filled.
+  if (database.name.empty() && state == NodeState::installing) return;
   const std::string name = database.name + " (" + database_id_text(database.id) + ")";
   if (state == NodeState::installing) return spdlog::info("database {}: {}", name, why.message);
   spdlog::error("database {} on node {} {}: {}", name, node,
