@@ -191,7 +191,8 @@ export function Accounts({ session, onLogin }) {
       <${Listing} label="Tokens" titles=${["Acts for", "What it is for", "Created", "Expires"]}>
         ${tokens.map((token) => html`
           <tr>
-            <th scope="row">${token.user}</th><td>${token.note}</td><td>${formatTime(token.created_ms)}</td>
+            <th scope="row">${token.user}${token.database && ` (only ${token.database})`}</th>
+            <td>${token.note}</td><td>${formatTime(token.created_ms)}</td>
             <td>${token.expires_ms === null ? "never" : formatTime(token.expires_ms)}</td>
             <td class="actions">
               <button type="button" aria-label=${`Revoke the token ${token.note || token.id}`}
