@@ -114,6 +114,8 @@ def test_editing_a_user_keeps_the_roles_in_databases(make_server, open_page):  #
     page.wait("find('Switch database, now acme')")
     page.press("Backup")
     page.wait_text("Replaces the database acme")
+    page.press("Overview")
+    page.wait("/per second\\s+\\d/.test(document.body.innerText) && !document.querySelector('[role=alert]')")
 
 
 def test_a_host_that_names_a_database_is_not_shown_as_main(make_server, browser):  # noqa: F811

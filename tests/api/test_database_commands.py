@@ -155,6 +155,25 @@ def test_the_commands_for_data_stay_in_their_database(server, quorate, tmp_path)
     assert server.get("/v1/tables").json()["tables"] == [] and server.get("/v1/history").json()["tables"] == []
 
 
+def test_a_user_of_one_database_can_use_the_commands(make_server, tmp_path):
+    server = make_server()
+    for name in ("shop", "other"):
+        run("db", "create", name, "--url", server.url)
+    assert server.put("/v1/users/root", {"role": "admin", "password": "correct horse"}).ok
+    server.session.auth = ("root", "correct horse")
+    assert server.put("/v1/users/acme", {"role": "none", "databases": {"shop": {"role": "admin"}}}).ok
+    tenant = {"QUORATE_URL": server.url, "QUORATE_TOKEN": server.post("/v1/tokens", {"user": "acme"}).json()["token"]}
+    (tmp_path / "migrations").mkdir()
+    (tmp_path / "migrations/1.sql").write_text(ITEMS)
+    assert "1 database: 1 migrated" in run("migrate", "--all", tmp_path / "migrations", **tenant)
+    assert "tea" in run("sql", "--database", "shop", "SELECT * FROM item", **tenant)
+    run("vacuum", "--database", "shop", **tenant)
+    run("db", "export", "shop", tmp_path / "shop.db", **tenant)
+    assert [each["name"] for each in json.loads(run("db", "list", "--format", "json", **tenant))] == ["shop"]
+    for arguments in (["create", "new"], ["delete", "shop", "--yes"], ["export", "other", tmp_path / "other.db"]):
+        run("db", *arguments, status=1, **tenant)
+
+
 def test_the_prompt_names_the_database(server, quorate, tmp_path):
     create(quorate, "shop")
     terminal = Terminal(BINARY, "sql", "--url", f"{server.url}/db/shop", HOME=str(tmp_path))
