@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/util/ascii.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate {
@@ -132,7 +133,7 @@ Error last_client_error(sqlite3* database) {
   const std::string_view message = error.message;
   if (message.contains("may not be modified")) error.code = ErrorCode::forbidden_sql;
   // Other engines have further tables of that name.
-  if (message.starts_with("no such ") && message.contains(": _cluster_") &&
+  if (message.starts_with("no such ") && to_lower(message).contains(": _cluster_") &&
       error.reason != ErrorReason::unknown_column) {
     return {.code = ErrorCode::forbidden_sql,
             .message = "Names that begin with _cluster_ belong to the cluster."};
