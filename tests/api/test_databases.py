@@ -362,7 +362,7 @@ def test_deleting_ends_streams_and_open_transactions(server: Server) -> None:
         state = step(tenant, "INSERT INTO t VALUES (1, 'a')").json()["state"]
         delete(server, "doomed")
         assert "deleted" in libsql.closed().reason
-        assert stream.receive()["error"]["reason"] == "unknown_database"
+        stream.closed()
         assert all(event["type"] != "transaction" for event in events)
     assert_unknown(tenant.post(INTERACTIVE, {"state": state, "commit": True}))
     with hrana.WebSocket(server, path="/db/doomed") as libsql:

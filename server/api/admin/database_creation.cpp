@@ -68,11 +68,11 @@ class DatabaseCreation {
       created = co_await fill_and_name(*created, *base);
     else
       created.error().outcome = Outcome::not_applied;
-    if (created || created.error().outcome != Outcome::not_applied) co_return created;
-    // If this fails, the leader drops the database after a while.
-    CatalogChange drop{.kind = CatalogChange::Kind::drop, .id = id_};
+    if (created) co_return created;
+    // It stays if it has got its name after all. If this fails, the leader discards it later.
+    CatalogChange discard{.kind = CatalogChange::Kind::discard, .id = id_};
     [[maybe_unused]] const Result<DatabaseInfo> dropped =
-        co_await change_catalog(services_, request_, std::move(drop));
+        co_await change_catalog(services_, request_, std::move(discard));
     co_return created;
   }
 
