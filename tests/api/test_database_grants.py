@@ -143,7 +143,7 @@ def test_connections_that_last_end_with_the_grant(server):
     with (hrana.connect(server, who["Authorization"].split()[1], path="/db/shop/") as socket,
           EventStream(url + "changes", headers=who) as feed,
           EventStream(url + "live", headers=who, body={"sql": "SELECT count(*) FROM t"}) as live):
-        assert socket.run("SELECT 1") == [[1]]
+        assert socket.run("SELECT 1") == [["1"]]
         must(send(server, "DELETE", "/v1/users/gus/databases/shop"))
         must(write(server, "shop", "INSERT INTO t (v) VALUES ('too late')"))
         for events in (feed.until("error"), live.until("error")):

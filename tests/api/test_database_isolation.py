@@ -4,9 +4,10 @@ import re
 
 import hrana
 import pytest
+import requests
 from contract import DOCUMENT, operations, resolve
 from identity_provider import AUDIENCE, ISSUER, Key
-from tenants import bearer, create, must, send, serving_tenants, tenant, token_of, write
+from tenants import ADMIN, bearer, create, must, send, serving_tenants, tenant, token_of, write
 from test_identity_providers import key_file
 
 KEY = Key("Ed25519", "key")
@@ -16,6 +17,8 @@ OTHER, ABSENT = "secret-a", "secret-b"
 OF_DATA = {"Data", "Tables", "History", "libSQL", "Backup"}
 # What a tenant gets from the cluster's routes that need a login, unless it is 403.
 OF_CLUSTER = {("get", "/v1/cluster"): 200, ("get", "/v1/databases"): 200, ("get", "/v1/databases/{name}"): 404}
+# A connection is closed if a refusal comes before the whole upload has arrived.
+BY_TIMING = ("Date", "Quorate-Index", "Connection")
 KINDS = ["grant", "limited token of an admin", "claim of an admin"]
 
 
@@ -36,7 +39,10 @@ def server(tmp_path_factory):
         logins = [tenant(running, "eve", own="admin"), bearer(token_of(running, "root", database="own")),
                   bearer(KEY.token(tenant="own"))]
         running.logins = dict(zip(KINDS, logins, strict=True))
-        yield running
+        # Checking thousands of refusals against openapi.yaml would take longer than sending them.
+        with requests.Session() as running.unchecked:
+            running.unchecked.trust_env = False
+            yield running
 
 
 def is_of_data(path, operation):
@@ -60,8 +66,9 @@ def attempt(server, who, operation, name, prefix="", **headers):
     values = {"table": SECRET, "id": "1"}
     path = prefix + re.sub(r"\{(\w+)\}", lambda match: values.get(match[1], name), template)
     content_type, body = example_of(description)
-    response = send(server, method, path, {**who, **content_type, **headers, "X-Request-Id": "same"}, **body)
-    shown = {key: value for key, value in response.headers.items() if key not in ("Date", "Quorate-Index")}
+    headers = {**who, **content_type, **headers, "X-Request-Id": "same"}
+    response = server.unchecked.request(method, server.url + path, headers=headers, timeout=60, **body)
+    shown = {key: value for key, value in response.headers.items() if key not in BY_TIMING}
     return response.status_code, shown, response.text.replace(name, "NAME")
 
 
@@ -108,15 +115,14 @@ def test_the_admin_of_a_database_learns_and_changes_nothing_elsewhere(server, ki
 def test_the_walk_would_notice_a_database_that_shows(server):
     """A control: for an admin of the cluster, the two names differ."""
     operation = ("/v1/tables", "get", DOCUMENT["paths"]["/v1/tables"]["get"])
-    present, absent = (attempt(server, {}, operation, name, f"/db/{name}") for name in (OTHER, ABSENT))
+    present, absent = (attempt(server, bearer(ADMIN), operation, name, f"/db/{name}") for name in (OTHER, ABSENT))
     assert (present[0], absent[0]) == (200, 404)
     assert SECRET in present[2]
 
 
 def test_without_a_login_no_name_differs(server):
     for operation in operations():
-        present, absent = (attempt(server, {"Authorization": None}, operation, name, f"/db/{name}")
-                           for name in (OTHER, ABSENT))
+        present, absent = (attempt(server, {}, operation, name, f"/db/{name}") for name in (OTHER, ABSENT))
         assert present == absent, operation[:2]
 
 
