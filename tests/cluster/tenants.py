@@ -2,6 +2,7 @@
 
 import pathlib
 import shutil
+import time
 import uuid
 from typing import Any
 
@@ -38,6 +39,7 @@ class Tenants:
         self.cluster = cluster
         self.ids: dict[str, str] = {}
         self.counts = {"main": 0}
+        self.written_at = 0.0
         self.write("main", TABLE)
         for name in names:
             self.create(name)
@@ -54,6 +56,7 @@ class Tenants:
         return last[0]
 
     def write(self, name: str, sql: str) -> None:
+        self.written_at = time.time()
         self.send("POST", f"/db/{name}/v1/transactions", {"statements": [{"sql": sql}]}, key=str(uuid.uuid4()))
 
     def create_empty(self, name: str, **fields: Any) -> None:
@@ -104,6 +107,11 @@ class Tenants:
             assert report["equal"] is True and len(report["nodes"]) == len(self.cluster.nodes), report
 
     # --- The files of a node ---
+
+    def wait_checkpoint(self, node: Node) -> None:
+        """Until the node has stored its catalog after the last write."""
+        catalog = catalog_of(node)
+        assert wait_until(lambda: catalog.exists() and catalog.stat().st_mtime > self.written_at, PATIENCE_S)
 
     def file(self, node: Node, name: str) -> pathlib.Path:
         return directory_of(node) / f"{self.ids[name]}.db"

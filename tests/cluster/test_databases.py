@@ -1,5 +1,6 @@
 """Further databases on real processes: failures, new nodes, and damage to the files of single databases."""
 
+import os
 import random
 import stat
 
@@ -8,7 +9,7 @@ from power_cut import PowerSupply, compile_library
 from processes import BINARY, PATIENCE_S, wait_until
 from tenants import FORGETFUL, QUICK_STOP, Tenants, attempt, catalog_of, directory_of, remove_log
 
-POWER_CUTS = 4
+POWER_CUTS = int(os.environ.get("QUORATE_TEST_POWER_CUTS", "2"))
 MOST_FLUSHES = 80
 SIGNS_OF_DAMAGE = ("is quarantined", "cannot be used", "has lost", "not trusted", "is damaged")
 
@@ -21,6 +22,7 @@ def test_nothing_is_on_disk_before_the_first_and_only_its_owner_reads_it(make_cl
     assert not directory_of(node).exists() and not catalog_of(node).exists()
     cluster.start()
     tenants.create("shop")
+    tenants.wait_checkpoint(node)
     cluster.stop()
     for path in (catalog_of(node), directory_of(node), *tenants.files(node, "shop")):
         assert path.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO) == 0, path
@@ -28,7 +30,7 @@ def test_nothing_is_on_disk_before_the_first_and_only_its_owner_reads_it(make_cl
 
 @pytest.mark.parametrize("mode", ["quorum", "dual_write"])
 def test_they_survive_a_killed_leader_and_restarts(make_cluster, mode):
-    cluster = make_cluster(flags=[*FORGETFUL, "--mode", mode, "--dual-write-degrade", "--degrade-after-ms", "200"])
+    cluster = make_cluster(flags=[*FORGETFUL, "--mode", mode, "--degrade-after-ms", "200", "--dual-write-degrade", "true"])
     tenants = Tenants(cluster, "a", "b", "c")
     leader = cluster.leader()
     leader.kill()

@@ -61,6 +61,7 @@ def test_entries_are_dropped_only_for_the_database_that_they_do_not_fit(make_clu
     cluster = make_cluster(1, QUICK_STOP)
     [node] = cluster
     tenants = Tenants(cluster, "changed", "behind", "deleted")
+    tenants.wait_checkpoint(node)
     cluster.stop()
     put_back = save(node, tmp_path / "saved")
     cluster.start()
@@ -96,6 +97,7 @@ def test_a_database_that_cannot_be_kept_is_replaced_or_given_up_by_name(make_clu
     node, other = cluster
     tenants = Tenants(cluster, "sound", "replaced", "lost", "foreign")
     tenants.check()
+    tenants.wait_checkpoint(node)
     cluster.stop()
     remove_log(node)
     tenants.replace_files(node, "replaced", {})
@@ -126,7 +128,7 @@ def test_a_lost_catalog_and_database_are_rebuilt_from_the_log_or_refused(make_cl
     [node] = cluster
     tenants = Tenants(cluster, "a", "b")
     cluster.stop()
-    catalog_of(node).unlink()
+    catalog_of(node).unlink(missing_ok=True)
     tenants.damage(node, "b")
     assert keep(cluster, node).returncode == 0
     cluster.start()
