@@ -6325,6 +6325,9 @@ components:
         code:
           type: string
           description: Of `error`, one of the codes of `Problem`.
+        reason:
+          type: string
+          description: Of `error`, as in `Problem`. It is `unknown_database` if the database has been deleted.
         retryable:
           type: boolean
           description: Of `error`, whether to connect again.
@@ -6402,6 +6405,9 @@ components:
         code:
           type: string
           description: Of `error`, one of the codes of `Problem`.
+        reason:
+          type: string
+          description: Of `error`, as in `Problem`. It is `unknown_database` if the database has been deleted.
         retryable:
           type: boolean
           description: Of `error`, whether to connect again.
