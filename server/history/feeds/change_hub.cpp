@@ -48,7 +48,7 @@ void ChangeHub::remove(Watch& watch) {
 
 Result<void> ChangeHub::check_health() const {
   if (is_deleted_) return fail(database_gone());
-  if (const Result<void> healthy = pool_.tails.check_health(); !healthy) return healthy;
+  if (Result<void> healthy = pool_.tails.check_health(); !healthy) return healthy;
   if (const std::shared_ptr<const Error> trouble = trouble_) return fail(*trouble);
   return {};
 }

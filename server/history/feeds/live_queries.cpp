@@ -60,10 +60,7 @@ struct LiveQueries::Source {
 struct LiveQueries::Shared {
   Shared(std::shared_ptr<Source> followed, LiveDefinition given, Key given_key,
          SubscriberMemory& memory)
-      : source(std::move(followed)),
-        definition(std::move(given)),
-        key(std::move(given_key)),
-        charge(memory) {
+      : source(std::move(followed)), definition(std::move(given)), key(given_key), charge(memory) {
     charge.set(bytes_of_query(definition.request.query));
   }
 
