@@ -24,12 +24,13 @@ NAMES = (f"tenant-{number}" for number in itertools.count())
 class Tenant(Server):
     """Sends a server's requests to one of its databases, which it creates."""
 
-    def __init__(self, server, name=None, **creation):
+    def __init__(self, server, name=None, file=None, **creation):
         self.server, self.session, self.name = server, server.session, name or next(NAMES)
-        response = server.put(f"/v1/databases/{self.name}", creation)
+        body = {"data": file, "headers": {"Content-Type": "application/octet-stream"}} if file else {}
+        response = server.put(f"/v1/databases/{self.name}", None if file else creation, **body)
         assert response.status_code == 201, response.text
         self.id = response.json()["id"]
-        if not creation:
+        if not creation and not file:
             self.must_write(TABLE)
             keep_history(self)
 
@@ -214,6 +215,23 @@ def test_webhooks_name_their_database_and_a_fork_has_none(main, receiver):
         assert message.is_signed_by(made["secret"])
         assert len(message.body) <= 1024
     assert len(page(source, after=made["position"])["events"]) == 1
+
+
+def test_an_import_and_a_database_from_the_backup_have_no_webhooks(make_server, receiver, tmp_path):
+    server = make_server(*FLAGS, "--backup-to", tmp_path / "backups", "--backup-every-ms", "50")
+    eventually(lambda: server.get("/v1/cluster").json().get("backup", {}).get("index"))
+    source = Tenant(server)
+    position = put_webhook(source, receiver.url)["position"]
+    past = Tenant(server, **{"from": source.name, "at": insert(source, 1)["index"]})
+    imported = Tenant(server, file=source.get("/v1/backup").content)
+    for copy in (past, imported):
+        assert copy.rows("SELECT id FROM t") == [[1]]
+        assert copy.get("/v1/webhooks").json()["webhooks"] == []
+        keep_history(copy)
+        insert(copy, 2)
+        assert_problem(copy.get("/v1/changes", params={"after": position}), 410, "history_gone")
+    insert(source, 3)
+    assert [message.keys for message in receiver.wait_accepted(2)] == [[1], [3]]
 
 
 def test_deleting_a_database_ends_all_of_its_subscribers(main, receiver):
