@@ -59,7 +59,7 @@ Result<void> DatabaseRebuilder::rebuild(const std::vector<DatabaseRecord>& datab
     EntrySpool spool(directory_of(node_.database));
     if (auto spooled = spool_log(starts, spool); !spooled) return spooled;
     for (const auto& [id, start] : starts) {
-      const Result<void> rebuilt = rebuild(start, spool, on_rebuilt);
+      Result<void> rebuilt = rebuild(start, spool, on_rebuilt);
       if (!rebuilt && !is_lost(rebuilt.error())) return rebuilt;
       if (rebuilt) lacking.erase(id);
       if (!rebuilt) failures.emplace(id, rebuilt.error().message);
@@ -138,7 +138,7 @@ Result<void> DatabaseRebuilder::rebuild(const Start& start, EntrySpool& spool,
           : first_meta(timeline, node_.id, start.record);
   if (auto written = engine.write_meta(own); !written) return written;
   if (start.snapshot) {
-    const Result<void> put = put_snapshot(*start.snapshot, engine);
+    Result<void> put = put_snapshot(*start.snapshot, engine);
     if (!put && is_lost(put.error())) lost_.insert(name_of_part(*start.snapshot, 1));
     if (!put) return put;
   }
@@ -179,7 +179,7 @@ Result<void> DatabaseRebuilder::put_snapshot(const BackupSnapshot& snapshot,
     }
     if (auto synced = (*file)->sync(); !synced) return synced;
   }
-  const Result<void> restored = engine.restore(path);
+  Result<void> restored = engine.restore(path);
   std::filesystem::remove(path, ignored);
   if (!restored || engine.get_digest() == snapshot.digest) return restored;
   return fail(ErrorCode::corrupt,

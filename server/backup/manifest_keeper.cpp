@@ -175,7 +175,7 @@ bool ManifestKeeper::is_current(const DatabaseRecord& record) const {
 Result<void> ManifestKeeper::keep_database(const Round& round, DatabaseId id) {
   const DatabaseRecord& record = *job_->catalog.find(id);
   if (is_current(record)) {
-    const Result<void> read = read_parts_back(store_, round.files, snapshots_.at(id));
+    Result<void> read = read_parts_back(store_, round.files, snapshots_.at(id));
     if (read || !is_lost(read.error())) return read;
     spdlog::error("backup: {} A new snapshot follows.", read.error().message);
   }
@@ -205,7 +205,7 @@ Result<void> ManifestKeeper::add_snapshot(const Round& round, const DatabaseReco
                           .time_ms = std::max(unix_ms(), based_on_ms_ + 1),
                           .digest = head->digest,
                           .database = record.info.id};
-  const Result<void> put = round.put_parts(*parts, snapshot);
+  Result<void> put = round.put_parts(*parts, snapshot);
   if (put) {
     snapshots_[record.info.id] = snapshot;
     return {};

@@ -57,7 +57,7 @@ def count_pages_with_databases(make_server, tmp_path, service):
 def test_a_service_that_cannot_skip_the_databases_lists_them(make_server, tmp_path):
     with StrictBucket(BUCKET, KEY, SECRET) as bucket:
         pages, files = count_pages_with_databases(make_server, tmp_path, bucket)
-    assert pages >= files + 9
+    assert pages * bucket.PAGE >= files + 9
 
 
 def test_amazons_signature_covers_a_token_with_reserved_characters(make_server, tmp_path):

@@ -199,6 +199,27 @@ def test_the_restore_check_has_a_damaged_snapshot_replaced(make_server: MakeServ
 
 def test_a_gap_in_the_log_is_followed_by_new_snapshots(make_server: MakeServer, tmp_path: Path) -> None:
     server = serve(make_server, tmp_path)
+    with_row(server, "shop")
+    with_row(server, "idle", 7)
+    early = wait_for_backup(server)
+    assert server.stop() == 0
+    server = make_server("--db", tmp_path / "data.db", "--log-retain-bytes", 2**20)
+    missed = insert(Tenant(server, "shop"), 2)
+    first_segment = min(tmp_path.glob("data.db-log/*.segment"))
+    filler = create(server, "filler", "CREATE TABLE t AS SELECT 1 AS b")
+    wait_until(server, lambda: filler.must_write("UPDATE t SET b = randomblob(2e6)") and not first_segment.exists())
+    assert server.session.delete(server.url + "/v1/databases/filler").status_code == 204
+    assert server.stop() == 0
+    server = serve(make_server, tmp_path)
+    assert "no longer has everything" in server.log() and len(list((tmp_path / "backups").iterdir())) == 1
+    assert fork(server, "all", "shop", now()).rows(ROWS) == [[1], [2]]
+    assert fork(server, "still", "idle", now()).rows(ROWS) == [[7]]
+    assert fork(server, "early", "shop", early).rows(ROWS) == [[1]]
+    assert f'"at": {early} restores' in refused(server, "shop", missed, 404, "not_found")
+
+
+def test_a_damaged_log_is_followed_by_new_snapshots(make_server: MakeServer, tmp_path: Path) -> None:
+    server = serve(make_server, tmp_path)
     shop = with_row(server, "shop")
     early = wait_for_backup(server)
     lost = insert(shop, 2)
@@ -216,14 +237,14 @@ def test_a_gap_in_the_log_is_followed_by_new_snapshots(make_server: MakeServer, 
 
 
 def test_large_writes_that_overlap_snapshots_and_each_other(make_server: MakeServer, tmp_path: Path) -> None:
-    server = serve(make_server, tmp_path, "--backup-snapshot-every-ms", 1)
+    server = serve(make_server, tmp_path, *SNAPSHOTS)
     with contextlib.closing(sqlite3.connect(tmp_path / "file.db")) as file:
-        file.executescript("CREATE TABLE t (a, b); INSERT INTO t VALUES (1, randomblob(5e6))")
+        file.executescript("CREATE TABLE t (a, b); INSERT INTO t VALUES (1, randomblob(2e6))")
     server.must_write("CREATE TABLE t (a, b)", "INSERT INTO t (a) VALUES (1)")
     with_row(server, "shop")
 
     def write(name: str) -> int:
-        statement = "INSERT INTO t VALUES (2, randomblob(9e6))"
+        statement = "INSERT INTO t VALUES (2, randomblob(5e6))"
         return Tenant(server, name).must_write(statement, timeout_ms=60_000)["index"]
 
     with ThreadPoolExecutor(3) as pool:

@@ -13,11 +13,11 @@ constexpr DatabaseId kBlog = 9;
 
 struct FollowedLog {
   Entry add(DatabaseId database, EntryKind kind, std::string payload) {
-    const Entry entry{.index = writes.end() + 1,
-                      .term = term,
-                      .kind = kind,
-                      .payload = std::make_shared<const std::string>(std::move(payload)),
-                      .database = database};
+    Entry entry{.index = writes.end() + 1,
+                .term = term,
+                .kind = kind,
+                .payload = std::make_shared<const std::string>(std::move(payload)),
+                .database = database};
     REQUIRE(writes.take({&entry, 1}, 0));
     return entry;
   }
