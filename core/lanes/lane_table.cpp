@@ -303,6 +303,11 @@ void LaneTable::open(DatabaseId id, LaneSlot& slot) {
 }
 
 void LaneTable::on_opened(DatabaseId id, Result<OpenedLane> opened) {
+  // The next checkpoint vouches for a copy that turns out to be current, but the run that has
+  // written it may not have flushed it.
+  if (opened && !opened->repairs() && opened->replica.copied_at == 0 && lacks(id)) {
+    if (const auto flushed = opened->replica.engine->flush(); !flushed) opened = fail(flushed);
+  }
   if (!opened) {
     on_down(id, NodeState::failed, opened.error());
     return finish_closing(id);
