@@ -30,8 +30,8 @@ void World::choose_faults() {
     faults_.insert(faults_.end(), static_cast<std::size_t>(times), fault);
   }
   faults_.push_back(&World::heal);
-  if (has_databases_) choose_database_faults();
   most_us_between_faults_ = random.chance(300) ? 400'000 : 1'200'000;
+  if (has_databases_) choose_database_faults();
 }
 
 void World::sabotage() {

@@ -91,6 +91,8 @@ std::optional<Error> World::fault_in(Host& host, DatabaseId id, std::string_view
     if (operation == "prepare" || operation == "commit" || operation == "snapshot")
       return Error{.code = ErrorCode::quarantined, .message = "simulated: a page is wrong"};
   }
+  if (host.failing == id && scheduler_.random.chance(500))
+    return Error{.code = ErrorCode::io_error, .message = "simulated I/O error"};
   return host.disk->fault ? host.disk->fault(operation) : std::nullopt;
 }
 
@@ -115,15 +117,31 @@ bool World::has_all(const Host& host) {
 
 void World::choose_database_faults() {
   Random& random = scheduler_.random;
-  faults_.insert(faults_.end(), static_cast<std::size_t>(random.between(0, 5)),
-                 &World::damage_database);
-  faults_.insert(faults_.end(), static_cast<std::size_t>(random.between(0, 2)),
-                 &World::damage_catalog);
+  // Most faults keep every database from being used, so some seeds have few of them.
+  if (random.chance(500)) most_us_between_faults_ = 2 * kSecond;
+  if (random.chance(500)) network_.duplicate_per_thousand = 100;
+  timing_.restart_delay = std::chrono::milliseconds(random.between(1, 200));
+  timing_.max_restart_delay = 4 * timing_.restart_delay;
   names_ = random.between(2, 6);
   slow_lanes_per_thousand_ = random.chance(500) ? 0 : static_cast<int>(random.between(1, 30));
   limits_.open_databases = static_cast<std::size_t>(random.between(1, 4));
   timing_.close_after =
       std::chrono::milliseconds(random.between(1, random.chance(500) ? 50 : 1'000));
+}
+
+void World::sabotage_databases() {
+  if (!disturbs_) return;
+  const std::int64_t choice = scheduler_.random.between(0, 9);
+  choice == 0 ? damage_catalog() : choice < 4 ? fail_replica() : damage_database();
+  later(scheduler_.random.between(0, kSecond), [this] { sabotage_databases(); });
+}
+
+// The files of one database cannot be written for a moment, often on the leader.
+void World::fail_replica() {
+  Host* const head = leader();
+  Host& host = head != nullptr && scheduler_.random.chance(500) ? *head : any_host();
+  host.failing = any_ledger().info.id;
+  later(scheduler_.random.between(0, 300'000), [&host] { host.failing = kMainDatabase; });
 }
 
 // In each seed with slow lanes, some task of one database is held up while the others run.
@@ -151,7 +169,7 @@ void World::damage_database() {
   const DatabaseId id = any_ledger().info.id;
   if (id == kMainDatabase || !can_spare_database(host, id)) return;
   const MemoryDisk::Version older = host.content_of(id);
-  later(scheduler_.random.between(0, kSecond), [this, &host, id, older] {
+  later(scheduler_.random.between(0, kSecond / 2), [this, &host, id, older] {
     if (!disturbs_ || host.crash_scheduled || !can_spare_database(host, id)) return;
     const MemoryDisk::Version foreign = host.content_of(any_ledger().info.id);
     Damage& damage = host.damage[id] = {.lost_index = host.content_of(id)->meta->applied.index};

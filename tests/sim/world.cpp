@@ -385,14 +385,7 @@ MultiDbCoordinator& World::coordinator_for_client() {
       scheduler_.random.between(0, static_cast<std::int64_t>(coordinators_.size()) - 1))];
 }
 
-Summary World::run() {
-  if (scheduler_.random.chance(100)) start_with_upgrade();
-  for (auto& host : hosts_) {
-    if (!host->is_out && !is_up(*host)) start(*host);
-  }
-  create_tables();
-  if (!network_.former_release.empty()) check_former_release();
-  reconcile();
+void World::run_with_faults() {
   clients_run_ = true;
   // Faults may keep any database from being created, so most seeds begin with some.
   for (int i = 0; has_databases_ && i < 2; ++i) create_database();
@@ -403,15 +396,25 @@ Summary World::run() {
       static_cast<int>(scheduler_.random.between(2, hurried_clients_ > 0 ? 20 : 8));
   for (int client = 0; client < clients; ++client) run_client(client);
   later(scheduler_.random.between(0, kSecond), [this] { sabotage(); });
+  if (has_databases_ && scheduler_.random.chance(800)) sabotage_databases();
   run_until(scheduler_.now_us() + scheduler_.random.between(4, hunts_leaders_ ? 20 : 12) * kSecond);
   calm_down();
-  check_progress();
-  await_repairs();
-  check_membership();
-  check_transfer();
-  check_stranger();
-  check_cut_off_follower();
-  check_cut_off_leader();
+}
+
+void World::run_scenarios() {
+  // Seeds with further databases spend their time on those, and leave out most of these.
+  const auto run_some = [this](std::initializer_list<void (World::*)()> scenarios) {
+    for (const auto scenario : scenarios) {
+      if (!has_databases_ || scheduler_.random.chance(300)) (this->*scenario)();
+    }
+  };
+  if (has_databases_) {
+    // Nodes that are behind catch up.
+    run_until(scheduler_.now_us() + 2 * kSecond);
+    check_membership();
+  }
+  run_some({&World::check_transfer, &World::check_stranger, &World::check_cut_off_follower,
+            &World::check_cut_off_leader});
   check_absence();
   if (scheduler_.random.chance(250)) check_old_copy();
   if (scheduler_.random.chance(250)) check_forgotten_acknowledgements();
@@ -419,11 +422,25 @@ Summary World::run() {
   clients_run_ = false;
   // Wait until the last requests have been answered.
   run_until(scheduler_.now_us() + 5 * kSecond);
-  check_failed_handover();
-  check_sleeping_leader();
-  check_overtaken_attempt();
-  if (scheduler_.random.chance(200)) check_stalled_leader();
-  if (scheduler_.random.chance(250)) check_deadly_request();
+  run_some({&World::check_failed_handover, &World::check_sleeping_leader,
+            &World::check_overtaken_attempt});
+  if (scheduler_.random.chance(200)) run_some({&World::check_stalled_leader});
+  if (scheduler_.random.chance(250)) run_some({&World::check_deadly_request});
+}
+
+Summary World::run() {
+  if (scheduler_.random.chance(100)) start_with_upgrade();
+  for (auto& host : hosts_) {
+    if (!host->is_out && !is_up(*host)) start(*host);
+  }
+  create_tables();
+  if (!network_.former_release.empty()) check_former_release();
+  reconcile();
+  run_with_faults();
+  check_progress();
+  await_repairs();
+  check_membership();
+  run_scenarios();
   check_membership();
   check_restore();
   if (has_databases_ && scheduler_.random.chance(300)) check_compaction();

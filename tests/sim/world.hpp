@@ -108,6 +108,8 @@ class World {
     std::map<DatabaseId, Damage> damage;
     // Databases whose replica here was ever damaged.
     std::set<DatabaseId> was_damaged;
+    // The database whose files give I/O errors; `main` for none.
+    DatabaseId failing = kMainDatabase;
     // Stores the log, the catalog and the snapshots.
     SimDisk files;
     ExpectedLog log;
@@ -186,6 +188,8 @@ class World {
 
   // world.cpp
   void settle_settings();
+  void run_with_faults();
+  void run_scenarios();
   void start(Host& host);
   void start_witness(Host& host, std::unique_ptr<SimLogStore> log);
   void on_down(const NodeId& id, NodeState state, const Error& why);
@@ -307,6 +311,8 @@ class World {
   void choose_database_faults();
   std::int64_t lane_delay_us();
   bool can_spare_database(const Host& host, DatabaseId id);
+  void sabotage_databases();
+  void fail_replica();
   void damage_database();
   void damage_catalog();
   static bool has_all(const Host& host);
