@@ -32,15 +32,29 @@ Result<void> read_log(LocalCopy& copy) {
   return {};
 }
 
-// After a crash, `main` may not have the entry that has upgraded the cluster.
-bool has_further_databases(const LocalCopy& copy) {
-  const auto is_upgraded = [](const Entry& entry) {
-    return entry.kind == EntryKind::membership &&
-           parse_membership(*entry.payload).value_or(Membership()).has_databases;
+bool tells_of_databases(const Entry& entry) {
+  if (entry.kind != EntryKind::membership) return entry.database != kMainDatabase;
+  return parse_membership(*entry.payload).value_or(Membership()).has_databases;
+}
+
+// After a crash, only the log may tell of the upgrade: the state of `main`, which has the members,
+// can be behind its copy, and the catalog is stored later.
+Result<bool> has_further_databases(const LocalCopy& copy) {
+  const auto files = list_database_files(copy.node);
+  if (!files) return fail(files);
+  if (copy.meta.membership.has_databases || fs::exists(catalog_file_of(copy.node)) ||
+      !files->empty() || (copy.log.base && copy.log.base->membership.has_databases))
+    return true;
+  if (!fs::exists(copy.log_directory)) return false;
+  bool is_upgraded = false;
+  const auto look = [&](LogOffset place, bool, std::string_view content) -> Result<void> {
+    const auto frame = decode_log_frame(place, content);
+    if (!frame) return fail(frame);
+    is_upgraded = is_upgraded || std::ranges::any_of(frame->entries, tells_of_databases);
+    return {};
   };
-  return copy.meta.membership.has_databases || fs::exists(catalog_file_of(copy.node)) ||
-         (copy.log.base && copy.log.base->membership.has_databases) ||
-         std::ranges::any_of(copy.log.entries, is_upgraded);
+  const auto read = LogSegments::inspect(copy.log_directory, look);
+  return read ? Result<bool>(is_upgraded) : fail(read);
 }
 
 Result<void> read_copy(LocalCopy& copy) {
@@ -62,7 +76,9 @@ Result<void> read_copy(LocalCopy& copy) {
                 "or move " +
                     snapshot + " away.");
   }
-  if (!has_further_databases(copy) || is_being_recovered(node)) return {};
+  const Result<bool> is_surveyed = is_being_recovered(node) ? false : has_further_databases(copy);
+  if (!is_surveyed) return fail(is_surveyed);
+  if (!*is_surveyed) return {};
   auto survey = survey_databases(node, copy.meta.cluster_id, copy.log_directory);
   if (!survey) return fail(survey);
   copy.further = std::move(*survey);

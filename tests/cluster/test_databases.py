@@ -30,7 +30,8 @@ def test_nothing_is_on_disk_before_the_first_and_only_its_owner_reads_it(make_cl
 
 @pytest.mark.parametrize("mode", ["quorum", "dual_write"])
 def test_they_survive_a_killed_leader_and_restarts(make_cluster, mode):
-    cluster = make_cluster(flags=[*FORGETFUL, "--mode", mode, "--degrade-after-ms", "200", "--dual-write-degrade", "true"])
+    degrading = ["--dual-write-degrade", "true", "--degrade-after-ms", "200"]
+    cluster = make_cluster(flags=[*FORGETFUL, "--mode", mode, *degrading])
     tenants = Tenants(cluster, "a", "b", "c")
     leader = cluster.leader()
     leader.kill()

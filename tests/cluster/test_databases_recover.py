@@ -1,10 +1,12 @@
 """`quorate recover` with several databases."""
 
 import contextlib
+import random
 import shutil
 import sqlite3
 import subprocess
 
+from power_cut import PowerSupply, compile_library
 from processes import BINARY, PATIENCE_S
 from tenants import QUICK_STOP, Tenants, catalog_of, directory_of, remove_log
 
@@ -90,6 +92,28 @@ def test_entries_are_dropped_only_for_the_database_that_they_do_not_fit(make_clu
     tenants.check_equal()
     assert tenants.names() == {"main", "changed", "behind", "created", "fork"}
     assert tenants.rows("fork") == [["behind", 1]]
+
+
+def test_after_a_power_cut_every_write_and_key_is_kept(make_cluster, tmp_path):
+    cluster = make_cluster(1, QUICK_STOP, start=False)
+    [node] = cluster
+    chance = random.Random(1)
+    with contextlib.closing(PowerSupply(compile_library(tmp_path), node.volume.path)) as supply:
+        node.shim = supply
+        tenants = Tenants(cluster.start(), "a", "b", "c")
+        bodies = {name: {"statements": [{"sql": tenants.next_row(name)}]} for name in tenants.counts}
+        for name, body in bodies.items():
+            tenants.send("POST", f"/db/{name}/v1/transactions", body, key="once")
+            tenants.counts[name] += 1
+        node.kill()
+        supply.cut(chance)
+    node.shim = None
+    kept = keep(cluster, node)
+    assert kept.returncode == 0 and "3 databases besides main" in kept.stdout and "do not fit" not in kept.stdout, kept
+    cluster.start()
+    for name, body in bodies.items():
+        tenants.send("POST", f"/db/{name}/v1/transactions", body, key="once")
+    tenants.check_equal()
 
 
 def test_a_database_that_cannot_be_kept_is_replaced_or_given_up_by_name(make_cluster):
