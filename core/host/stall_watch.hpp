@@ -18,6 +18,11 @@ class StallWatch {
 
   // [any] Returns how long the writer thread has given no sign of life, as far as check() has seen.
   std::int64_t silence_us() const { return silence_us_; }
+  // [any] Whether the disk seems to respond. If it hangs, a read may block its thread.
+  bool responds() const {
+    constexpr std::int64_t kResponsiveUs = 300'000;
+    return silence_us_ < kResponsiveUs;
+  }
   // [any] Returns whether one of the two threads hangs. The consensus thread runs at least once in
   // a few election timeouts.
   bool is_stalled(std::int64_t now_us, std::int64_t election_timeout_us) const;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/storage/file.hpp"
+#include "core/wire/batch_codec.hpp"
 
 namespace quorate {
 namespace {
@@ -17,18 +18,18 @@ constexpr std::int64_t kAfterFailedWriteUs = 1'000'000;
 
 Position CatalogCheckpoints::required_of(const DatabaseRecord& record) const {
   const std::lock_guard lock(mutex_);
-  const DatabaseRecord* stored = stored_.find(record.info.id);
+  const DatabaseRecord* stored = stored_->find(record.info.id);
   return stored == nullptr ? record.created : stored->last;
 }
 
 bool CatalogCheckpoints::knows_drop_of(DatabaseId id) const {
   const std::lock_guard lock(mutex_);
-  return stored_.was_dropped(id);
+  return stored_->was_dropped(id);
 }
 
 void CatalogCheckpoints::begin_at(Position position) {
   const std::lock_guard lock(mutex_);
-  stored_ = Catalog(position);
+  stored_ = std::make_shared<const Catalog>(position);
   index_ = position.index;
 }
 
@@ -41,7 +42,9 @@ bool CatalogCheckpoints::is_much(Volume volume) const {
 void CatalogCheckpoints::note(const Entry& entry, bool is_for_lane, std::int64_t now_us) {
   const std::lock_guard lock(mutex_);
   volume_ = {.entries = volume_.entries + 1, .bytes = volume_.bytes + entry.bytes()};
+  changes_.position = entry.position();
   if (entry.database == kMainDatabase) return;
+  if (entry.kind == EntryKind::catalog) changes_.entries.push_back(entry);
   changed_us_ = now_us;
   period_ = {.entries = period_.entries + 1, .bytes = period_.bytes + entry.bytes()};
   if (is_much(period_)) {
@@ -50,7 +53,7 @@ void CatalogCheckpoints::note(const Entry& entry, bool is_for_lane, std::int64_t
   }
   if (!is_for_lane) return;
   unflushed_[entry.database] = entry.index;
-  touched_.insert(entry.database);
+  if (!is_unfinished_part(entry)) changes_.last[entry.database] = entry.position();
 }
 
 void CatalogCheckpoints::note_flushed(DatabaseId id, Index through) {
@@ -70,22 +73,17 @@ void CatalogCheckpoints::hurry() {
 bool CatalogCheckpoints::is_due(std::int64_t now_us) const {
   const std::lock_guard lock(mutex_);
   if (is_under_way_ || now_us < not_before_us_) return false;
-  return is_hurried_ || is_much(volume_) || touched_.size() >= kMostTouched ||
+  return is_hurried_ || is_much(volume_) || changes_.last.size() >= kMostTouched ||
          (changed_us_ && now_us - *changed_us_ >= kQuietUs);
 }
 
-CatalogCheckpoints::Flushes CatalogCheckpoints::begin(const NodeCatalog& catalog) {
-  std::unique_lock lock(mutex_);
+CatalogCheckpoints::Flushes CatalogCheckpoints::begin() {
+  const std::lock_guard lock(mutex_);
   if (std::exchange(is_under_way_, true)) return {};
   is_hurried_ = false;
   volume_ = {};
-  touched_.clear();
   changed_us_.reset();
-  lock.unlock();
-  // Entries are noted before the catalog takes them, so `unflushed_` then covers all of the copy.
-  Catalog copy = catalog.read([](const Catalog& latest) { return latest; });
-  lock.lock();
-  pending_ = std::move(copy);
+  pending_ = std::exchange(changes_, {});
   if (node_.keeps(Rule::flush_databases_first)) awaited_ = unflushed_;
   write_if_ready();
   return awaited_;
@@ -99,27 +97,44 @@ Index CatalogCheckpoints::awaited_of(DatabaseId id) const {
 
 void CatalogCheckpoints::write_if_ready() {
   if (!pending_ || !awaited_.empty()) return;
-  pool_.post([this, catalog = std::move(*pending_)]() mutable { write(std::move(catalog)); });
+  pool_.post([this, changes = std::move(*pending_)] { write(changes); });
   pending_.reset();
 }
 
 // A failure leaves the old file or the new one, and the log serves both.
-void CatalogCheckpoints::write(Catalog catalog) {
-  StoredCatalog stored{.cluster_id = node_.cluster_id(),
-                       .instance = node_.instance(),
-                       .catalog = std::move(catalog)};
+void CatalogCheckpoints::write(const Changes& changes) {
   const std::lock_guard file_lock(file_mutex_);
   if (is_file_final_ || node_.is_stopped()) return;
+  std::unique_lock lock(mutex_);
+  const std::shared_ptr<const Catalog> former = stored_;
+  lock.unlock();
+  StoredCatalog stored{.cluster_id = node_.cluster_id(),
+                       .instance = node_.instance(),
+                       .catalog = unwritten_ ? std::move(*unwritten_) : Catalog(*former)};
+  unwritten_.reset();
+  const auto apply = [&catalog = stored.catalog](const Entry& entry) {
+    // The node's own catalog has refused the same ones.
+    [[maybe_unused]] const Result<void> applied = catalog.apply(entry);
+  };
+  std::ranges::for_each(changes.entries, apply);
+  for (const auto& [id, last] : changes.last)
+    apply({.index = last.index, .term = last.term, .payload = {}, .database = id});
+  if (const auto end = changes.position)
+    apply({.index = end->index, .term = end->term, .payload = {}});
+
   const Result<void> written = write_catalog_file(store_.disk(), store_.catalog_file(), stored);
-  const std::lock_guard lock(mutex_);
+  lock.lock();
   is_under_way_ = false;
   if (written) {
-    std::swap(stored_, stored.catalog);
-    index_ = stored_.position().index;
+    stored_ = std::make_shared<const Catalog>(std::move(stored.catalog));
+    index_ = stored_->position().index;
   } else {
+    unwritten_ = std::move(stored.catalog);
     is_hurried_ = true;
     not_before_us_ = node_.now_us() + kAfterFailedWriteUs;
   }
+  // Freeing the former catalog takes long.
+  lock.unlock();
 }
 
 Result<void> CatalogCheckpoints::replace_file(Catalog catalog, std::set<DatabaseId> lacking) {

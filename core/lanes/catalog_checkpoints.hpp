@@ -1,8 +1,9 @@
 // Stores a node's catalog from time to time, so that the log can be compacted.
 //
-// A checkpoint copies the catalog, waits until every database that has had entries since its last
-// flush is durable up to there, and then writes the copy. So idle databases cost it nothing, and a
-// file that is older than the stored catalog says has been damaged or put back.
+// A checkpoint takes the changes up to now, waits until every database that has had entries since
+// its last flush is durable up to there, and then writes the catalog with those changes. So idle
+// databases cost it nothing, and a file that is older than the stored catalog says has been damaged
+// or put back.
 //
 // Threads: any. The file is written on the pool.
 #pragma once
@@ -11,7 +12,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
-#include <unordered_set>
+#include <vector>
 
 #include "core/catalog/catalog_file.hpp"
 #include "core/lanes/node_catalog.hpp"
@@ -29,7 +30,7 @@ class CatalogCheckpoints {
         store_(store),
         pool_(pool),
         index_(stored.position().index),
-        stored_(std::move(stored)) {}
+        stored_(std::make_shared<const Catalog>(std::move(stored))) {}
 
   // The other databases need the log only after this index.
   Index index() const { return index_; }
@@ -40,7 +41,8 @@ class CatalogCheckpoints {
   // See NodeCatalog::begin_at().
   void begin_at(Position position);
 
-  // Counts an entry before the catalog takes it. `is_for_lane`: a database has to apply it.
+  // Takes each entry that the catalog does, before any lane. `is_for_lane`: a database has to apply
+  // it.
   void note(const Entry& entry, bool is_for_lane, std::int64_t now_us);
   void note_flushed(DatabaseId id, Index through);
   // Waits no longer for a database that has been deleted.
@@ -50,7 +52,7 @@ class CatalogCheckpoints {
 
   bool is_due(std::int64_t now_us) const;
   // Begins a checkpoint, unless one is under way. Returns what it waits for.
-  Flushes begin(const NodeCatalog& catalog);
+  Flushes begin();
   // Returns the index that a checkpoint awaits from this database, or 0.
   Index awaited_of(DatabaseId id) const;
   // Grows whenever the other databases have written as much as makes `main` flush.
@@ -66,10 +68,19 @@ class CatalogCheckpoints {
     std::size_t bytes = 0;
   };
 
+  // What entries have done to the catalog. A copy of all of it would hold up the consensus thread.
+  struct Changes {
+    // Those of the kind `catalog`.
+    std::vector<Entry> entries;
+    // See DatabaseRecord::last.
+    std::map<DatabaseId, Position> last;
+    std::optional<Position> position;
+  };
+
   bool is_much(Volume volume) const;
   // Requires the mutex.
   void write_if_ready();
-  void write(Catalog catalog);
+  void write(const Changes& changes);
 
   const NodeRuntime& node_;
   DatabaseStore& store_;
@@ -77,25 +88,27 @@ class CatalogCheckpoints {
   std::atomic<Index> index_;
   std::atomic<std::uint64_t> periods_ = 0;
 
-  // Guards is_file_final_, and is held while the file is changed.
+  // Guards the next two, and is held while the file is changed.
   std::mutex file_mutex_;
   bool is_file_final_ = false;
+  // A catalog that could not be written, on which the next one builds.
+  std::optional<Catalog> unwritten_;
 
   // Guards everything below.
   mutable std::mutex mutex_;
-  Catalog stored_;
+  std::shared_ptr<const Catalog> stored_;
   // The last entry of each database that may not be durable in it.
   Flushes unflushed_;
-  // Since the last checkpoint began: all entries, and the databases that have had any.
+  // Since the last checkpoint began: all entries, and what they have changed.
   Volume volume_;
-  std::unordered_set<DatabaseId> touched_;
+  Changes changes_;
   std::optional<std::int64_t> changed_us_;
   bool is_hurried_ = false;
   // The entries of other databases in the current period.
   Volume period_;
   bool is_under_way_ = false;
   // Set until it is written.
-  std::optional<Catalog> pending_;
+  std::optional<Changes> pending_;
   Flushes awaited_;
   std::int64_t not_before_us_ = 0;
 };

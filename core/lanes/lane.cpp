@@ -182,6 +182,8 @@ void Lane::advance() {
     replica_.resume_waiting();
   }
   reports_.send();
+  // A leadership transfer also waits for a statement that is still running.
+  if (replica_.queued_writes() != 0 && busy_until_us_ == kNotBusy) busy_until_us_ = 0;
   replica_.run_writes();
   if (is_closing_) return;
 

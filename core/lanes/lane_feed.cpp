@@ -13,12 +13,17 @@ void LaneFeed::take(LaneDelivery delivery) {
 
 void LaneFeed::feed() {
   if (!health_.is_running()) return;
-  if (!missed_.empty()) return read_missed();
-  for (; !waiting_.empty(); waiting_.pop_front()) {
-    LaneDelivery& next = waiting_.front();
-    unapplied_.emplace_back(next.entry.index, std::move(next.bytes));
-    add(std::move(next.entry));
+  for (; missed_.empty() && !waiting_.empty(); waiting_.pop_front()) {
+    Entry& entry = waiting_.front().entry;
+    if (entry.payload) {
+      add(entry);
+    } else {
+      missed_ = {.after = std::max(fed_, entry.index - 1), .last = entry.index};
+    }
+    entry.payload.reset();
+    unapplied_.push_back(std::move(waiting_.front()));
   }
+  if (!missed_.empty()) return read_missed();
   if (delivered_.index() <= replica_.applied_index()) return;
   // An entry is expected before the log counts as delivered up to it, so this order misses none.
   const Position delivered = delivered_.position();
@@ -58,7 +63,7 @@ void LaneFeed::read_missed() {
 }
 
 void LaneFeed::release_applied() {
-  while (!unapplied_.empty() && unapplied_.front().first <= replica_.applied_index())
+  while (!unapplied_.empty() && unapplied_.front().entry.index <= replica_.applied_index())
     unapplied_.pop_front();
 }
 

@@ -15,11 +15,13 @@ namespace quorate {
 
 // A committed entry on its way to its database.
 struct LaneDelivery {
+  // Without its payload if too much is waiting already. It is then read back from the log.
   Entry entry;
   // See Committed::matches.
   std::map<NodeId, Index> matches;
-  // Counts its bytes until it is applied.
+  // Count its size in the log and in memory, until it is applied.
   SharedCount::Share bytes;
+  SharedCount::Share memory;
 };
 
 class LaneFeed {
@@ -66,7 +68,8 @@ class LaneFeed {
   EntryRange missed_;
   bool is_reading_ = false;
   std::deque<LaneDelivery> waiting_;
-  std::deque<std::pair<Index, SharedCount::Share>> unapplied_;
+  // Without their payloads.
+  std::deque<LaneDelivery> unapplied_;
 };
 
 }  // namespace quorate

@@ -10,6 +10,8 @@ namespace {
 // Between two sweeps while something waits, and while nothing does.
 constexpr std::int64_t kAwaitedSweepUs = 25'000;
 constexpr std::int64_t kQuietSweepUs = 200'000;
+// A quarter of ConsensusDriver::Options::delivery_bytes.
+constexpr std::size_t kMostWaitingBytes = 4UL * 1024 * 1024;
 
 std::optional<Catalog> catalog_in(const LanesStart& start) {
   return start.catalog ? std::optional(start.catalog->catalog) : std::nullopt;
@@ -121,8 +123,16 @@ void Lanes::take_of_other(Entry& entry, const std::map<NodeId, Index>& matches) 
   if (entry.kind == EntryKind::catalog) return change_catalog(entry);
   [[maybe_unused]] const Result<void> moved = catalog_.apply(entry);
   if (before == 0) return;
-  table_.give(before,
-              {.entry = entry, .matches = matches, .bytes = unapplied_bytes_.add(entry.bytes())});
+  // Delivery stops at a limit, which a database that is slow must not reach for all the others.
+  const bool keeps_payload =
+      waiting_bytes_.sum() < std::min(kMostWaitingBytes, host_.node.limits().flush_bytes);
+  LaneDelivery delivery{
+      .entry = entry,
+      .matches = matches,
+      .bytes = unapplied_bytes_.add(entry.bytes()),
+      .memory = waiting_bytes_.add(keeps_payload ? entry.bytes() : sizeof(Entry))};
+  if (!keeps_payload) delivery.entry.payload.reset();
+  table_.give(before, std::move(delivery));
 }
 
 void Lanes::change_catalog(const Entry& entry) {
@@ -150,7 +160,7 @@ Index Lanes::durable() const {
 void Lanes::checkpoint_if_due() {
   const std::int64_t now = host_.node.now_us();
   if (!is_active_ || !has_databases_ || !checkpoints_.is_due(now) || lacks_since_us()) return;
-  for (const auto& [id, through] : checkpoints_.begin(catalog_)) table_.flush(id, through);
+  for (const auto& [id, through] : checkpoints_.begin()) table_.flush(id, through);
 }
 
 void Lanes::sweep() {

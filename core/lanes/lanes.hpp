@@ -44,6 +44,8 @@ class Lanes {
   Index last_of_main() const { return last_of_main_; }
   // The size of the entries that lanes have yet to apply.
   std::size_t unapplied_bytes() const { return unapplied_bytes_.sum(); }
+  // How much memory they take.
+  std::size_t waiting_bytes() const { return waiting_bytes_.sum(); }
   // Up to this index, the databases survive a power failure without the log.
   Index durable() const;
 
@@ -95,6 +97,7 @@ class Lanes {
   // [writer thread] The mode that the open lanes have been told.
   std::optional<ConsistencyMode> told_mode_;
   SharedCount unapplied_bytes_;
+  SharedCount waiting_bytes_;
   NodeCatalog catalog_;
   CatalogCheckpoints checkpoints_;
   DeliveredLog delivered_;

@@ -267,8 +267,7 @@ void ConsensusDriver::deliver() {
   const Index applied = forget_applied();
   while (delivered_ < commit_) {
     // Once other databases have made room, the next heartbeat continues.
-    if (outstanding_bytes_ + options_.listener.unapplied_bytes_of_others() >=
-        options_.delivery_bytes) {
+    if (outstanding_bytes_ + options_.listener.memory_of_others() >= options_.delivery_bytes) {
       delivery_stalled_ = true;
       // If entries were applied in between, applied() did not see the stall and has posted nothing.
       if (applied_ != applied) options_.executor.post([this] { run(); });

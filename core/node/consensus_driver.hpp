@@ -50,6 +50,8 @@ class ConsensusListener {
   // Returns the size of the delivered entries of other databases than `main` that are not applied
   // yet. ConsensusDriver::applied() says nothing about those.
   virtual std::size_t unapplied_bytes_of_others() const { return 0; }
+  // Returns how much memory those take.
+  virtual std::size_t memory_of_others() const { return 0; }
 };
 
 class ConsensusDriver final : public Consensus {

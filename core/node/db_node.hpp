@@ -131,6 +131,7 @@ class DbNode final : public MessageReceiver,
   void on_log_conflict() override;
   bool check_stalled() override;
   std::size_t unapplied_bytes_of_others() const override { return lanes_.unapplied_bytes(); }
+  std::size_t memory_of_others() const override { return lanes_.waiting_bytes(); }
 
   // Called on any thread.
   void on_lane_drained() override;

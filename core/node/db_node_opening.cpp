@@ -71,7 +71,7 @@ DbNode::DbNode(Options options, ReplicaOptions replica, OpenedReplica opened, La
       space_(node_, cluster_, driver_, options_.space.get()),
       replica_(replica_host(), std::move(replica), opened.start),
       lanes_(lane_options(), std::move(lanes), !opened.repairs()),
-      reads_(node_, driver_, replica_, lanes_),
+      reads_(node_, stall_watch_, driver_, replica_, lanes_),
       compactor_(node_, cluster_, health_, driver_, replica_, lanes_),
       scrubber_(node_, cluster_, health_, driver_, *options_.log, options_.consensus, replica_,
                 compactor_),

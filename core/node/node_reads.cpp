@@ -79,6 +79,7 @@ std::optional<Result<QueryResponse>> NodeReads::try_fast_query(DatabaseId id, co
   if (lanes_.delivered().index() < min_index) return std::nullopt;
   if (id == kMainDatabase)
     return main_.reads().try_fast_query(query, std::min(min_index, lanes_.last_of_main()));
+  if (!stall_watch_.responds()) return std::nullopt;
   const auto lane = lanes_.table().find(id, true);
   if (!lane) return std::nullopt;
   return (*lane)->reads().try_fast_query(query, index_in(*lane->lane, id, min_index));

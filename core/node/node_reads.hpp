@@ -15,8 +15,9 @@ class NodeReads {
   template <typename T>
   using Done = ReadService::Done<T>;
 
-  NodeReads(const NodeRuntime& node, ConsensusDriver& driver, Replica& main, Lanes& lanes)
-      : node_(node), driver_(driver), main_(main), lanes_(lanes) {}
+  NodeReads(const NodeRuntime& node, const StallWatch& stall_watch, ConsensusDriver& driver,
+            Replica& main, Lanes& lanes)
+      : node_(node), stall_watch_(stall_watch), driver_(driver), main_(main), lanes_(lanes) {}
 
   // Additional errors: those of LaneTable::visit().
   void query(DatabaseId id, Query query, Index min_index, std::int64_t deadline_us,
@@ -52,6 +53,7 @@ class NodeReads {
   void with_reads(DatabaseId id, Index index, std::int64_t deadline_us, Use use);
 
   const NodeRuntime& node_;
+  const StallWatch& stall_watch_;
   ConsensusDriver& driver_;
   Replica& main_;
   Lanes& lanes_;

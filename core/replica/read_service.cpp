@@ -74,7 +74,6 @@ bool met_wrong_page(const Result<T>& answer) {
   return !answer && answer.error().code == ErrorCode::quarantined;
 }
 
-constexpr std::int64_t kResponsiveUs = 300'000;
 constexpr std::int64_t kCopyPatienceUs = 1'000'000;
 // Limited because each one has its own page cache.
 constexpr std::size_t kMaxIdleReaders = 16;
@@ -143,10 +142,9 @@ void ReadService::query(Query query, Index min_index, std::int64_t deadline_us,
 
 std::optional<Result<QueryResponse>> ReadService::try_fast_query(const Query& query,
                                                                  Index min_index) {
-  // If the disk hangs, reading may block the calling thread.
-  const bool responds = stall_watch_.silence_us() < kResponsiveUs;
-  if (!responds || progress_.applied_index < known_to_clients(min_index) || !query.others.empty() ||
-      query.moment != 0 || query.as_of || !query_times_.is_short(query.sql))
+  if (!stall_watch_.responds() || progress_.applied_index < known_to_clients(min_index) ||
+      !query.others.empty() || query.moment != 0 || query.as_of ||
+      !query_times_.is_short(query.sql))
     return std::nullopt;
   if (query.login && query.login->accounts_version < accounts_.version()) return std::nullopt;
   std::unique_ptr<Reader> reader = take_idle_reader(std::this_thread::get_id());
@@ -176,8 +174,10 @@ void ReadService::backup(std::filesystem::path target, CopyKind kind, Done<Posit
   };
   // Whether or not it gets there in time, the copy says up to where it goes.
   when_applied(known_to_clients(0), node_.now_us() + kCopyPatienceUs,
-               [this, copy = std::move(copy)](const Result<void>&) mutable {
-                 node_.readers().post(std::move(copy));
+               [this, copy = std::move(copy)](const Result<void>& reached) mutable {
+                 // After any other error, the replica is about to be closed.
+                 if (reached || reached.error().code == ErrorCode::stale_read)
+                   node_.readers().post(std::move(copy));
                });
 }
 

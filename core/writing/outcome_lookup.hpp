@@ -80,7 +80,7 @@ class OutcomeLookup {
     return memory_.find(node_.database(), id);
   }
   bool reaches_back_to(Index since) const {
-    return remembered_from_ <= since && memory_.reaches_back_to(since);
+    return remembered_from_ <= since && memory_.reaches_back_to(node_.database(), since);
   }
 
   const NodeRuntime& node_;

@@ -21,7 +21,8 @@ std::size_t hash_of_key(DatabaseId database, const std::string& key) {
 void OutcomeMemory::remember(DatabaseId database, const std::string& id, Index index,
                              const Result<WriteReceipt>& outcome) {
   const std::lock_guard lock(mutex_);
-  with_name_in(database, id, [&](const auto& name) { by_id_.remember(name, index, outcome); });
+  with_name_in(database, id,
+               [&](const auto& name) { by_id_.remember(name, index, outcome, database); });
 }
 
 OutcomeMemory::Known OutcomeMemory::find(DatabaseId database, const std::string& id) const {
@@ -29,9 +30,9 @@ OutcomeMemory::Known OutcomeMemory::find(DatabaseId database, const std::string&
   return with_name_in(database, id, [&](const auto& name) { return by_id_.find(name); });
 }
 
-bool OutcomeMemory::reaches_back_to(Index since) const {
+bool OutcomeMemory::reaches_back_to(DatabaseId database, Index since) const {
   const std::lock_guard lock(mutex_);
-  return by_id_.reaches_back_to(since);
+  return by_id_.reaches_back_to(since, database);
 }
 
 void OutcomeMemory::remember_key(DatabaseId database, const std::string& key, Index index,

@@ -22,7 +22,7 @@ class OutcomeMemory {
   void remember(DatabaseId database, const std::string& id, Index index,
                 const Result<WriteReceipt>& outcome);
   Known find(DatabaseId database, const std::string& id) const;
-  bool reaches_back_to(Index since) const;
+  bool reaches_back_to(DatabaseId database, Index since) const;
 
   // The same by idempotency key, for refusals and for what has ended them.
   void remember_key(DatabaseId database, const std::string& key, Index index,

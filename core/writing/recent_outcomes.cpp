@@ -13,7 +13,7 @@ std::size_t RecentOutcomes::size_of(const Outcomes::value_type& known) {
 }
 
 void RecentOutcomes::remember(const std::string& id, Index index,
-                              const Result<WriteReceipt>& outcome) {
+                              const Result<WriteReceipt>& outcome, DatabaseId database) {
   const auto [place, is_new] = outcomes_.try_emplace(id);
   Known& known = place->second;
   // An applied transaction stays applied. A refusal may change, because another leader can still
@@ -24,14 +24,18 @@ void RecentOutcomes::remember(const std::string& id, Index index,
   } else {
     bytes_ -= size_of(*place);
   }
-  known = {.index = index, .is_applied = outcome.has_value(), .packed = pack(outcome)};
+  known = {.index = index,
+           .database = database,
+           .is_applied = outcome.has_value(),
+           .packed = pack(outcome)};
   bytes_ += size_of(*place);
   while (bytes_ > kMaxBytes || order_.size() > kMaxOutcomes) forget_oldest();
 }
 
 void RecentOutcomes::forget_oldest() {
   const auto oldest = outcomes_.find(*order_.front());
-  floor_ = std::max(floor_, oldest->second.index);
+  Index& forgotten = forgotten_[oldest->second.database];
+  forgotten = std::max(forgotten, oldest->second.index);
   bytes_ -= size_of(*oldest);
   order_.pop_front();
   outcomes_.erase(oldest);

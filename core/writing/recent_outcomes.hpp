@@ -27,18 +27,23 @@ class RecentOutcomes {
   // Records an outcome. It replaces an earlier refusal, but never the outcome of an applied
   // transaction. `index` is the index of the applied entry or, for a refusal, the applied index at
   // that time.
-  void remember(const std::string& id, Index index, const Result<WriteReceipt>& outcome);
+  void remember(const std::string& id, Index index, const Result<WriteReceipt>& outcome,
+                DatabaseId database = kMainDatabase);
 
   // Returns the outcome, or nullopt if it is not remembered.
   std::optional<Result<WriteReceipt>> find(const std::string& id) const;
 
   // Returns true if nothing that was applied after `since` has been forgotten. Then a transaction
   // that is not found was not applied.
-  bool reaches_back_to(Index since) const { return floor_ <= since; }
+  bool reaches_back_to(Index since, DatabaseId database = kMainDatabase) const {
+    const auto forgotten = forgotten_.find(database);
+    return floor_ <= since && (forgotten == forgotten_.end() || forgotten->second <= since);
+  }
 
  private:
   struct Known {
     Index index = 0;
+    DatabaseId database = kMainDatabase;
     bool is_applied = false;
     // A fraction of the size of the outcome itself.
     std::string packed;
@@ -52,6 +57,8 @@ class RecentOutcomes {
   std::deque<const std::string*> order_;
   std::size_t bytes_ = 0;
   Index floor_;
+  // The highest index that is forgotten, for each database: a busy one must not put all in doubt.
+  std::unordered_map<DatabaseId, Index> forgotten_;
 };
 
 }  // namespace quorate
