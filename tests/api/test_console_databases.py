@@ -119,7 +119,7 @@ def test_editing_a_user_keeps_the_roles_in_databases(make_server, open_page):  #
 
 
 def test_a_host_that_names_a_database_is_not_shown_as_main(make_server, browser):  # noqa: F811
-    server = make_server("--database-domain", "db.localhost")
+    server = make_server("--database-domain", "db.localhost", "--insecure")
     create(server, "shop", "CREATE TABLE item (name TEXT)")
     page = browser.open(f"http://shop.db.localhost:{server.port}/console#/tables")
     page.wait("find('Switch database, now shop') && find('item')")

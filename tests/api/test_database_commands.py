@@ -92,6 +92,16 @@ def test_an_export_is_a_sqlite_file_and_replaces_nothing(server, quorate, tmp_pa
     assert server.get("/v1/databases/copy").json()["max_bytes"] == 2**20
 
 
+def test_a_database_that_was_never_used_is_exported_and_forked(server, quorate, tmp_path):
+    for name in "ab":
+        quorate("db", "create", name)
+    quorate("db", "export", "a", tmp_path / "a.db")
+    quorate("db", "create", "imported", "--file", tmp_path / "a.db")
+    quorate("db", "create", "forked", "--from", "b")
+    for name in ("imported", "forked"):
+        assert rows(server, name, "SELECT name FROM sqlite_schema") == []
+
+
 def test_a_file_that_is_not_the_whole_database_is_not_imported(quorate, tmp_path):
     file = tmp_path / "open.db"
     with contextlib.closing(sqlite3.connect(file)) as database:
