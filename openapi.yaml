@@ -33,7 +33,8 @@ info:
     Data, Tables, History, libSQL or Backup, and for `/v1/vacuum` and `/v1/cluster/verify`. All other routes are about
     the cluster, and have no prefix. The header `x-namespace: NAME` does the same, and so does the host `NAME.DOMAIN`
     if the operator has set `database-domain`. A request that names two different databases gets 400, and one that names
-    none is for `main`. An unknown name gets 404 with the reason `unknown_database`. Idempotency keys, cursors,
+    none is for `main`. So is one with only `x-namespace: default`, unless a database has that name.
+    An unknown name gets 404 with the reason `unknown_database`. Idempotency keys, cursors,
     positions, batons and states of transactions hold only in their own database.
 
     **Values.** NULL is `null`, text a string, integers are exact 64-bit numbers, reals are numbers with a point or an

@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/cluster/database_info.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
 #include "server/app/database_address.hpp"
@@ -265,7 +266,12 @@ std::optional<HttpResponse> Api::address(HttpRequest& request) const {
   if (auto named = read_database_name(request, settings_.now().database_domain); !named)
     return refusal(request, std::move(named.error()));
   if (request.database_name.empty()) return std::nullopt;
-  if (auto directory = services_.databases.directory(); !directory)
+  Result<DatabaseDirectory*> directory = services_.databases.directory();
+  // Such a probe is answered alike for all databases, and needs no leader.
+  const bool is_probe = request.route->needs == Permission::none && !asks_for_web_socket(request);
+  if (may_mean_main(request) && (is_probe || !directory))
+    settle_database_name(request, kMainName);
+  else if (!directory)
     return refusal(request, std::move(directory.error()));
   return std::nullopt;
 }
@@ -276,12 +282,17 @@ std::optional<HttpResponse> Api::address(HttpRequest& request) const {
 // steps.
 boost::asio::awaitable<HttpResponse> Api::respond_by_name(HttpRequest& request) const {
   ServedDatabases& databases = services_.databases;
+  const bool is_optional = may_mean_main(request);
   std::optional<HttpResponse> first;
   // An upload can be read only once, and a WebSocket keeps its database.
   if (request.upload == nullptr && !asks_for_web_socket(request)) {
     request.database = databases.known(request.database_name);
-    first = co_await respond(request);
-    if (!may_be_for_former(*first)) co_return std::move(*first);
+    // Only the leader can tell that there is no such database, and so that a write is for `main`.
+    if (!is_optional || !request.database->is_deleted()) {
+      if (is_optional) settle_database_name(request, request.database->name);
+      first = co_await respond(request);
+      if (!may_be_for_former(*first)) co_return std::move(*first);
+    }
   }
   Result<ServedDatabases::Handle> present =
       co_await databases.look_up(request.database_name, request.context);
@@ -295,6 +306,11 @@ boost::asio::awaitable<HttpResponse> Api::respond_by_name(HttpRequest& request) 
   }
   request.slot.reset();
   request.database = std::move(*present);
+  if (is_optional) {
+    if (request.database->is_deleted()) request.database = databases.main();
+    request.path_prefix.clear();
+    settle_database_name(request, request.database->name);
+  }
   co_return co_await respond(request);
 }
 

@@ -15,6 +15,8 @@ namespace {
 
 constexpr std::string_view kDatabasePrefix = "/db/";
 constexpr std::string_view kNamespaceHeader = "x-namespace";
+// libSQL's tools send this namespace unless they are given another.
+constexpr std::string_view kDefaultNamespace = "default";
 
 // Host names ignore case, so they can name only databases in lower case.
 std::optional<std::string> name_in_host(std::string_view host, std::string_view domain) {
@@ -68,16 +70,29 @@ Result<void> read_database_name(HttpRequest& request, std::string_view domain) {
   Result<void> added;
   if (const std::string_view prefix = request.path_prefix; !prefix.empty())
     added = given.add("path", percent_decoded(prefix.substr(kDatabasePrefix.size())));
-  if (added && namespaces != 0)
-    added = given.add("header x-namespace", std::string(request.headers.find(kNamespaceHeader)));
+  const std::string_view in_header = request.headers.find(kNamespaceHeader);
+  if (added && namespaces != 0 && in_header != kDefaultNamespace)
+    added = given.add("header x-namespace", std::string(in_header));
   if (added && !domain.empty()) {
     if (auto name = name_in_host(request.headers.find("Host"), domain))
       added = given.add("host", std::move(*name));
   }
-  if (!added || given.name().empty() || given.name() == kMainName) return added;
-  request.database_name = given.name();
-  request.path_prefix.assign(kDatabasePrefix).append(given.name());
+  if (!added) return added;
+  if (!given.name().empty())
+    settle_database_name(request, given.name());
+  else if (in_header == kDefaultNamespace)
+    request.database_name = kDefaultNamespace;
   return {};
+}
+
+bool may_mean_main(const HttpRequest& request) {
+  return !request.database_name.empty() && request.path_prefix.empty();
+}
+
+void settle_database_name(HttpRequest& request, std::string_view name) {
+  if (name == kMainName) return request.database_name.clear();
+  request.path_prefix.assign(kDatabasePrefix).append(name);
+  request.database_name = name;
 }
 
 std::optional<HttpResponse> explain_database_prefix(const HttpRequest& request) {

@@ -251,6 +251,32 @@ def test_a_header_or_the_host_names_the_database(make_server: MakeServer) -> Non
         assert server.get("/readyz", headers=headers).status_code == 200
 
 
+def test_the_namespace_default_is_main_unless_a_database_has_that_name(server: Server) -> None:
+    header, sql = {"x-namespace": "default"}, "SELECT value FROM whose"
+
+    def fill(client: Server, value: str) -> None:
+        client.must_write(TABLE.replace(" t ", " whose "), f"INSERT INTO whose VALUES (1, '{value}')")
+
+    def check(expected: str, prefix: str) -> None:
+        assert first_rows(pipeline(server, sql, headers=header)) == [[expected]]
+        with hrana.connect(server, headers=["x-namespace: default"]) as socket:
+            assert socket.run(sql) == [[expected]]
+        created = server.post("/v1/tables/whose/rows", {"id": 2}, headers=header)
+        assert created.headers["Location"] == prefix + "/v1/tables/whose/rows/2"
+        assert send(server, "DELETE", "/v1/tables/whose/rows/2", headers=header).ok
+        for name in ("main", "named"):
+            assert first_rows(pipeline(Tenant(server, name), sql, headers=header)) == [[name]]
+
+    fill(server, "main")
+    fill(create(server, "named"), "named")
+    check("main", "")
+    assert_unknown(pipeline(Tenant(server, "default"), sql, headers=header))
+    fill(create(server, "default"), "default")
+    check("default", "/db/default")
+    delete(server, "default")
+    check("main", "")
+
+
 def test_what_a_client_sends_back_holds_only_in_its_database(server: Server) -> None:
     rows = "INSERT INTO bound (value) VALUES ('a'), ('b')"
     definition = TABLE.replace(" t ", " bound ")
@@ -403,6 +429,7 @@ def test_postgresql_has_only_main(tmp_path: Path) -> None:
     server = PostgresServer(tmp_path).start()
     try:
         assert Tenant(server, "main").rows("SELECT 1") == [[1]]
+        assert server.post("/v1/query", {"sql": "SELECT 1"}, headers={"x-namespace": "default"}).status_code == 200
         for response in (
             server.get("/v1/databases"),
             server.get("/v1/databases/main"),
