@@ -97,9 +97,16 @@ HandlerResult get_former_row(const DatabaseAccess& access, const RowOptions& opt
   co_return response;
 }
 
+// Rows of two databases may have the same URL and the same version, and a cache compares only
+// those.
+void vary_by_database(HttpResponse& response) {
+  response.headers.emplace_back("Vary", "x-namespace");
+}
+
 HttpResponse not_modified(const std::optional<std::string>& tag, const QueryResult& found) {
   HttpResponse response{.status = 304, .index = found.index};
   if (tag) response.headers.emplace_back("ETag", *tag);
+  vary_by_database(response);
   return response;
 }
 
@@ -175,6 +182,7 @@ HandlerResult get_row(const ServedDatabase& served, const HttpRequest& request) 
   }
   HttpResponse response = row_response(200, layout, answer->result.rows.front(), options->integers);
   response.index = answer->result.index;
+  vary_by_database(response);
   co_return response;
 }
 

@@ -277,6 +277,17 @@ def test_the_namespace_default_is_main_unless_a_database_has_that_name(server: S
     check("main", "")
 
 
+def test_a_cache_keeps_the_rows_of_two_namespaces_apart(server: Server) -> None:
+    statements = "CREATE TABLE cached (id INTEGER PRIMARY KEY, version INTEGER)", "INSERT INTO cached VALUES (1, 1)"
+    server.must_write(*statements)
+    create(server, "cached", *statements)
+    for headers in ({}, {"x-namespace": "cached"}):
+        row = server.get("/v1/tables/cached/rows/1", headers=headers)
+        again = server.get("/v1/tables/cached/rows/1", headers={**headers, "If-None-Match": row.headers["ETag"]})
+        assert (row.status_code, again.status_code) == (200, 304)
+        assert row.headers["Vary"] == again.headers["Vary"] == "x-namespace"
+
+
 def test_what_a_client_sends_back_holds_only_in_its_database(server: Server) -> None:
     rows = "INSERT INTO bound (value) VALUES ('a'), ('b')"
     definition = TABLE.replace(" t ", " bound ")
