@@ -136,6 +136,9 @@ def test_a_witness_keeps_the_entries_that_a_data_node_has_missed(make_cluster):
     cluster.wait_ready()
     tenants = Tenants(cluster, "a")
     tenants.check()
+    refused = attempt(witness, "PUT", "/v1/databases/fork", {"from": "a"})
+    assert refused.status_code == 503 and "is a witness" in refused.text, refused.text
+    assert any(f"such as {node.id} at http" in refused.text for node in cluster), refused.text
     cluster["n2"].kill()
     tenants.create("b")
     tenants.add()

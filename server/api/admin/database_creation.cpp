@@ -1,5 +1,6 @@
 #include "server/api/admin/database_creation.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -19,6 +20,26 @@ using boost::asio::awaitable;
 // With an Idempotency-Key, these bits of the new id come from the request, so a retry on any node
 // recognizes its database. The others stay random: attempts may overlap, or have been dropped.
 constexpr DatabaseId kKeyedIdBits = 0xFFFF'FFFF'0000'0000;
+
+// A fork reads the copy of its own process.
+awaitable<Result<void>> check_has_copies(const ClusterServices& services) {
+  if (!std::ranges::all_of(services.running.config().nodes, &NodeConfig::witness))
+    co_return Result<void>();
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&](Cluster::Callback<ClusterStatus> done) {
+    services.process.cluster.status({.deadline = deadline}, std::move(done));
+  };
+  const Result<ClusterStatus> status =
+      co_await await_result<ClusterStatus>(deadline, std::move(start));
+  std::string message =
+      "This server is a witness, and has no data to fork. Send the request to a data node";
+  if (status) {
+    const auto leader = std::ranges::find(status->nodes, status->leader, &NodeStatus::id);
+    if (leader != status->nodes.end() && leader->role != "witness")
+      message += ", such as " + leader->id + (leader->url.empty() ? "" : " at " + leader->url);
+  }
+  co_return fail(ErrorCode::node_unavailable, message + ".");
+}
 
 class DatabaseCreation {
  public:
@@ -93,6 +114,7 @@ class DatabaseCreation {
     if (wanted_.at) co_return co_await copy_from_backup(base);
     const Result<DatabaseInfo> info = co_await find_in_catalog(services_, request_, wanted_.from);
     if (!info) co_return fail(info);
+    if (auto possible = co_await check_has_copies(services_); !possible) co_return possible;
     const ServedDatabases::Handle source = services_.databases.serve(*info);
     co_return co_await base.copy(source->access);
   }
