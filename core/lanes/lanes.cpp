@@ -304,12 +304,13 @@ std::string Lanes::detail() const {
   const LaneShortfall shortfall = has_databases_ ? table_.shortfall() : LaneShortfall();
   if (shortfall.lacking == 0) return {};
   if (shortfall.new_ones > 1) return "It fetches databases from other nodes.";
-  // Everybody who may see the status sees this, so it has no name.
+  // Everybody who may see the status sees this, and /readyz needs no login. So it has neither
+  // the name nor the cause, which can quote the database's content.
   return "It has no usable copy of the database with the id " +
          database_id_text(shortfall.example) +
          (shortfall.lacking == 1 ? ""
                                  : ", and of " + std::to_string(shortfall.lacking - 1) + " more") +
-         ". " + shortfall.lack.why;
+         (shortfall.lack.is_new ? ". It has not been fetched yet." : ". The node's log says why.");
 }
 
 }  // namespace quorate

@@ -105,6 +105,25 @@ def test_two_nodes_with_damage_in_different_databases_serve_both(make_cluster):
     tenants.check_equal()
 
 
+def test_readyz_shows_neither_the_name_of_a_damaged_database_nor_the_cause(make_cluster):
+    cluster = make_cluster(2, FORGETFUL)
+    tenants = Tenants(cluster, "private")
+    tenants.check()
+    cluster.stop()
+    node = cluster["n1"]
+    tenants.damage(node, "private")
+    node.start()
+
+    def readyz():
+        query = {"sql": "SELECT * FROM item", "consistency": "local", "timeout_ms": 200}
+        attempt(node, "POST", "/db/private/v1/query", query)
+        response = attempt(node, "GET", "/readyz")
+        return "" if response is None else response.json()["detail"]
+    assert wait_until(lambda: tenants.ids["private"] in readyz(), PATIENCE_S), readyz()
+    assert readyz().endswith(f"the database with the id {tenants.ids['private']}. The node's log says why.")
+    node.wait_log("private")
+
+
 def test_a_lost_catalog_or_log_is_replaced(make_cluster):
     cluster = make_cluster(flags=FORGETFUL)
     tenants = Tenants(cluster, "a", "b")
