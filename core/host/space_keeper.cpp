@@ -53,7 +53,7 @@ SpaceKeeper::Need SpaceKeeper::look() {
   }
   is_behind_ = awaits_space_ || (view.refuses_entries && !cluster_.leads);
   is_short_ = reserve_->is_short() || is_behind_;
-  is_low_ = is_short_ || reserve_->is_low();
+  is_low_ = is_short_ || !reserve_->has_free(SpaceReserve::kPlentyBytes);
   full_node_ = find_full_node();
   const bool begins = is_full() && !was_full;
   if (begins) writes_wait_until_us_ = now + kFreeingTimeUs;

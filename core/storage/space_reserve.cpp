@@ -41,7 +41,7 @@ SpaceReserve::SpaceReserve(std::filesystem::path file)
 
 bool SpaceReserve::is_short() {
   const std::lock_guard lock(mutex_);
-  const std::uint64_t free = free_bytes();
+  const std::uint64_t free = recent_free_bytes();
   if (is_held_ && free >= kBytes) return false;
   if (!is_held_ && free >= kPlentyBytes) {
     take();
@@ -76,6 +76,7 @@ bool SpaceReserve::has_free(std::uint64_t bytes) {
 
 bool SpaceReserve::release() {
   const std::lock_guard lock(mutex_);
+  ample_until_ = std::chrono::steady_clock::time_point();
   const bool was_held = std::exchange(is_held_, false);
   return ::unlink(file_.c_str()) == 0 && was_held;
 }

@@ -90,15 +90,21 @@ WriteAheadLog::WriteAheadLog(SQLite::Database& connection, const WalFootprint& f
 }
 
 // SQLite allocates by writing a zero to each block beyond the end of the file. That would damage
-// pages that another thread is copying there. So the size must be looked up each time, because a
-// checkpoint shortens the file, and nothing is allocated while one may be extending it.
+// pages that another thread is copying there. So the size must be looked up, because a checkpoint
+// shortens the file, and nothing is allocated while one may be extending it. It does not go below
+// the last commit, unless the checkpoint has begun before that.
 bool WriteAheadLog::make_room(std::int64_t database_pages) {
   if (std::exchange(lacks_room_, false) && copying_.valid()) copying_.wait();
+  if (database_pages == roomy_pages_ && database_pages == this->database_pages()) return true;
+  roomy_pages_ = 0;
   auto size = static_cast<sqlite3_int64>(database_pages * (frame_bytes_ - kFrameHeadBytes));
   std::error_code unknown;
   const std::uintmax_t found = std::filesystem::file_size(database_, unknown);
   const std::int64_t allocated = unknown ? 0 : static_cast<std::int64_t>(found);
-  if (size <= allocated) return true;
+  if (size <= allocated) {
+    if (!copying_.valid()) roomy_pages_ = database_pages;
+    return true;
+  }
   // An allocation that fails may first take the rest of the disk.
   const std::uintmax_t needed = size - allocated + 2 * footprint_.growth_bytes;
   lacks_room_ =

@@ -121,6 +121,8 @@ class WriteAheadLog {
   bool has_grown_ = false;
   // make_room() has failed, so the database file may be too short for what has been committed.
   bool lacks_room_ = false;
+  // The last make_room() has found room for so many pages, while no other thread was copying.
+  std::int64_t roomy_pages_ = 0;
   // Identifies the current run of the log.
   std::uint32_t salt_ = 0;
   // Pages in the log that other threads have copied.
