@@ -12,6 +12,7 @@
 #include "engines/sqlite/import/database_copy.hpp"
 #include "engines/sqlite/import/foreign_database.hpp"
 #include "engines/sqlite/import/node_database.hpp"
+#include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/legacy/row_copy.hpp"
 #include "engines/sqlite/read/checked_reader.hpp"
@@ -397,6 +398,9 @@ Result<std::unique_ptr<ReplicatedEngine>> open_sqlite_engine(const EngineOptions
     for (const std::filesystem::path& file :
          {link_target(options.uri), state_file_of(options.uri)}) {
       if (auto written = WriteAheadLog::rewrite_and_sync(file); !written) return fail(written);
+    }
+    if (options.is_plain) {
+      if (auto durable = finish_plain_creation(options.uri); !durable) return fail(durable);
     }
     return std::make_unique<SqliteEngine>(options);
   });

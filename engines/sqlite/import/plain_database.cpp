@@ -75,6 +75,15 @@ Result<void> create_plain_database(const fs::path& file, const ClusterMeta& meta
   return (*opened)->sync();
 }
 
+// Opening the database creates the write-ahead log, so there is none if the creation was cut short.
+Result<void> finish_plain_creation(const fs::path& file) {
+  if (system_disk().size_of(file) != empty_first_page().size() ||
+      system_disk().size_of(with_suffix(link_target(file), "-wal")))
+    return {};
+  const auto opened = system_disk().open(file, Disk::Access::write);
+  return opened ? (*opened)->sync() : fail(opened);
+}
+
 std::optional<OwnRow> find_plain_row(const fs::path& file) {
   if (system_disk().size_of(file).value_or(0) == 0 || !fs::exists(state_file_of(file)))
     return std::nullopt;

@@ -19,6 +19,11 @@ std::unique_ptr<SqliteCopy> open_plain_database(const std::filesystem::path& fil
 // is interrupted, the database has not been created.
 Result<void> create_plain_database(const std::filesystem::path& file, const ClusterMeta& meta);
 
+// Makes the file durable if its creation may have ended before the last fsync. Commits sync only
+// the write-ahead log, which SQLite discards if it finds the file empty. Errors: io_error,
+// disk_full.
+Result<void> finish_plain_creation(const std::filesystem::path& file);
+
 // Returns the row of a closed plain database, or nullopt if the file and its state are not one.
 std::optional<OwnRow> find_plain_row(const std::filesystem::path& file);
 

@@ -55,5 +55,16 @@ TEST_CASE(
   expect_value(engine->flush());
 }
 
+TEST_CASE("plain: a database that may not have been synced at its creation is synced when opened") {
+  const TemporaryDirectory directory;
+  const fs::path file = directory.path() / "data.db";
+  expect_ok(expect_value(open_test_engine(kPlainSqlite, file))->write_meta(test_meta("n1")));
+  disk_refuses = true;
+  const bool has_opened = open_test_engine(kPlainSqlite, file).has_value();
+  disk_refuses = false;
+  CHECK_FALSE(has_opened);
+  CHECK(expect_value(expect_value(open_test_engine(kPlainSqlite, file))->read_meta()));
+}
+
 }  // namespace
 }  // namespace quorate::testing
