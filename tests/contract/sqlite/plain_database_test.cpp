@@ -156,6 +156,31 @@ TEST_CASE("plain: the replay brings the term and the clock up to the stamp") {
   CHECK(expect_value(expect_value(opened->open_reader())->pin()) == Position{20, 5});
 }
 
+TEST_CASE("plain: a database shrinks to its first page and grows again, also in a replay") {
+  const TemporaryDirectory directory;
+  const fs::path file = directory.path() / "data.db";
+  const auto engine = new_plain(file);
+  const auto reader = expect_value(engine->open_reader());
+  const std::string fill = "CREATE TABLE t AS SELECT zeroblob(50000) AS a";
+  std::vector<std::vector<std::string>> log;
+  for (const std::string& sql :
+       std::vector<std::string>{fill, "DROP TABLE t", "VACUUM", "PRAGMA auto_vacuum = FULL", fill,
+                                "DROP TABLE t", fill}) {
+    CAPTURE(sql);
+    log.push_back(sealed_changes(*engine, sql));
+    apply_changes(*engine, log.back(), {10 * log.size(), 2});
+    CHECK(expect_value(reader->query({.sql = "SELECT 1"})).index == 10 * log.size());
+    if (sql == "VACUUM") CHECK(engine->size_bytes() == 4'096);
+    const fs::path cut = directory.path() / std::to_string(log.size());
+    for (const char* suffix : {"", "-wal", "-state", "-state-wal"})
+      fs::copy_file(with_suffix(file, suffix), with_suffix(cut, suffix));
+    const auto opened = expect_value(open_test_engine(kPlainSqlite, cut));
+    for (std::size_t i = 0; i < log.size(); ++i) apply_changes(*opened, log[i], {10 * (i + 1), 2});
+    CHECK(expect_value(opened->read_meta()) == expect_value(engine->read_meta()));
+    expect_value(expect_value(opened->open_content_reader())->content_digest());
+  }
+}
+
 TEST_CASE("plain: a database is forked from main and back, by way of a base for its kind") {
   TestEngine first("sqlite");
   TestEngine plain(kPlainSqlite);
