@@ -168,9 +168,8 @@ void SqliteEngine::drop_draft() noexcept {
 
 bool SqliteEngine::needs_batch() const {
   if (copy_ == nullptr) return false;
-  const Result<bool> is_overdue = guarded([this]() -> Result<bool> {
-    return copy_->committed()->is_level && copy_->history().is_overdue();
-  });
+  const Result<bool> is_overdue = guarded(
+      [this]() -> Result<bool> { return copy_->committed()->is_level && copy_->needs_tick(); });
   return copy_->row().sqlite_version != SQLITE_VERSION_NUMBER || is_overdue.value_or(false);
 }
 

@@ -134,8 +134,13 @@ class DatabaseRecovery {
     const Digest before = done ? engine.get_digest() : Digest();
     if (done) done = catch_up(&record, *opened);
     // Other nodes would create it empty, although another program has written to it.
-    if (done && engine.get_version() == record.created && engine.get_digest() != before)
-      done = engine.commit_at({.index = record.created.index + 1, .term = record.created.term});
+    const bool is_filled = engine.get_version() == record.created && engine.get_digest() != before;
+    // Its history tells of such a change only with an entry, which no client may be beyond.
+    if (done && (is_filled || engine.needs_batch())) {
+      include(engine.get_version());
+      ++end_.index;
+      done = engine.commit_at(end_);
+    }
     if (done) done = give_new_identity(id, engine);
     if (!done) return fail(done);
     return engine.get_version();

@@ -94,6 +94,26 @@ def test_entries_are_dropped_only_for_the_database_that_they_do_not_fit(make_clu
     assert tenants.rows("fork") == [["behind", 1]]
 
 
+def test_the_history_of_an_idle_database_tells_that_another_program_has_changed_it(make_cluster):
+    cluster = make_cluster(1, QUICK_STOP)
+    [node] = cluster
+    tenants = Tenants(cluster, "changed")
+    tenants.send("PUT", "/db/changed/v1/history", {"all_tables": True})
+    tenants.add("changed")
+    tenants.add("main", times=3)
+    later = tenants.send("POST", "/v1/query", {"sql": "SELECT 1"}).json()["index"]
+    cluster.stop()
+    with contextlib.closing(sqlite3.connect(tenants.file(node, "changed"), isolation_level=None)) as database:
+        database.execute(tenants.next_row("changed"))
+    tenants.counts["changed"] += 1
+    assert keep(cluster, node).returncode == 0
+    cluster.start()
+    assert "restore" in tenants.send("GET", f"/db/changed/v1/changes?after={later}").text
+    cluster.join(cluster.add("n2"), node)
+    tenants.add()
+    tenants.check_equal()
+
+
 def test_after_a_power_cut_every_write_and_key_is_kept(make_cluster, tmp_path):
     cluster = make_cluster(1, QUICK_STOP, start=False)
     [node] = cluster

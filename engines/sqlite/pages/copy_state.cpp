@@ -98,14 +98,16 @@ Result<void> CopyState::erase_expired() {
 }
 
 Result<void> CopyState::apply(const CopyProgress& after, const MetaChange& change,
-                              HeldHistory* added) {
+                              HeldHistory* added, bool tells_of_restore) {
   if (after.applied.index <= applied_index_) return {};
   const bool is_affected = change.membership || change.accounts || !change.outcomes.empty() ||
-                           added != nullptr || history().has_expired(after.clock_us);
+                           added != nullptr || tells_of_restore ||
+                           history().has_expired(after.clock_us);
   if (!is_affected) return {};
   const std::uint64_t oldest = history().oldest();
   write_history([&](HistoryKeeper& keeper) {
     database_.store(after.applied.index, after.elapsed_us, change);
+    if (tells_of_restore) keeper.add_restore(after.applied.index, after.clock_us);
     if (added != nullptr) {
       added->for_each_part(
           [&](std::string_view items) { keeper.add(items, after.applied.index, after.clock_us); });

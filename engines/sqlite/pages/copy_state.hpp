@@ -24,8 +24,9 @@ class CopyState {
   std::uint64_t applied_index() const { return applied_index_; }
 
   // Stores what an entry changes, unless the state has it already. Not durable. `added` may be
-  // null.
-  Result<void> apply(const CopyProgress& after, const MetaChange& change, HeldHistory* added);
+  // null. With `tells_of_restore`, the entry's history begins with a restore.
+  Result<void> apply(const CopyProgress& after, const MetaChange& change, HeldHistory* added,
+                     bool tells_of_restore);
   // Raises the file's format to this one, durably, if it is lower.
   Result<void> raise_format(int format);
   // Runs writes to the history in one transaction.

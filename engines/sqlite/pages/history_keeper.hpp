@@ -29,6 +29,8 @@ class HistoryKeeper {
   // The last entry that has expired.
   std::uint64_t oldest() const { return head_.oldest; }
   bool is_empty() const { return !first_; }
+  // The entry of the latest block; 0 if there is none.
+  std::uint64_t newest() const { return last_ ? last_->place.index : 0; }
 
   // Must end each write transaction. It also derives the lineage if an earlier release has not.
   void end_writing();

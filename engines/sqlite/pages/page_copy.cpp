@@ -166,6 +166,12 @@ void PageCopy::tell_of_restore(const CopyProgress& last) {
   });
 }
 
+// A plain database gets no entry when a term begins, and its next one need not have the next index.
+// Clients may have any index between the two, so that entry tells of the restore again.
+bool PageCopy::has_untold_restore() {
+  return layout().is_plain() && history().newest() > progress_.applied.index;
+}
+
 // Declares the state and the checksums to be as of this row, and writes it. The state comes first,
 // because a file without one is distrusted.
 Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
@@ -314,7 +320,8 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
     if (is_at_file && (next != row().progress || !has_checksums_of_file()))
       throw_damage("the log does not lead to its content");
     if (was_ahead && is_at_file) fill_ledger();
-    if (auto stored = state_->apply(next, change, history.get()); !stored) return stored;
+    const bool tells = has_untold_restore() && state_->history().newest() < position.index;
+    if (auto stored = state_->apply(next, change, history.get(), tells); !stored) return stored;
     progress_ = next;
     committed_->is_level = missing_entries().empty();
   }

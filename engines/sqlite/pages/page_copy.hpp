@@ -64,6 +64,8 @@ class PageCopy final : public SqliteCopy {
   const Footprint& footprint() const { return footprint_of(layout().is_plain()); }
   // Precondition: check_level() has succeeded. Valid until the next write.
   HistoryKeeper& history() { return state_->history(); }
+  // Whether the history must have an entry soon, even one without changes. Precondition: as above.
+  bool needs_tick() { return history().is_overdue() || has_untold_restore(); }
   // Errors: quarantined, if nothing may be built on this copy; internal, while entries are missing.
   Result<void> check_level();
   // Reads a page as all nodes have it, whatever is held. Fails with SQLITE_CORRUPT if it does not
@@ -101,6 +103,7 @@ class PageCopy final : public SqliteCopy {
   void commit_checksums();
   void fill_ledger();
   void tell_of_restore(const CopyProgress& last);
+  bool has_untold_restore();
   Result<void> level(OwnRow row, const MetaChange& change);
   Checkpoint checkpoint_at(const CopyProgress& progress) const;
 

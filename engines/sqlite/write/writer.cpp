@@ -182,7 +182,7 @@ Result<bool> Writer::run_pass(std::span<const Transaction> batch, const PrepareL
 
 ChangesPart Writer::take(std::size_t max_bytes) {
   std::string history = history_.take(max_bytes);
-  if (history.empty() && copy_.history().is_overdue()) append_item(history, HistoryItem::tick, {});
+  if (history.empty() && copy_.needs_tick()) append_item(history, HistoryItem::tick, {});
   return draft_.take(max_bytes, history, history_.has_more());
 }
 

@@ -207,6 +207,33 @@ TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore"
   CHECK(history_of(*other, {.wants_notes = true}).notes.at("key") == "value");
 }
 
+TEST_CASE("plain: changed content that is trusted is told of at once, and beyond a gap") {
+  TestEngine engine(kPlainSqlite);
+  engine.detach_follower();
+  switch_history_on(engine);
+  SQLite::Database(engine.file().string(), SQLite::OPEN_READWRITE)
+      .exec("INSERT INTO t VALUES (1, 1)");
+  expect_ok(engine->trust_content());
+  const std::filesystem::path file = engine.directory() / "file";
+  expect_value(engine->snapshot(file));
+  TestEngine other(kPlainSqlite, "n2");
+  other.detach_follower();
+  expect_ok(other->restore(file));
+  CHECK(other->needs_batch());
+
+  PreparedBatch empty = expect_value(prepare_batch(*engine, Batch{transaction({})}, {}));
+  const std::vector<std::string> changes = take_changes(empty);
+  CHECK_FALSE(changes.at(0).empty());
+  for (TestEngine* copy : {&engine, &other}) {
+    apply_changes(**copy, changes, {50, 2});
+    CHECK(records_after(**copy, 49) == Lines{"restore"});
+    CHECK_FALSE((*copy)->needs_batch());
+    expect_ok((*copy)->commit_at({60, 2}));
+    CHECK(records_after(**copy, 50).empty());
+  }
+  CHECK(other.content() == engine.content());
+}
+
 TEST_CASE("sqlite: after a power cut, the history takes each entry once, whichever file has it") {
   const std::string kind = either_sqlite();
   namespace fs = std::filesystem;
