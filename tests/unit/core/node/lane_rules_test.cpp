@@ -24,13 +24,14 @@ struct PairWithTenant : NodePair {
 
   void ask(CallBody body, Term term = 0) {
     response.reset();
-    a->serve({.term = term, .timeout_us = 60'000'000, .body = std::move(body)},
+    const DatabaseId id = std::holds_alternative<WriteCall>(body) ? database : kMainDatabase;
+    a->serve({.term = term, .timeout_us = 60'000'000, .body = std::move(body), .database = id},
              [this](Result<CallResponse> given) { response = std::move(given); });
   }
 
-  // Lets a lane that has failed be opened again. For the consensus, no time passes.
-  void rest() {
-    for (int second = 0; second < 3; ++second) {
+  // Lets lanes be opened again, or closed. For the consensus, no time passes.
+  void rest(int seconds) {
+    for (int second = 0; second < seconds; ++second) {
       lanes.time_us = executor.time_us += 1'000'000;
       lanes.run_later();
       work();
@@ -55,7 +56,7 @@ bool builds_on_stale_copy(std::optional<Rule> broken) {
   pair.work();
   disk.fault = nullptr;
   REQUIRE(pair.a->counts().lacking_databases == 1);
-  pair.rest();
+  pair.rest(3);
   REQUIRE(pair.a->counts().lacking_databases == 0);
   pair.insert(3);
   pair.work();
@@ -72,6 +73,26 @@ bool builds_on_stale_copy(std::optional<Rule> broken) {
 TEST_CASE("a database that is opened again writes nothing before its own proposals are applied") {
   CHECK_FALSE(builds_on_stale_copy({}));
   CHECK(builds_on_stale_copy(Rule::wait_for_own_proposals));
+}
+
+bool runs_copy_again(std::optional<Rule> broken) {
+  PairWithTenant pair(broken);
+  const auto forward = [&pair] {
+    Transaction transaction{.id = "x", .statements = {{.sql = "INSERT INTO t (id) VALUES (NULL)"}}};
+    pair.ask(WriteCall{.transaction = std::move(transaction)}, pair.a->leadership().term);
+    pair.settle();
+    REQUIRE((pair.response && *pair.response));
+  };
+  forward();
+  pair.rest(15);
+  REQUIRE(pair.a->counts().open_databases == 0);
+  forward();
+  return pair.databases["a"].content_of(pair.database)->tables.find("t")->rows.size() != 1;
+}
+
+TEST_CASE("a copy of a forwarded write is recognized after its database was closed") {
+  CHECK_FALSE(runs_copy_again({}));
+  CHECK(runs_copy_again(Rule::keep_outcomes_when_closed));
 }
 
 bool overtakes_change_of_mode(std::optional<Rule> broken) {
