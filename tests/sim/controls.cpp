@@ -39,6 +39,7 @@ constexpr std::array kControlledByHand{
     Rule::drain_after_dropping,
     Rule::open_turns_on_current_data,
     Rule::wait_for_own_proposals,
+    Rule::keep_outcomes_when_closed,
     Rule::follow_cluster_entries,
 };
 

@@ -142,6 +142,22 @@ void World::check_compaction() {
   }
 }
 
+// This also ends transactions that their clients have left, which keep a database open.
+void World::write_to_each_database() {
+  check_membership();
+  for (auto& [id, ledger] : ledgers_) {
+    if (!ledger.is_usable || catalog_.find(id) == nullptr) continue;
+    for (int tries = 1;; ++tries) {
+      Write& write = new_write(ledger, false);
+      send_write(write, [] {});
+      run_until_true([&write] { return write.answered == write.sent; }, 5 * kSecond);
+      if (write.outcome == Outcome::applied || (ledger.info.max_bytes != 0 && tries > 1)) break;
+      if (tries == 10)
+        throw Violation("no progress: no write succeeds" + in(ledger) + ": " + state_of_hosts());
+    }
+  }
+}
+
 // Returns what the host has not done yet although all is calm; empty if nothing.
 std::string World::left_to_do(Host& host) {
   if (!host.node || !has_all(host)) return "lacks databases";

@@ -122,6 +122,9 @@ void World::choose_database_faults() {
   if (random.chance(500)) network_.duplicate_per_thousand = 100;
   timing_.restart_delay = std::chrono::milliseconds(random.between(1, 200));
   timing_.max_restart_delay = 4 * timing_.restart_delay;
+  // Lanes then read many of their entries back from the log.
+  if (random.chance(300))
+    limits_.flush_bytes = static_cast<std::size_t>(random.between(200, 2'000));
   names_ = random.between(2, 6);
   slow_lanes_per_thousand_ = random.chance(500) ? 0 : static_cast<int>(random.between(1, 30));
   limits_.open_databases = static_cast<std::size_t>(random.between(1, 4));

@@ -166,6 +166,8 @@ void World::start(Host& host) {
   host.lanes = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
   host.lanes->pool_delay_us = [this] { return lane_delay_us(); };
   host.lane_timers = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
+  // Without further databases these are idle, and must not use up random numbers.
+  if (!has_databases_) host.lane_timers->pool_delay_us = [] { return 0; };
   MultiDbCoordinator& coordinator = coordinator_of(host);
   auto snapshots = open_snapshot_files("db", host.files);
   if (snapshots->completed()) {
@@ -444,6 +446,7 @@ Summary World::run() {
   check_membership();
   check_restore();
   if (has_databases_ && scheduler_.random.chance(300)) check_compaction();
+  if (has_databases_) write_to_each_database();
   check_copies();
   check_outcome();
   if (has_databases_) check_databases();

@@ -328,6 +328,7 @@ class World {
   void check_receipt(const Write& write, const WriteReceipt& receipt);
   void check_former_release();
   void check_compaction();
+  void write_to_each_database();
   std::string left_to_do(Host& host);
   void check_databases();
   void check_replica(const Host& host, const Ledger& ledger);
