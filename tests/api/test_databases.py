@@ -263,7 +263,7 @@ def test_the_namespace_default_is_main_unless_a_database_has_that_name(server: S
             assert socket.run(sql) == [[expected]]
         created = server.post("/v1/tables/whose/rows", {"id": 2}, headers=header)
         assert created.headers["Location"] == prefix + "/v1/tables/whose/rows/2"
-        assert send(server, "DELETE", "/v1/tables/whose/rows/2", headers=header).ok
+        assert send(server, "DELETE", "/v1/tables/whose/rows/2", headers={**header, "If-Match": "*"}).ok
         for name in ("main", "named"):
             assert first_rows(pipeline(Tenant(server, name), sql, headers=header)) == [[name]]
 

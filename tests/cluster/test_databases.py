@@ -109,19 +109,23 @@ def test_readyz_shows_neither_the_name_of_a_damaged_database_nor_the_cause(make_
     cluster = make_cluster(2, FORGETFUL)
     tenants = Tenants(cluster, "private")
     tenants.check()
+    for node in cluster:
+        tenants.wait_checkpoint(node)
     cluster.stop()
+    # With both copies damaged, neither is repaired.
+    for node in cluster:
+        tenants.damage(node, "private")
+    cluster.start()
     node = cluster["n1"]
-    tenants.damage(node, "private")
-    node.start()
+    query = {"sql": "SELECT * FROM item", "consistency": "local", "timeout_ms": 500}
+    attempt(node, "POST", "/db/private/v1/query", query)
+    cluster["n2"].kill()
 
     def readyz():
-        query = {"sql": "SELECT * FROM item", "consistency": "local", "timeout_ms": 200}
-        attempt(node, "POST", "/db/private/v1/query", query)
-        response = attempt(node, "GET", "/readyz")
-        return "" if response is None else response.json()["detail"]
+        return node.request("GET", "/readyz").json().get("detail", "")
     assert wait_until(lambda: tenants.ids["private"] in readyz(), PATIENCE_S), readyz()
     assert readyz().endswith(f"the database with the id {tenants.ids['private']}. The node's log says why.")
-    node.wait_log("private")
+    node.wait_log("database private", "will be repaired")
 
 
 def test_a_lost_catalog_or_log_is_replaced(make_cluster):
