@@ -31,7 +31,8 @@ info:
     **Databases.** A cluster has the database `main`, and those that `PUT /v1/databases/{name}` creates. To use one, put
     `/db/NAME` before the path; for a generated client, end its base URL with that. This holds for all routes tagged
     Data, Tables, History, libSQL or Backup, and for `/v1/vacuum` and `/v1/cluster/verify`. All other routes are about
-    the cluster, and have no prefix. The header `x-namespace: NAME` does the same, and so does the host `NAME.DOMAIN`
+    the cluster, and ignore the prefix; only `/console` refuses it.
+    The header `x-namespace: NAME` also names a database, and so does the host `NAME.DOMAIN`
     if the operator has set `database-domain`. A request that names two different databases gets 400, and one that names
     none is for `main`. So is one with only `x-namespace: default`, unless a database has that name.
     An unknown name gets 404 with the reason `unknown_database`. Idempotency keys, cursors,

@@ -235,8 +235,9 @@ BodyPlan Api::route(HttpRequest& request) const {
   if (request.database == nullptr) request.database = services_.databases.main();
   take_database_prefix(request);
   RouteMatch match = find_route(api_routes(), request.method, request.path);
-  if (!request.path_prefix.empty() && match.route != nullptr && !is_of_data(*match.route))
-    match = {};
+  // The cluster's routes ignore a prefix, so that a database's URL is a base for the whole API. But
+  // the console would seem to show that database.
+  if (!request.path_prefix.empty() && request.path == kConsolePath) match = {};
   request.route = match.route;
   request.path_arguments = std::move(match.path_arguments);
   request.allowed_methods = std::move(match.allow);

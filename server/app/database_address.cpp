@@ -101,8 +101,12 @@ std::optional<HttpResponse> explain_database_prefix(const HttpRequest& request) 
     return problem_response(Error{.code = ErrorCode::not_found, .message = std::move(detail)},
                             request.context.id);
   };
-  if (find_route(api_routes(), request.method, request.path).route != nullptr) {
-    return not_found(request.path + " is about the whole cluster. Send it without " +
+  if (request.path == kConsolePath)
+    return not_found("The console of a database is at /console?db=NAME.");
+  if (request.path.starts_with(kDatabasePrefix)) {
+    return not_found("The path " + request.path_prefix + request.path +
+                     " names two databases. To choose one with an option, give the client a URL "
+                     "without " +
                      request.path_prefix + ".");
   }
   // Resolving "v2/pipeline" against ".../db/shop" gives ".../db/v2/pipeline" (RFC 3986 §5.2).

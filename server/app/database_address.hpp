@@ -10,6 +10,8 @@
 
 namespace quorate {
 
+inline constexpr std::string_view kConsolePath = "/console";
+
 // Moves the prefix from `path` to `path_prefix`, if there is one.
 void take_database_prefix(HttpRequest& request);
 

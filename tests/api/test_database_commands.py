@@ -134,12 +134,11 @@ def test_the_command_line_wins_over_the_environment(server, quorate):
         return quorate("sql", *flags, "--format", "csv", "SELECT name FROM own", **variables).split()[-1]
 
     assert chosen(QUORATE_DATABASE="a") == chosen(QUORATE_URL=a) == chosen("--url", f"{a},{a}") == "a"
-    assert chosen("--url", b, QUORATE_DATABASE="a") == chosen("--database", "b", QUORATE_URL=a) == "b"
+    assert chosen("--url", b) == chosen("--database", "b", QUORATE_DATABASE="a") == "b"
     assert "no such table" in quorate("sql", "--database", "main", "SELECT * FROM own", QUORATE_DATABASE="a", status=1)
-    assert "only one" in quorate("sql", "--url", a, "--database", "b", "SELECT 1", status=1)
-    assert "only one" in quorate("sql", "SELECT 1", QUORATE_URL=a, QUORATE_DATABASE="b", status=1)
-    assert "different databases" in quorate("sql", "--url", f"{a},{server.url}", "SELECT 1", status=1)
-    for url in (f"{server.url}/db/", f"{server.url}/db/..", f"{a}/v1"):
+    assert "two databases" in quorate("sql", "--url", a, "--database", "b", "SELECT 1", status=1)
+    assert "two databases" in quorate("sql", "SELECT 1", QUORATE_URL=a, QUORATE_DATABASE="main", status=1)
+    for url in (f"{server.url}/db/", f"{a}/v1"):
         quorate("sql", "--url", url, "SELECT 1", status=1)
     quorate("sql", "--database", "", "SELECT 1", status=2)
     assert "n1" in quorate("status", QUORATE_URL=a)
@@ -186,7 +185,7 @@ def test_a_user_of_one_database_can_use_the_commands(make_server, tmp_path):
 
 def test_the_prompt_names_the_database(server, quorate, tmp_path):
     create(quorate, "shop")
-    terminal = Terminal(BINARY, "sql", "--url", f"{server.url}/db/shop", HOME=str(tmp_path))
+    terminal = Terminal(BINARY, "sql", "--url", server.url, "--database", "shop", HOME=str(tmp_path))
     terminal.wait_for("shop> ")
     terminal.type("BEGIN;\n", "shop*> ")
     terminal.type("INSERT INTO item VALUES ('rum');\n", "1 row changed")
@@ -216,8 +215,8 @@ def test_all_are_migrated_although_one_fails_and_the_next_run_continues(server, 
     said = quorate("migrate", "--all", folder)
     assert said.count("applied") == 1 and "6 databases: 1 migrated, 5 up to date, 0 failed" in said
     assert server.get("/v1/tables").json()["tables"] == []
-    for flags in (["--database", "a"], ["--url", f"{server.url}/db/a"]):
-        assert "either --all" in quorate("migrate", "--all", *flags, folder, status=1)
+    assert "either --all" in quorate("migrate", "--all", "--database", "a", folder, status=1)
+    assert "two databases" in quorate("migrate", "--all", "--url", f"{server.url}/db/a", folder, status=1)
 
 
 class Tenants(http.server.BaseHTTPRequestHandler):

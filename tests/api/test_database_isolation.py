@@ -93,7 +93,11 @@ def test_the_admin_of_a_database_learns_and_changes_nothing_elsewhere(server, ki
         path, method, description = operation
         is_open = description["x-permission"] == "none"
         present, absent = (attempt(server, who, operation, name, f"/db/{name}") for name in (OTHER, ABSENT))
-        assert present == absent, (method, path)
+        if path == "/v1/cluster":
+            # Its content changes from one moment to the next.
+            assert present[0] == absent[0] and "NAME" not in absent[2]
+        else:
+            assert present == absent, (method, path)
         if is_of_data(path, description):
             by_header = [attempt(server, who, operation, name, **{"x-namespace": name}) for name in (OTHER, ABSENT)]
             assert by_header == [present, present], (method, path)
@@ -105,7 +109,8 @@ def test_the_admin_of_a_database_learns_and_changes_nothing_elsewhere(server, ki
         elif not is_open:
             status, _, text = attempt(server, who, operation, OTHER)
             assert status == OF_CLUSTER.get((method, path), 403), (method, path, text)
-            assert SECRET not in text, (method, path, text)
+            assert present[0] == status and (status == 200 or present[2] == text), (method, path, present)
+            assert SECRET not in text + present[2], (method, path, text)
             assert "NAME" not in text or status == 404, (method, path, text)
             if status != 200:
                 assert attempt(server, who, operation, ABSENT)[::2] == (status, text), (method, path)
@@ -124,6 +129,7 @@ def test_without_a_login_no_name_differs(server):
     for operation in operations():
         present, absent = (attempt(server, {}, operation, name, f"/db/{name}") for name in (OTHER, ABSENT))
         assert present == absent, operation[:2]
+        assert operation[2]["x-permission"] == "none" or present[0] == 401, operation[:2]
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -218,9 +218,12 @@ def test_every_kind_of_route_stays_in_its_database(server: Server, tmp_path: Pat
     assert server.get("/v1/history").json()["all_tables"] is False
 
 
-def test_routes_of_the_cluster_have_no_prefix(server: Server) -> None:
-    for path in ("/v1/users", "/v1/databases", "/v1/cluster", "/metrics", "/readyz"):
-        assert "whole cluster" in assert_problem(server.get("/db/main" + path), 404, "not_found")["detail"]
+def test_routes_of_the_cluster_ignore_a_prefix(server: Server) -> None:
+    for prefix in ("/db/main", "/db/absent"):
+        for path in ("/v1/users", "/v1/databases", "/v1/cluster", "/metrics", "/readyz"):
+            assert server.get(prefix + path).status_code == server.get(path).status_code, path
+        for path, detail in (("/console", "?db=NAME"), ("/db/main/v1/tables", "two databases")):
+            assert detail in assert_problem(server.get(prefix + path), 404, "not_found")["detail"]
 
 
 def test_a_client_that_drops_the_name_is_told_so(server: Server) -> None:

@@ -1,6 +1,11 @@
 """The clients in clients/ with several databases."""
 
+import contextlib
+import http.client
+import http.server
 import socket
+import subprocess
+import threading
 
 import processes
 import pytest
@@ -53,7 +58,8 @@ def test_every_call_goes_to_the_chosen_database(cluster, connect, urls, way):
     assert shop.call("take")["rows"][0]["row"] == {"id": 1, "name": "tea"}
     assert shop.call("undo", written["transaction_id"], {})["changes_total"] == 1
     assert [each["name"] for each in shop.call("manage", "list_databases", [])] == ["main", "shop"]
-    assert failure(shop, "on", "main", "query", "SELECT * FROM item").code == "sql_error"
+    elsewhere = failure(shop, "on", "main", "query", "SELECT * FROM item")
+    assert elsewhere.code == ("sql_error" if way == "option" else "not_found")
     assert shop.call("query", "SELECT name FROM item") == []
     assert cluster.leader().request("GET", "/v1/tables").json()["tables"] == []
 
@@ -96,7 +102,59 @@ def test_names_that_would_reach_another_database_are_refused(connect):
             assert failure(db, "on", name, "query", "SELECT 1").code in BAD_ARGUMENT
             assert failure(db, "manage", "delete_database", [name]).code in BAD_ARGUMENT
             assert failure(db, "manage", "fork_database", ["copy", name]).code in BAD_ARGUMENT
-        for others, options in (([url], {"database": ""}), ([f"{url}/db/a"], {"database": "b"}),
-                                ([f"{url}/db/a", f"{url}/db/b"], {}), ([f"{url}/db/a", url], {})):
-            assert failure(db, "construct", others, options).code in BAD_ARGUMENT
-        db.call("construct", [f"{url}/db/a", url], {"database": "a"})
+        assert failure(db, "construct", [url], {"database": ""}).code in BAD_ARGUMENT
+
+
+class Mount(http.server.BaseHTTPRequestHandler):
+    """A reverse proxy that serves a node only under its server's `mounts`, and strips them."""
+
+    def forward(self):
+        mount = next((each for each in self.server.mounts if self.path.startswith(each + "/")), None)
+        if mount is None:
+            self.send_error(404)
+            return
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        with contextlib.closing(http.client.HTTPConnection(self.server.node, timeout=60)) as node:
+            node.request(self.command, self.path.removeprefix(mount), body or None, dict(self.headers))
+            response = node.getresponse()
+            content = response.read()
+        self.send_response(response.status)
+        self.send_header("Content-Type", response.getheader("Content-Type", ""))
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    do_GET = do_POST = forward
+
+    def log_message(self, *_):
+        pass
+
+
+@pytest.fixture(params=["/db/", "/db/quorate", "/db/n1,/db/n2", "/db/a/b"])
+def mounted(request, cluster, urls):
+    """The URLs of a proxy before the cluster of `urls`."""
+    paths = request.param.split(",")
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Mount) as proxy:
+        proxy.mounts = [path.rstrip("/") for path in paths]
+        proxy.node = cluster.leader().url.removeprefix("http://")
+        threading.Thread(target=proxy.serve_forever, args=(0.01,), daemon=True).start()
+        yield [f"http://127.0.0.1:{proxy.server_port}{path}" for path in paths]
+        proxy.shutdown()
+
+
+def test_a_client_works_behind_a_proxy_that_strips_its_path(connect, mounted):
+    db = connect(mounted)
+    db.call("execute", "SELECT 1")
+    assert db.call("query", "SELECT name FROM sqlite_schema") == []
+    assert [each["name"] for each in db.call("manage", "list_databases", [])] == ["main", "shop"]
+    assert db.call("on", "shop", "query", "SELECT * FROM item") == []
+
+
+def test_the_commands_work_behind_a_proxy_that_strips_its_path(mounted):
+    def run(*arguments):
+        return subprocess.run([processes.BINARY, *arguments, "--url", ",".join(mounted)], capture_output=True,
+                              text=True, timeout=60, check=True).stdout
+
+    assert "shop" in run("db", "list")
+    tables = ("sql", "--format", "csv", "SELECT count(*) FROM sqlite_schema WHERE name = 'item'")
+    assert (run(*tables).split()[-1], run(*tables, "--database", "shop").split()[-1]) == ("0", "1")

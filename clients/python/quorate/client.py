@@ -13,8 +13,7 @@ import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar
 
-from .databases import (PAGE_DATABASES, Database, checked_name, data_prefix, database_path, split_urls, to_database,
-                        to_point_in_time)
+from .databases import PAGE_DATABASES, Database, checked_name, data_prefix, database_path, to_database, to_point_in_time
 from .errors import Error, error_of
 from .history import Event, Filters, Undo, as_list, changes_path, to_conditions, to_event, to_undo
 from .nodes import Deadline, Method, Node, Response
@@ -47,8 +46,8 @@ DELETE = Method("DELETE", 204)
 class Client:
     """Reads and writes on whichever node can serve it. Thread-safe: one is enough for a program.
 
-    urls               those of all nodes. They may all end in /db/NAME
-    database           the one to read and write; unless given, that in the URLs, or "main"
+    urls               those of all nodes
+    database           the one to read and write, instead of "main". It adds /db/NAME to the URLs
     token              to log in, or else `user` and `password`
     timeout_s          of a call with all its attempts: at most an hour, and less than the server's --key-retention-ms
     attempt_timeout_s  of one attempt, and of the wait for the next rows of a stream
@@ -63,9 +62,8 @@ class Client:
         if not 0 < timeout_s <= MAX_TIMEOUT_S:
             raise ValueError(f"timeout_s must be above 0 and at most {MAX_TIMEOUT_S:.0f}")
         tls = ssl.create_default_context(cafile=ca)
-        servers, database = split_urls(as_list(urls), database)
         self._prefix = "" if database is None else data_prefix(database)
-        self._nodes = [Node(url, tls) for url in servers]
+        self._nodes = [Node(url, tls) for url in as_list(urls)]
         if not self._nodes:
             raise ValueError("urls must name at least one node")
         self._retries = Retries(self._nodes, attempt_timeout_s)

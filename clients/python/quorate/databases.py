@@ -5,12 +5,11 @@ from __future__ import annotations
 import dataclasses
 import datetime
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 # The server has further rules. These keep a name from changing the path that it is put into.
 NAME = re.compile(r"(?!\.\.?$)[A-Za-z0-9._-]{1,128}")
-IN_URL = re.compile(r"(.*://[^/]+.*)/db/([^/]+)/?")
 PAGE_DATABASES = 1000
 
 
@@ -49,20 +48,6 @@ def database_path(name: str) -> str:
 def data_prefix(database: str) -> str:
     """What comes before each route of data."""
     return f"/db/{checked_name(database)}"
-
-
-def split_urls(urls: Iterable[str], database: str | None) -> tuple[list[str], str | None]:
-    """The URLs without /db/NAME, and the database that they or `database` name.
-
-    Raises ValueError if they differ: a call that fails over must not end up in another database.
-    """
-    parts = [(found[1], found[2]) if (found := IN_URL.fullmatch(url)) else (url, None) for url in urls]
-    names = {name for _, name in parts}
-    if database is not None:
-        names = names - {None} | {database}
-    if len(names) > 1:
-        raise ValueError("urls and database name different databases")
-    return [url for url, _ in parts], next(iter(names), None)
 
 
 def to_point_in_time(at: str | int | datetime.datetime | None) -> str | int | None:

@@ -1,6 +1,4 @@
-import {
-  checkedName, type CreateOptions, type Database, databasePath, dataPrefix, type ForkOptions, splitUrls,
-} from './databases.js';
+import { checkedName, type CreateOptions, type Database, databasePath, dataPrefix, type ForkOptions } from './databases.js';
 import { QuorateError } from './errors.js';
 import {
   type ChangeEvent, type ChangeRow, changesPath, type RawResult, type SubscribeOptions, toEvent, toUndo, type Undo,
@@ -31,7 +29,7 @@ interface Call {
 }
 
 export interface Options {
-  /** The one to read and write; unless given, that in the URLs, or 'main'. */
+  /** The one to read and write, instead of 'main'. It adds /db/NAME to the URLs. */
   database?: string;
   /** To log in, or else `user` and `password`. */
   token?: string;
@@ -86,7 +84,7 @@ export class Client {
   readonly #consistency: string;
   #index = 0;
 
-  /** @param urls those of all nodes. They may all end in /db/NAME */
+  /** @param urls those of all nodes */
   constructor(urls: string | readonly string[], options: Options = {}) {
     const { token, user, password = '', timeoutMs = 30_000, attemptTimeoutMs = 10_000 } = options;
     if (!(timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS)) {
@@ -94,10 +92,9 @@ export class Client {
     }
     const origins = [urls].flat().map((url) => new URL(url).href.replace(/\/$/, ''));
     if (origins.length === 0) throw new RangeError('urls must name at least one node');
-    const { servers, prefix } = splitUrls(origins, options.database);
     this.#options = { ...options, database: undefined };
-    this.#prefix = prefix;
-    this.#retries = new Retries(servers, attemptTimeoutMs);
+    this.#prefix = options.database === undefined ? '' : dataPrefix(options.database);
+    this.#retries = new Retries(origins, attemptTimeoutMs);
     this.#timeoutMs = timeoutMs;
     this.#attemptTimeoutMs = attemptTimeoutMs;
     this.#consistency = options.consistency ?? 'linearizable';

@@ -1,6 +1,5 @@
 // The server has further rules. These keep a name from changing the path that it is put into.
 const NAME = /^(?!\.\.?$)[\w.-]{1,128}$/;
-const IN_URL = /^(.*:\/\/[^/]+.*)\/db\/([^/]+)$/;
 
 /** One database of a cluster. */
 export interface Database {
@@ -39,19 +38,4 @@ export function databasePath(name: string): string {
 /** What comes before each route of data. */
 export function dataPrefix(database: string): string {
   return `/db/${checkedName(database)}`;
-}
-
-/**
- * The URLs without /db/NAME, and the prefix of the database that they or `database` name. Throws if they differ: a call
- * that fails over must not end up in another database.
- */
-export function splitUrls(urls: readonly string[], database?: string): { servers: string[]; prefix: string } {
-  const names = new Set(urls.map((url) => IN_URL.exec(url)?.[2] ?? database));
-  if (database !== undefined) names.add(database);
-  if (names.size > 1) throw new RangeError('urls and database name different databases');
-  const [name] = names;
-  return {
-    servers: urls.map((url) => IN_URL.exec(url)?.[1] ?? url),
-    prefix: name === undefined ? '' : dataPrefix(name),
-  };
 }

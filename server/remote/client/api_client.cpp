@@ -16,6 +16,7 @@
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "server/http/http_fetch.hpp"
+#include "server/remote/client/database_choice.hpp"
 #include "server/remote/client/problem_particulars.hpp"
 
 namespace quorate {
@@ -78,7 +79,9 @@ Result<std::vector<std::string>> parse_urls(const std::string& list) {
     if (!url || (url->scheme() != "http" && url->scheme() != "https"))
       return fail(ErrorCode::malformed_request,
                   std::string(text) + " is no http:// or https:// URL.");
-    urls.push_back(std::string(url->scheme()) + "://" + std::string(url->encoded_host_and_port()));
+    urls.push_back(std::string(url->scheme()) + "://" + std::string(url->encoded_host_and_port()) +
+                   std::string(url->encoded_path()));
+    while (urls.back().ends_with('/')) urls.back().pop_back();
   }
   return urls;
 }
@@ -281,6 +284,7 @@ Result<JsonTree> ApiClient::learn_nodes() {
   if (!cluster) return cluster;
   if (!cluster->contains("nodes") || !cluster->contains("leader"))
     return fail(ErrorCode::io_error, url() + " is no Quorate server.");
+  if (!paths_in_urls(options.url).empty()) return cluster;
   for (const JsonTree& node : (*cluster)["nodes"]) {
     const std::string url = node.value("url", "");
     if (!url.empty() && std::ranges::find(urls_, url) == urls_.end()) urls_.push_back(url);

@@ -81,10 +81,10 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
     chosen = [run, flags] {
       if (flags->has_database) {
         ClientOptions& options = flags->server.options;
-        const Result<DatabaseChoice> database = choose_database(options.database, options.url);
+        flags->is_database_explicit = !options.database.empty();
+        const Result<std::string> database = choose_database(options.database);
         if (!database) return report_failure(database.error().message);
-        options.database = database->name;
-        flags->is_database_explicit = database->is_explicit;
+        options.database = *database;
       }
       if (const char* token = std::getenv("QUORATE_TOKEN"); token != nullptr)
         flags->server.options.authorization = "Bearer " + std::string(token_in(token));
@@ -107,8 +107,7 @@ CLI::App& add_data_command(CLI::App& parent, const std::string& name,
   flags->has_database = true;
   command
       .add_option("--database", flags->server.options.database,
-                  "The database. By default, the one in a URL that ends in /db/NAME, or "
-                  "QUORATE_DATABASE, or else main.")
+                  "The database. By default, QUORATE_DATABASE, or else main.")
       ->type_name("NAME")
       ->check(database_name_problem);
   return command;

@@ -2,22 +2,20 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "core/util/error.hpp"
 
 namespace quorate {
 
-struct DatabaseChoice {
-  // Empty if nothing names one.
-  std::string name = {};
-  // Whether the command line names it, and not the environment.
-  bool is_explicit = false;
-};
+// Returns `option`, the value of --database, or else QUORATE_DATABASE, or an empty text. Error:
+// malformed_request, for a bad name.
+Result<std::string> choose_database(const std::string& option);
 
-// `option` is the value of --database, and `urls` that of --url or QUORATE_URL, which may end in
-// /db/NAME. The command line wins over the environment, where QUORATE_DATABASE also counts.
-// Error: malformed_request, for a bad name, or for two names of the same rank.
-Result<DatabaseChoice> choose_database(const std::string& option, const std::string& urls);
+// Returns the paths of a URL, or of several with commas between them, joined and without final
+// slashes. A path may be that of a proxy or of a database, and nothing tells which. So unless this
+// is empty, the URL that a node advertises may lead to other data, and must not be used.
+std::string paths_in_urls(std::string_view urls);
 
 // Returns what is wrong with the name, or an empty text. For the checks of options.
 std::string database_name_problem(const std::string& name);

@@ -57,7 +57,7 @@ Result<MigrationOptions> read_options(MigrateFlags& flags) {
 
 int migrate(MigrateFlags& flags) {
   if (flags.is_for_all && flags.is_database_explicit)
-    return report_failure("Give either --all or one database, in --database or in --url.");
+    return report_failure("Give either --all or --database.");
   auto directory = read_migration_directory(flags.folder, flags.left_out);
   if (!directory) return report_failure(directory.error().message);
   const Result<MigrationOptions> options = read_options(flags);
