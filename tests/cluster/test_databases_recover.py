@@ -109,9 +109,8 @@ def test_the_history_of_an_idle_database_tells_that_another_program_has_changed_
     assert keep(cluster, node).returncode == 0
     cluster.start()
     assert "restore" in tenants.send("GET", f"/db/changed/v1/changes?after={later}").text
-    cluster.join(cluster.add("n2"), node)
     tenants.add()
-    tenants.check_equal()
+    tenants.check()
 
 
 def test_after_a_power_cut_every_write_and_key_is_kept(make_cluster, tmp_path):

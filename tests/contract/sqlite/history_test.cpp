@@ -1,6 +1,8 @@
 // Tests what the history of rows records, and that every copy keeps the same.
 #include <SQLiteCpp/Database.h>
 
+#include <chrono>
+
 #include "core/data/turn_step.hpp"
 #include "core/history/history_commands.hpp"
 #include "engines/registry.hpp"
@@ -210,7 +212,11 @@ TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore"
 TEST_CASE("plain: changed content that is trusted is told of at once, and beyond a gap") {
   TestEngine engine(kPlainSqlite);
   engine.detach_follower();
+  // An older history would need a batch in order to expire.
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  expect_ok(engine->commit_at({1, 1}, {.clock_us = now / std::chrono::microseconds(1)}));
   switch_history_on(engine);
+  CHECK_FALSE(engine->needs_batch());
   SQLite::Database(engine.file().string(), SQLite::OPEN_READWRITE)
       .exec("INSERT INTO t VALUES (1, 1)");
   expect_ok(engine->trust_content());
