@@ -261,7 +261,8 @@ std::vector<std::string> find_ignored(const ServeConfig& config, const GivenSett
   };
   check(!config.databases.empty(), "because --db is given", {"data-dir"});
   check(config.jwt.keys.empty(), "without --jwt-keys",
-        {"jwt-issuer", "jwt-audience", "jwt-user-claim", "jwt-database-claim", "jwt-role", "jwt-format"});
+        {"jwt-issuer", "jwt-audience", "jwt-user-claim", "jwt-database-claim", "jwt-role",
+         "jwt-format"});
   check(config.trace.to.empty(), "without --trace-to", {"trace-one-in"});
   check(config.insecure, "with --insecure: nobody has to log in",
         {"admin-token-file", "jwt-keys", "tls-client-ca"});

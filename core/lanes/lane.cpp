@@ -5,8 +5,10 @@
 namespace quorate {
 namespace {
 
-// Between two sweeps of a lane that has work, and of one that has none.
-constexpr std::int64_t kBusySweepUs = 25'000;
+// Between two sweeps of a lane that is being repaired or closed, that has other work, and that has
+// none. Dozens of lanes may have work at the same time.
+constexpr std::int64_t kUrgentSweepUs = 25'000;
+constexpr std::int64_t kBusySweepUs = 100'000;
 constexpr std::int64_t kIdleSweepUs = 2'000'000;
 constexpr std::int64_t kWindDownUs = 1'000;
 constexpr std::int64_t kAskForCopyUs = 200'000;
@@ -227,6 +229,7 @@ void Lane::read_news() {
     disks_.on_leadership_change();
     replica_.on_leadership_change();
     if (before.role == Role::leader) replica_.on_leadership_lost();
+    if (cluster_.leadership.role == Role::leader) advance_at(cluster_.leadership.term_start);
   }
   reports_.take_of_nodes(std::move(news.reports));
 }
@@ -266,10 +269,11 @@ bool Lane::flush() {
 
 void Lane::arm_sweep() {
   if (is_closing_) return;
-  const bool has_work = !health_.is_running() || !replica_.is_idle() || !feed_.is_idle() ||
-                        busy_until_us_ != kNotBusy || reports_.is_sending() || must_close_ ||
-                        flush_through_ != 0;
-  const std::int64_t due_us = node_.now_us() + (has_work ? kBusySweepUs : kIdleSweepUs);
+  const bool is_urgent = !health_.is_running() || must_close_ || holds_writes();
+  const bool has_work = is_urgent || !replica_.is_idle() || !feed_.is_idle() ||
+                        busy_until_us_ != kNotBusy || reports_.is_sending() || flush_through_ != 0;
+  const std::int64_t pause_us = has_work ? kBusySweepUs : kIdleSweepUs;
+  const std::int64_t due_us = node_.now_us() + (is_urgent ? kUrgentSweepUs : pause_us);
   if (sweep_us_ <= due_us) return;
   sweep_us_ = due_us;
   node_.writer().post_at(due_us, [this, due_us, has_work] {

@@ -48,7 +48,8 @@ bool LaneReports::is_sending() const {
 
 void LaneReports::send() {
   const bool is_due = replica_.is_report_due();
-  if (!is_due && !is_sending()) return;
+  // The first report takes back what an earlier lane has said while it was being repaired.
+  if (!is_due && !is_sending() && sent_us_ != 0) return;
   const std::int64_t now = node_.now_us();
   if (!is_due && now - sent_us_ < kRepeatReportUs) return;
   replica_.note_reported();
