@@ -253,7 +253,8 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
   }
   if (!lent_ || lent_->info.position.index < request.at_least) {
     if (not_made_) return answer(std::exchange(not_made_, std::nullopt));
-    awaiting_[from] = request;
+    // A new node fetches thousands of other databases, so it should not have to ask again for each.
+    if (node_.database() != kMainDatabase) awaiting_[from] = request;
     make_snapshot();
     return answer(std::nullopt);
   }

@@ -107,6 +107,7 @@ TEST_CASE("a follower sends the snapshot that it has begun to send, although its
     return std::get<SnapshotChunk>(around.transport.messages.back().body).name;
   };
   follow_to(5);
+  CHECK(sent_snapshot().empty());  // It is being made.
   const std::string name = sent_snapshot();
   CHECK_FALSE(name.empty());
 
