@@ -31,8 +31,8 @@ struct PairWithTenant : NodePair {
 
   // Lets lanes be opened again, or closed. For the consensus, no time passes.
   void rest(int seconds) {
-    for (int second = 0; second < seconds; ++second) {
-      lanes.time_us = executor.time_us += 1'000'000;
+    for (int step = 0; step < 20 * seconds; ++step) {
+      lanes.time_us = executor.time_us += 50'000;
       lanes.run_later();
       work();
     }
