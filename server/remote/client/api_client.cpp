@@ -80,8 +80,7 @@ Result<std::vector<std::string>> parse_urls(const std::string& list) {
       return fail(ErrorCode::malformed_request,
                   std::string(text) + " is no http:// or https:// URL.");
     urls.push_back(std::string(url->scheme()) + "://" + std::string(url->encoded_host_and_port()) +
-                   std::string(url->encoded_path()));
-    while (urls.back().ends_with('/')) urls.back().pop_back();
+                   used_part_of(url->encoded_path()));
   }
   return urls;
 }

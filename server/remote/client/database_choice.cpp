@@ -17,13 +17,17 @@ Result<std::string> choose_database(const std::string& option) {
   return std::string(variable);
 }
 
+std::string used_part_of(std::string_view path) {
+  if (!path.contains("/db/")) return {};
+  while (path.ends_with('/')) path.remove_suffix(1);
+  return std::string(path);
+}
+
 std::string paths_in_urls(std::string_view urls) {
   std::string paths;
   for (const auto part : std::views::split(urls, ',')) {
     const auto url = boost::urls::parse_uri(std::string_view(part));
-    if (!url) continue;
-    paths += std::string(url->encoded_path());
-    while (paths.ends_with('/')) paths.pop_back();
+    if (url) paths += used_part_of(url->encoded_path());
   }
   return paths;
 }

@@ -12,9 +12,12 @@ namespace quorate {
 // malformed_request, for a bad name.
 Result<std::string> choose_database(const std::string& option);
 
-// Returns the paths of a URL, or of several with commas between them, joined and without final
-// slashes. A path may be that of a proxy or of a database, and nothing tells which. So unless this
-// is empty, the URL that a node advertises may lead to other data, and must not be used.
+// Returns what comes before each route, of the path of a URL. A path is ignored, as release 0.3
+// does, unless it has /db/ and so may lead to another database.
+std::string used_part_of(std::string_view path);
+
+// Returns those parts of a URL, or of several with commas between them, joined. Unless this is
+// empty, the URL that a node advertises may lead to other data, and must not be used.
 std::string paths_in_urls(std::string_view urls);
 
 // Returns what is wrong with the name, or an empty text. For the checks of options.
