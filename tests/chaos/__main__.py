@@ -10,8 +10,11 @@ import sys
 import tempfile
 import time
 
+from . import file_faults  # noqa: F401  (adds to FAULTS)
 from .checker import check, print_findings
 from .cluster import Cluster
+from .database_check import check_databases
+from .database_load import DatabaseLoad
 from .faults import FAULTS
 from .history import HistoryWriter, read_history
 from .load import Load
@@ -24,7 +27,9 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 60
 SETTLE_S = 4  # longer than any request may wait: nothing is under way any more
 NETWORK_FAULTS = {"partition", "one_way", "slow_link"}
-SHIM_FAULTS = {"fsync", "hang", "clock"}
+SHIM_FAULTS = {"fsync", "hang", "clock", "power_cut"}
+# Databases close and reopen all the time, and a node that was away for long finds the log cut.
+DATABASE_FLAGS = ("--open-databases", "2", "--database-idle-ms", "200", "--log-retain-bytes", "500000")
 
 
 def parse_options(arguments=None):
@@ -38,6 +43,8 @@ def parse_options(arguments=None):
                         help="the server; a name that ends with .py is run by this Python")
     parser.add_argument("--mode", default="quorum", choices=("quorum", "dual_write"))
     parser.add_argument("--embedded", action="store_true", help="one process with three nodes inside")
+    parser.add_argument("--databases", type=int, default=0,
+                        help="so many besides main, at least 2, which are created, forked and deleted all the time")
     parser.add_argument("--clients", type=int, default=12)
     parser.add_argument("--rate", type=float, default=250, help="operations a second, of all clients together")
     parser.add_argument("--folder", default=tempfile.gettempdir(), help="where the folder of the run is made")
@@ -47,6 +54,8 @@ def parse_options(arguments=None):
     unknown = set(options.faults) - set(FAULTS)
     if unknown:
         parser.error(f"unknown faults: {', '.join(sorted(unknown))}")
+    if options.databases < 0 or options.databases == 1:
+        parser.error("--databases must be 0, or at least 2")
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1 << 32)
     return options
@@ -66,6 +75,7 @@ class Run:
         self.started = time.monotonic()
         self.events = open(self.folder / "events.log", "w", encoding="utf-8", buffering=1)
         self.history_path = self.folder / "history.jsonl"
+        self.databases_path = self.folder / "databases.jsonl"
         self.nemesis = None
 
     def log(self, text):
@@ -82,42 +92,59 @@ class Run:
         namespaces = bool(faults & NETWORK_FAULTS) and is_root and not options.embedded
         capabilities = {name for name, present in (
             ("shim", library), ("small_disk", small), ("namespaces", namespaces),
-            ("processes", not options.embedded)) if present}
+            ("processes", not options.embedded), ("databases", options.databases), ("copies", count > 1)) if present}
         cluster = Cluster(command_of(options.binary), self.folder, options.nodes, options.embedded, namespaces,
-                          options.mode, library, small, witness=options.witness)
+                          options.mode, library, small, witness=options.witness,
+                          flags=DATABASE_FLAGS if options.databases else ())
         return cluster, capabilities
+
+    def build_loads(self, cluster, writers):
+        """That of main, and that of the further databases, which gets half of the clients and of the rate."""
+        options = self.options
+        clients, rate = max(1, options.clients // len(writers)), options.rate / len(writers)
+        loads = [Load(cluster, writers[0], options.seed, clients, rate, options.minutes * 60)]
+        if options.databases:
+            loads.append(DatabaseLoad(cluster, writers[1], options.seed, clients, rate, options.databases))
+        return loads
 
     def execute(self):
         """Returns the findings, with what the nemesis has seen among the violations."""
         cluster, capabilities = self.build_cluster()
-        writer = HistoryWriter(self.history_path)
+        writers = [HistoryWriter(self.history_path)]
+        if self.options.databases:
+            writers.append(HistoryWriter(self.databases_path))
         try:
             cluster.start()
             if not cluster.wait_started(START_TIMEOUT_S):
                 raise RuntimeError("the cluster did not start:\n" + cluster.log_tails())
             cluster.start_monitor()
             seconds = self.options.minutes * 60
-            load = Load(cluster, writer, self.options.seed, self.options.clients, self.options.rate, seconds)
-            load.setup()
+            loads = self.build_loads(cluster, writers)
+            for load in loads:
+                load.setup()
             rng = random.Random(f"{self.options.seed} nemesis")
             self.nemesis = Nemesis(cluster, rng, self.options.faults, self.log, capabilities)
-            load.start()
+            for load in loads:
+                load.start()
             self.nemesis.run(seconds)
-            self.finish(load)
+            self.finish(loads)
             leaders = cluster.leaders_seen
             self.log(f"leaders seen: {len(leaders)}, the last (term, node): {max(leaders, default=None)}")
         finally:
-            writer.close()
+            for writer in writers:
+                writer.close()
             cluster.close()
         return self.judge()
 
-    def finish(self, load):
+    def finish(self, loads):
         """Ends the load and reads the final state. What goes wrong here is a finding too."""
         try:
-            load.stop()
+            for load in loads:
+                load.stop()
             time.sleep(SETTLE_S)
             if self.nemesis.converge():
-                load.read_final_state()
+                for load in loads:
+                    load.read_final_state()
         except RuntimeError as error:
             self.nemesis.problems.append(str(error))
 
@@ -130,6 +157,12 @@ class Run:
         print()
         print_operations(operations)
         print()
+        if self.options.databases:
+            of_databases = read_history(self.databases_path)
+            check_databases(of_databases, findings)
+            print("in further databases:")
+            print_operations(of_databases)
+            print()
         print_faults(self.nemesis)
         gap_s, at_s = longest_write_gap(operations)
         print(f"\nlongest time without an acknowledged write: {gap_s:.2f} s, from {at_s:.1f} s on")

@@ -23,9 +23,10 @@ class Cluster:
     list of arguments. Close it in any case."""
 
     def __init__(self, command, folder, nodes=3, embedded=False, namespaces=False, mode="quorum", shim_library=None,
-                 small_disks=(), small_disk_mib=256, witness=False):
+                 small_disks=(), small_disk_mib=256, witness=False, flags=()):
         self.command = list(map(str, command))
         self.mode = mode
+        self.flags = list(flags)  # for all but the witness
         self.is_embedded = embedded
         self.leader_hint = None  # the name of a host; by the monitor
         self.leaders_seen = []   # (term, name), by the monitor
@@ -54,7 +55,7 @@ class Cluster:
     def arguments(self, host, join=None):
         """How `host` is started: as a member from the beginning, or anew by way of the member `join`."""
         listen = ["witness" if host.name == WITNESS else "serve", "--listen", f"{host.address}:{host.http_port}",
-                  "--insecure"]
+                  "--insecure", *([] if host.name == WITNESS else self.flags)]
         if self.is_embedded:
             return [*self.command, *listen, "--data-dir", host.volume.path, "--mode", self.mode]
         node = ["--node-id", host.name, "--peer-listen", host.peer, "--db", host.volume.path / "data.db"]
@@ -135,11 +136,38 @@ class Cluster:
             last = answer or last
         return last
 
-    def verify(self):
+    def verify(self, prefix=""):
         """The report of POST /v1/cluster/verify, or None."""
-        answer = self.ask_any("POST", "/v1/cluster/verify", {"timeout_ms": VERIFY_TIMEOUT_MS},
+        answer = self.ask_any("POST", f"{prefix}/v1/cluster/verify", {"timeout_ms": VERIFY_TIMEOUT_MS},
                               VERIFY_TIMEOUT_MS / 1000 + 5)
         return answer.body if answer is not None and answer.is_ok else None
+
+    def databases(self) -> list[dict] | None:
+        """All but main, or None if no host lists them."""
+        found, after = [], ""
+        while after is not None:
+            answer = self.ask_any("GET", "/v1/databases" + (after and f"?after={after}"), timeout_s=10)
+            if answer is None or not answer.is_ok:
+                return None
+            found += [database for database in answer.body["databases"] if database["name"] != "main"]
+            after = answer.body["next"]
+        return found
+
+    def unequal_databases(self) -> dict:
+        """By name, the reports of the further databases that are not known to be equal on all data nodes. One that
+        is deleted meanwhile does not count."""
+        before = self.databases()
+        reports = [(database, self.verify(f"/db/{database['name']}")) for database in before or []]
+        after = self.databases()
+        if before is None or after is None:
+            return {"all": "no node lists the databases"}
+
+        def is_equal(report: dict | None) -> bool:
+            compared = {node["id"] for node in report["nodes"] if "not_compared" not in node} if report else set()
+            return compared >= {name for name, _, _ in self.readers()} and report["equal"]
+        living = {database["id"] for database in after}
+        return {database["name"]: report for database, report in reports
+                if database["id"] in living and not is_equal(report)}
 
     def transfer_leadership(self, name):
         return self.ask_any("POST", "/v1/cluster/leader", {"node": name}, timeout_s=10)

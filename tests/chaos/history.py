@@ -22,6 +22,12 @@ LIST_READ = "list_read"            # arguments: key, consistency, min_index; res
 FINAL_READ = "final_read"          # result: registers [[key, value, version]], accounts [[id, balance]],
 #                                            transfers [id], lists [[key, value]] in the order of their positions
 
+# In the history of further databases, `key` is the number of a life, and a reading is database_load.content().
+DATABASE_CREATE = "database_create"  # arguments: key, name, source; result: status, in_doubt, rows (its first)
+DATABASE_DELETE = "database_delete"  # arguments: key, name; result: status, in_doubt, is_found (afterwards)
+DATABASE_LIST = "database_list"      # result: names, at the end
+DATABASE_RETRY = "database_retry"    # an attempt of the admin that decided nothing; arguments: request
+
 WRITES = (REGISTER_WRITE, REGISTER_CAS, TRANSFER, LIST_APPEND)
 READS = (REGISTER_READ, BANK_READ, LIST_READ)
 

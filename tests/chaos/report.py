@@ -36,7 +36,10 @@ def print_operations(operations):
         if op.code is not None:
             codes[op.kind][op.code.split(":")[0]] += 1
     rows = []
-    for kind in (*history.WRITES, *history.READS):
+    for kind in (*history.WRITES, *history.READS, history.DATABASE_CREATE, history.DATABASE_DELETE,
+                 history.DATABASE_RETRY):
+        if not any(counts[kind, outcome] for outcome in (OK, FAIL, UNKNOWN)):
+            continue
         reasons = ", ".join(f"{code} {count}" for code, count in codes[kind].most_common(6))
         rows.append((kind, *(counts[kind, outcome] for outcome in (OK, FAIL, UNKNOWN)), reasons))
     print_table(("operation", "ok", "fail", "unknown", "why not"), rows)

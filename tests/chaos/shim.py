@@ -10,12 +10,17 @@ COMPILERS = ("clang-19", "cc")
 COMPILE_TIMEOUT_S = 60
 
 
+def find_compiler() -> str:
+    compiler = next((name for name in COMPILERS if shutil.which(name)), None)
+    if compiler is None:
+        raise RuntimeError(f"none of {', '.join(COMPILERS)} is installed, which the faults of disks and clocks need")
+    return compiler
+
+
 def compile_shim(folder):
     """Compiles the library into `folder`. Returns its path."""
     library = pathlib.Path(folder) / "shim.so"
-    compiler = next((name for name in COMPILERS if shutil.which(name)), None)
-    if compiler is None:
-        raise RuntimeError(f"none of {', '.join(COMPILERS)} is installed, which the faults fsync, hang and clock need")
+    compiler = find_compiler()
     subprocess.run([compiler, "-shared", "-fPIC", "-O2", "-Wall", "-Wextra", "-Werror", "-o", library, SOURCE, "-ldl"],
                    check=True, timeout=COMPILE_TIMEOUT_S)
     return library

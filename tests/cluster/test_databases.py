@@ -5,7 +5,7 @@ import random
 import stat
 
 import pytest
-from power_cut import PowerSupply, compile_library
+from chaos.power_cut import PowerSupply, compile_library
 from processes import BINARY, PATIENCE_S, wait_until
 from tenants import FORGETFUL, QUICK_STOP, Tenants, attempt, catalog_of, directory_of, remove_log
 

@@ -6,7 +6,7 @@ import shutil
 import sqlite3
 import subprocess
 
-from power_cut import PowerSupply, compile_library
+from chaos.power_cut import PowerSupply, compile_library
 from processes import BINARY, PATIENCE_S
 from tenants import QUICK_STOP, Tenants, catalog_of, directory_of, remove_log
 

@@ -6,7 +6,7 @@ import random
 
 import pytest
 import requests
-from power_cut import PowerSupply, compile_library
+from chaos.power_cut import PowerSupply, compile_library
 from processes import HTTP_TIMEOUT_S, PATIENCE_S, wait_until
 
 CUTS = int(os.environ.get("QUORATE_TEST_POWER_CUTS", "10"))

@@ -6,6 +6,9 @@ import random
 import shutil
 import subprocess
 
+from .shim import find_compiler
+from .volumes import Folder
+
 SECTOR_BYTES = 512
 # How likely a sector that was not flushed is on the disk. One of these is drawn for each file.
 SURVIVAL = (0.0, 0.0, 0.5, 0.97, 1.0)
@@ -17,7 +20,8 @@ Tree = dict[str, "int | Tree"]
 def compile_library(folder: pathlib.Path) -> pathlib.Path:
     library = folder / "power_cut.so"
     source = pathlib.Path(__file__).with_suffix(".c")
-    subprocess.run(["clang-19", "-shared", "-fPIC", "-Wall", "-Wextra", "-Werror", "-o", library, source], check=True)
+    flags = ["-shared", "-fPIC", "-Wall", "-Wextra", "-Werror"]
+    subprocess.run([find_compiler(), *flags, "-o", library, source], check=True)
     return library
 
 
@@ -56,7 +60,7 @@ class PowerSupply:
         present = {path.stat().st_ino: path for path in [self.data, *self.data.rglob("*")]}
         files: dict[int, bytes] = {}
         tree = self._surviving(self.data.stat().st_ino, present, files, chance)
-        shutil.rmtree(self.data)
+        Folder(self.data).wipe()  # It may be a mount point.
         self._write(self.data, tree, files, {})
         self._record_all()
 
@@ -92,7 +96,7 @@ class PowerSupply:
 
     def _write(self, directory: pathlib.Path, tree: Tree, files: dict[int, bytes],
                written: dict[int, pathlib.Path]) -> None:
-        directory.mkdir()
+        directory.mkdir(exist_ok=True)
         for name, entry in tree.items():
             if not isinstance(entry, int):
                 self._write(directory / name, entry, files, written)
