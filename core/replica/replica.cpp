@@ -44,6 +44,8 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
                host.listener, host.entry_space, *engine_, progress_, held_, outcomes_, verifier_,
                restore_, checkpoints_, writes_.decider()) {
   if (options.is_altered) verifier_.doubt_copies();
+  // A lane reports only when it has a reason, and its last report may say that it has no copy.
+  if (options.copied_at != 0 && node_.database() != kMainDatabase) progress_.report_due = true;
 }
 
 void Replica::submit_noop() {
