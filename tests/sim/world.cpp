@@ -166,8 +166,11 @@ void World::start(Host& host) {
   host.lanes = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
   host.lanes->pool_delay_us = [this] { return lane_delay_us(); };
   host.lane_timers = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
-  // Without further databases these are idle, and must not use up random numbers.
-  if (!has_databases_) host.lane_timers->pool_delay_us = [] { return 0; };
+  // Without further databases these have nothing to do, and must not change what a seed means.
+  if (!has_databases_) {
+    host.lane_timers->pool_delay_us = [] { return 0; };
+    host.lane_timers->block_until(INT64_MAX);
+  }
   MultiDbCoordinator& coordinator = coordinator_of(host);
   auto snapshots = open_snapshot_files("db", host.files);
   if (snapshots->completed()) {
