@@ -66,8 +66,14 @@ inline constexpr auto kControlSeeds = std::to_array<std::pair<Rule, std::uint64_
     {Rule::allocate_before_accepting, 0},
     {Rule::notice_forgotten_entries, 47},
     {Rule::vote_for_what_is_committed, 3},
-    {Rule::refuse_culprits, 11},
+    {Rule::refuse_culprits, 2},
     {Rule::give_up_after_two_leaders, 151},
+    {Rule::databases_need_all_members, 1},
+    {Rule::flush_databases_first, 2},
+    {Rule::notice_older_database, 0},
+    {Rule::catch_up_from_log, 1},
+    {Rule::notice_older_catalog, 4},
+    {Rule::read_after_own_entries, 17},
 });
 
 }  // namespace quorate::sim
