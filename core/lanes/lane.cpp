@@ -362,11 +362,11 @@ void Lane::on_down(NodeState state, Error why) {
   owner_.on_down(node_.database(), state, why);
   replica_.abandon_writes();
   feed_.clear();
-  replica_.stop(
-      state == NodeState::removed
-          ? std::move(why)
-          : database_not_open(node_.id(),
-                              "Node " + node_.id() + " has closed the database. " + why.message));
+  if (state != NodeState::removed) {
+    why = database_not_open(node_.id(),
+                            "Node " + node_.id() + " has closed the database. " + why.message);
+  }
+  replica_.stop(why);
   node_.post([this] { wind_down(); });
 }
 

@@ -19,6 +19,16 @@ std::uint64_t room_on_top(std::uint64_t bytes, std::size_t in_flight) {
   return bytes == kAnyGrowth ? bytes : bytes >> (2 * in_flight);
 }
 
+Error other_version(const NodeId& other, const std::string& version, const NodeRuntime& own) {
+  return {
+      .code = ErrorCode::node_unavailable,
+      .message = "Node " + other + " runs version " + version + " of " + own.engine_name() +
+                 ", and node " + own.id() + " version " + own.engine_version() +
+                 ". Tables, indexes, views and triggers can be changed again once all nodes run "
+                 "the same.",
+      .node = other};
+}
+
 }  // namespace
 
 Error too_long(std::int64_t took_us) {
@@ -71,13 +81,7 @@ std::optional<Error> WriteLimits::why_not_define() const {
   for (const auto& [node, report] : cluster_.reports) {
     const std::string& version = report.engine_version;
     if (version.empty() || version == node_.engine_version() || !node_.reaches(node)) continue;
-    return Error{
-        .code = ErrorCode::node_unavailable,
-        .message = "Node " + node + " runs version " + version + " of " + node_.engine_name() +
-                   ", and node " + node_.id() + " version " + node_.engine_version() +
-                   ". Tables, indexes, views and triggers can be changed again once all nodes run "
-                   "the same.",
-        .node = node};
+    return other_version(node, version, node_);
   }
   return std::nullopt;
 }

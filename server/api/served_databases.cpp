@@ -133,13 +133,12 @@ ServedDatabases::Handle ServedDatabases::stand_in() {
 }
 
 void ServedDatabases::note_deleted(DatabaseId id) {
-  std::stop_source deletion(std::nostopstate);
-  {
-    const std::lock_guard lock(mutex_);
-    const auto found = entries_.find(id);
-    if (found != entries_.end()) deletion = found->second.served->deletion;
-  }
-  deletion.request_stop();
+  std::unique_lock lock(mutex_);
+  const auto found = entries_.find(id);
+  if (found == entries_.end()) return;
+  const Handle served = found->second.served;
+  lock.unlock();
+  served->deletion.request_stop();
 }
 
 std::vector<ServedDatabases::Handle> ServedDatabases::all() const {

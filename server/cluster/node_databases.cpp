@@ -166,7 +166,7 @@ Result<FilesByDatabase> list_database_files(const NodeConfig& node) {
 // The directory of the databases stays, because it may be a link or a mount point.
 Result<fs::path> set_database_files_aside(const NodeConfig& node, Instance instance,
                                           const FilesByDatabase& files) {
-  const fs::path aside = databases_directory_of(node) / ("before-" + to_text(instance));
+  fs::path aside = databases_directory_of(node) / ("before-" + to_text(instance));
   if (files.empty()) return aside;
   if (auto created = create_durable_directory(aside); !created) return fail(created);
   for (const auto& [id, paths] : files) {

@@ -435,11 +435,12 @@ void PageCopy::commit_checked(const PageLayout& after, std::string_view row_page
 void PageCopy::fill_ledger() {
   PageLedger& ledger = readers_->ledger();
   const PageNumber page = layout().row_page();
-  std::uint64_t checksum = checksums().of(page);
+  std::uint64_t checksum = 0;
   try {
     checksum = checksum_of(page, page_with(row(), layout()));
   } catch (const SQLite::Exception& failure) {
     if (failure.getErrorCode() != SQLITE_CORRUPT) throw;
+    checksum = checksums().of(page);
   }
   file_.end_reading();
   ledger.reset(checksums());

@@ -87,7 +87,7 @@ int run_script(SqlShell& shell, const std::string& sql) {
 
 // Tells the database from all others, also from an earlier one of the same name.
 Result<std::string> identity_of_data(ApiClient& server, const JsonTree& cluster) {
-  const std::string cluster_id = to_text(cluster.value("cluster_id", JsonTree(server.url())));
+  std::string cluster_id = to_text(cluster.value("cluster_id", JsonTree(server.url())));
   const std::string& name = server.options.database;
   if (name.empty()) return cluster_id + paths_in_urls(server.options.url);
   if (name == kMainName) return cluster_id;
