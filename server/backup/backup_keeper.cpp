@@ -219,6 +219,8 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
     if (auto taken = take_snapshot(stop); !taken) return taken;
     go_on_from_snapshot();
   }
+  // While `main` runs a long statement, the others commit entries that the backup does not get yet.
+  const bool is_held_up = leader.lag != 0 && leader.applied_index <= log_.end();
   Result<void> kept = keep_log(node, leader, now_ms);
   if (!kept && kept.error().code == ErrorCode::identity_mismatch)
     return begin_another(status, stop);
@@ -241,7 +243,7 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
   backed_up_to() = log_.closed_end();
   if (!manifests_.is_awaited(*catalog_)) health_.note_index(log_.closed_end());
   if (auto looked = look_for_damage(); !looked) return looked;
-  note_kept(now_ms);
+  if (!is_held_up) note_kept(now_ms);
   kept = keep_snapshot(node, now_ms, stop);
   if (kept) keep_manifest(node, now_ms, stop);
   return kept;

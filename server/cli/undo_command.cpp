@@ -1,4 +1,5 @@
 #include "server/cli/undo_command.hpp"
+#include "server/remote/client/database_choice.hpp"
 
 #include <CLI/CLI.hpp>
 #include <cstdlib>
@@ -42,6 +43,11 @@ Result<JsonTree> undo_from_backup(UndoFlags& flags) {
   if (!scratch) return fail(scratch);
   flags.backup.to = flags.target;
   flags.backup.database = flags.server.options.database;
+  // Such a path may be a database's or a proxy's, and the rows of one must not go to another.
+  if (!paths_in_urls(flags.server.url()).empty()) {
+    return fail(ErrorCode::malformed_request,
+                "With --from, name the database with --database, and give a URL without a path.");
+  }
   const Result<BackupDifference> difference =
       write_backup_difference(flags.backup, flags.tables, **scratch);
   if (!difference) return fail(difference);

@@ -154,8 +154,11 @@ def test_a_lost_cluster_comes_back_with_all_databases(make_server: MakeServer, t
     assert again.stop() == 0
     alone = run("restore", "--from", tmp_path / "backups", "--db", tmp_path / "m.db", "--database", "main", *key)
     assert "only main" in alone.stdout, alone.stderr
-    only = make_server("--db", tmp_path / "m.db", folder="only")
+    only = make_server("--db", tmp_path / "m.db", "--backup-to", tmp_path / "of-main", *EVERY, folder="only")
     assert only.rows(ROWS) == [[0]] and len(only.get("/v1/databases").json()["databases"]) == 1
+    wait_for_backup(only)
+    assert run("restore", "--from", tmp_path / "of-main", "--db", tmp_path / "n.db").returncode == 0
+    with_row(make_server("--db", tmp_path / "n.db", folder="next"), "new")
 
 
 def test_an_idle_database_outlives_the_log_and_a_deleted_one_expires(make_server: MakeServer, tmp_path: Path) -> None:
@@ -270,6 +273,7 @@ def test_undo_reads_only_the_entries_of_its_database(make_server: MakeServer, tm
     wait_for_backup(server)
     undo = ("undo", index, "--from", tmp_path / "backups", "--url", server.url)
     assert run(*undo).returncode == 1
+    assert "without a path" in run(*undo[:-1], f"{server.url}/db/shop").stderr
     undone = run(*undo, "--database", "shop")
     assert undone.returncode == 0, undone.stderr
     assert shop.rows(ROWS) == [[1]] and server.rows(ROWS) == []
