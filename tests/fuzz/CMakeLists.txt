@@ -8,6 +8,7 @@ endif()
 
 set(codec
   ${PROJECT_SOURCE_DIR}/core/cluster/accounts.cpp
+  ${PROJECT_SOURCE_DIR}/core/cluster/database_info.cpp
   ${PROJECT_SOURCE_DIR}/core/util/error.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/membership.cpp
   ${PROJECT_SOURCE_DIR}/core/data/parameter_rows.cpp
