@@ -2,6 +2,7 @@
 
 import textwrap
 from collections.abc import Iterable
+from dataclasses import replace
 
 from tools.references.command_line import Command, Option
 from tools.references.markdown import block, code, link_to_heading, paragraph, prose, table
@@ -103,8 +104,9 @@ def command_section(command: Command, all_settings: list[Option], client: Comman
 
 
 def commands(all_commands: dict[str, Command]) -> str:
-    # It has no options but those of every client.
+    # These two have only the options of every client in common.
     client = all_commands["user list"]
+    client = replace(client, options=[each for each in client.options if each in all_commands["status"].options])
     overview = [(link_to_heading(code(name), f"quorate {name}"), prose(command.purpose))
                 for name, command in all_commands.items()]
     parts = [COMMANDS_INTRODUCTION, table(("command", "purpose"), overview)]
