@@ -6908,14 +6908,8 @@ components:
           description: The database to fork. With `at`, the one that had this name then, even if it has been deleted since.
         at:
           description: >-
-            Fork `from` as it was at this index of the log, or at this time of RFC 3339. A time without a fraction
-            includes all of its second.
-          oneOf:
-            - type: integer
-              format: int64
-              minimum: 1
-            - type: string
-              format: date-time
+            Fork `from` as it was at this index of the log (an integer), or at this time of RFC 3339 (a string). A time
+            without a fraction includes all of its second.
         max_bytes:
           type: integer
           format: int64

@@ -53,11 +53,12 @@ def changed_files(released: Path, present: Path) -> list[str]:
     that differs, or that read the release's own documents."""
 
     def differs(name: str, seen: set[str]) -> bool:
-        if name in seen or not (released / name).exists():
+        # contract.py sends nothing. It checks responses against openapi.yaml, and grows with that.
+        if name in seen or name == "contract.py" or not (released / name).exists():
             return False
         seen.add(name)
         text = (released / name).read_text()
-        if not (present / name).exists() or (present / name).read_text().replace(CLOSES_SCHEMAS, "pass") != text:
+        if not (present / name).exists() or (present / name).read_text() != text:
             return True
         modules = re.findall(r"^(?:from|import) (\w+)", text, re.MULTILINE)
         return any(differs(f"{module}.py", seen) for module in [*modules, "conftest"])
