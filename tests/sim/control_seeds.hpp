@@ -67,7 +67,7 @@ inline constexpr auto kControlSeeds = std::to_array<std::pair<Rule, std::uint64_
     {Rule::notice_forgotten_entries, 47},
     {Rule::vote_for_what_is_committed, 3},
     {Rule::refuse_culprits, 2},
-    {Rule::give_up_after_two_leaders, 151},
+    {Rule::give_up_after_two_leaders, 242},
     {Rule::databases_need_all_members, 1},
     {Rule::flush_databases_first, 2},
     {Rule::notice_older_database, 0},
