@@ -28,5 +28,15 @@ TEST_CASE("the oldest outcomes are forgotten, and it is known from where on") {
   CHECK_FALSE(outcomes.reaches_back_to(3));
 }
 
+TEST_CASE("what is forgotten of one database puts no other in doubt") {
+  constexpr DatabaseId kBusy = 1;
+  constexpr DatabaseId kQuiet = 2;
+  RecentOutcomes outcomes(0);
+  for (Index index = 1; index <= RecentOutcomes::kMaxOutcomes + 1; ++index)
+    outcomes.remember(std::to_string(index), index, WriteReceipt{.index = index}, kBusy);
+  CHECK_FALSE(outcomes.reaches_back_to(0, kBusy));
+  CHECK(outcomes.reaches_back_to(0, kQuiet));
+}
+
 }  // namespace
 }  // namespace quorate
