@@ -152,7 +152,9 @@ void Lanes::change_catalog(const Entry& entry) {
   changes_.on_applied(entry, std::move(result));
 }
 
+// A fetched catalog is ahead of the databases, so witnesses must keep what these still lack.
 Index Lanes::durable() const {
+  if (has_databases_ && is_fetching()) return 0;
   return has_databases_ ? checkpoints_.index() : std::numeric_limits<Index>::max();
 }
 

@@ -37,8 +37,9 @@ void LogCompactor::maintain() {
       std::exchange(periods_, periods) != periods)
     move_main();
   // A write in the queue would cut short the one that is running, whose entry serves as well.
+  // A silent holder of the write lock loses it, as to any other write.
   if (cluster_.leads && replica_.own_index() < needs_entry_after_ && replica_.has_no_writes() &&
-      !replica_.busy_until_us()) {
+      node_.now_us() >= replica_.busy_until_us().value_or(0)) {
     needs_entry_after_ = 0;
     replica_.submit_noop();
   }

@@ -137,7 +137,11 @@ void ReplicaRestore::maintain() {
 
 Result<void> ReplicaRestore::replace_database(const Entry& entry, const RestoreEnd& end) {
   held_.release();
-  return make_replacement(entry, end, cluster_.mode, engine_, files_, store_);
+  // The outcome is stored, so all nodes must name the same mode. Only `main` sees a change of the
+  // mode in the order of the log.
+  const auto mode =
+      node_.database() == kMainDatabase ? std::optional(cluster_.mode.load()) : std::nullopt;
+  return make_replacement(entry, end, mode, engine_, files_, store_);
 }
 
 Result<void> make_replacement(const Entry& entry, const RestoreEnd& end,

@@ -154,17 +154,18 @@ std::int64_t World::lane_delay_us() {
   return random.chance(5) ? random.between(0, 20'000) : random.between(0, 100);
 }
 
-// Whether all other data nodes have a sound replica that is as new as this host's.
+// Whether all other data nodes have a sound replica. One must be as new as this host's: the log of
+// a witness does not make up for that (docs/promises.md).
 bool World::can_spare_database(const Host& host, DatabaseId id) {
   const MemoryDisk::Version own = host.content_of(id);
   if (own == nullptr || !has_all_members() || host.is_out) return false;
-  std::size_t replicas = 0;
+  std::size_t current = 0;
   for (const auto& each : hosts_) {
     if (each->is_witness || each->is_out) continue;
     if (each->damage.contains(id) || each->content_of(id) == nullptr) return false;
-    ++replicas;
+    if (each->content_of(id)->meta->applied >= own->meta->applied) ++current;
   }
-  return replicas > 1 && can_spare(host);
+  return current > 1 && can_spare(host);
 }
 
 void World::damage_database() {
