@@ -155,7 +155,7 @@ Result<void> BackupKeeper::keep_rest(const ClusterStatus& status) {
     if (!opened || !catalog_) return opened;
   }
   if (catalog_->snapshots.empty()) return fail(ErrorCode::not_found, "It has no snapshot yet.");
-  return keep_log(*node, *own, unix_ms());
+  return keep_log(*node, *own, horizon_.advance(*own, unix_ms()));
 }
 
 Result<void> BackupKeeper::keep_last_writes() {
@@ -191,12 +191,14 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
     const Result<void> kept =
         catalog_ && status.leader.empty() ? keep_rest(status) : Result<void>();
     catalog_.reset();
+    horizon_ = {};
     return kept;
   }
   health_.begin();
   // The first leader of a new cluster has nothing to copy yet.
   const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
   if (leader.applied_index == 0) return {};
+  round_horizon_ms_ = horizon_.advance(leader, now_ms);
   Result<void> kept = catalog_ ? timeline_.check_held() : Result<void>();
   if (!catalog_ || (!kept && kept.error().code == ErrorCode::leadership_lost)) {
     kept = open_catalog(
@@ -219,9 +221,7 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
     if (auto taken = take_snapshot(stop); !taken) return taken;
     go_on_from_snapshot();
   }
-  // While `main` runs a long statement, the others commit entries that the backup does not get yet.
-  const bool is_held_up = leader.lag != 0 && leader.applied_index <= log_.end();
-  Result<void> kept = keep_log(node, leader, now_ms);
+  Result<void> kept = keep_log(node, leader, round_horizon_ms_);
   if (!kept && kept.error().code == ErrorCode::identity_mismatch)
     return begin_another(status, stop);
   const bool is_unfinished = !kept && kept.error().code == ErrorCode::node_unavailable;
@@ -243,17 +243,17 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
   backed_up_to() = log_.closed_end();
   if (!manifests_.is_awaited(*catalog_)) health_.note_index(log_.closed_end());
   if (auto looked = look_for_damage(); !looked) return looked;
-  if (!is_held_up) note_kept(now_ms);
+  note_kept(round_horizon_ms_);
   kept = keep_snapshot(node, now_ms, stop);
   if (kept) keep_manifest(node, now_ms, stop);
   return kept;
 }
 
 // Reports that all databases can be restored up to the end of the log, if they can.
-void BackupKeeper::note_kept(std::int64_t now_ms) {
+void BackupKeeper::note_kept(std::int64_t horizon_ms) {
   if (manifests_.is_awaited(*catalog_)) return;
   health_.note_index(log_.closed_end());
-  if (!needs_snapshot_) health_.note_complete(now_ms);
+  if (!needs_snapshot_) health_.note_complete(horizon_ms);
 }
 
 Result<void> BackupKeeper::keep_snapshot(const NodeConfig& node, std::int64_t now_ms,
@@ -273,7 +273,7 @@ Result<void> BackupKeeper::keep_snapshot(const NodeConfig& node, std::int64_t no
   }
   if (!was_needed) return {};
   manifests_.await_another();
-  note_kept(now_ms);
+  note_kept(round_horizon_ms_);
   return {};
 }
 
@@ -299,7 +299,7 @@ void BackupKeeper::keep_manifest(const NodeConfig& node, std::int64_t now_ms,
                       .is_over = is_over,
                       .put_parts = put,
                       .add_file = add});
-  if (was_awaited) note_kept(now_ms);
+  if (was_awaited) note_kept(round_horizon_ms_);
 }
 
 Result<void> BackupKeeper::look_for_damage() {
@@ -463,7 +463,7 @@ Result<void> BackupKeeper::remove_snapshot(const BackupSnapshot& snapshot) {
 }
 
 Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& status,
-                                    std::int64_t now_ms) {
+                                    std::int64_t horizon_ms) {
   if (status.applied_index <= log_.end()) return {};
   if (auto there = check_files(); !there) return there;
   const auto write = [this](const BackupLog& log, std::vector<Entry> entries) -> Result<void> {
@@ -475,7 +475,7 @@ Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& st
     if (log.digest) backed_up_to() = log.last;
     return unfinished_.take(frame.entries, unix_ms());
   };
-  const Result<void> cut = log_.cut(applied_by(node, status, now_ms), write);
+  const Result<void> cut = log_.cut(applied_by(node, status, horizon_ms), write);
   needs_snapshot_ |= log_.take_replacement();
   needs_snapshot_ |= unfinished_.take_loss();
   return cut;
@@ -487,10 +487,11 @@ Result<void> BackupKeeper::keep_log_meanwhile(const NodeConfig& node) {
   const ClusterStatus status = cluster_.cluster().known_status();
   const auto own = std::ranges::find(status.nodes, node.id, &NodeStatus::id);
   if (status.source != node.id || status.leader != node.id || own == status.nodes.end()) return {};
-  if (auto kept = keep_log(node, *own, now_ms); !kept)
+  const std::int64_t horizon_ms = horizon_.advance(*own, now_ms);
+  if (auto kept = keep_log(node, *own, horizon_ms); !kept)
     return kept.error().code == ErrorCode::node_unavailable ? Result<void>() : kept;
   backed_up_to() = log_.closed_end();
-  note_kept(now_ms);
+  note_kept(horizon_ms);
   return {};
 }
 

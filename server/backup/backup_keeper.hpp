@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "config/serve_config.hpp"
+#include "server/backup/applied_horizon.hpp"
 #include "server/backup/backup_health.hpp"
 #include "server/backup/backup_watch.hpp"
 #include "server/backup/log_cutter.hpp"
@@ -48,7 +49,7 @@ class BackupKeeper {
   Result<void> keep_snapshot(const NodeConfig& node, std::int64_t now_ms,
                              const std::stop_token& stop);
   void keep_manifest(const NodeConfig& node, std::int64_t now_ms, const std::stop_token& stop);
-  void note_kept(std::int64_t now_ms);
+  void note_kept(std::int64_t horizon_ms);
   void check_restore();
   void attempt(const std::function<Result<void>()>& work);
   Result<void> keep_rest(const ClusterStatus& status);
@@ -71,7 +72,7 @@ class BackupKeeper {
   Result<void> put_parts(SnapshotParts& parts, BackupSnapshot& snapshot,
                          const std::stop_token& stop, const Meanwhile& meanwhile);
   Result<void> remove_snapshot(const BackupSnapshot& snapshot);
-  Result<void> keep_log(const NodeConfig& node, const NodeStatus& status, std::int64_t now_ms);
+  Result<void> keep_log(const NodeConfig& node, const NodeStatus& status, std::int64_t horizon_ms);
   Result<void> keep_log_meanwhile(const NodeConfig& node);
   Result<void> remove_old(std::int64_t now_ms);
   std::string path_of(const std::string& name) const { return catalog_->cluster_id + "/" + name; }
@@ -83,6 +84,9 @@ class BackupKeeper {
   // nullopt while another process keeps the backups.
   std::optional<BackupCatalog> catalog_;
   bool leads_ = false;
+  AppliedHorizon horizon_;
+  // The horizon at the start of this round.
+  std::int64_t round_horizon_ms_ = 0;
   LogCutter log_;
   UnfinishedWrites unfinished_;
   ManifestKeeper manifests_;

@@ -93,13 +93,15 @@ Result<void> LogCutter::write_file(Pending& pending, const Target& target, bool 
                              std::make_move_iterator(end));
   pending.entries.erase(pending.entries.begin(), end);
   pending.whole = 0;
+  std::int64_t latest_ms = 0;
   for (const Entry& entry : entries) {
     pending.bytes -= entry.bytes();
     const Result<std::int64_t> time_ms = time_ms_of(entry);
     if (!time_ms) return fail(time_ms);
-    time_ms_ = std::max(time_ms_, *time_ms);
+    latest_ms = std::max(latest_ms, *time_ms);
     if (auto taken = content_.take(entry); !taken) return taken;
   }
+  time_ms_ = std::max(time_ms_, latest_ms);
   was_replaced_ |= content_.take_replacement();
   if (is_last && !content_.arrive_at(target.digest))
     return fail(ErrorCode::identity_mismatch, "The cluster has another history than the backup.");
@@ -107,7 +109,7 @@ Result<void> LogCutter::write_file(Pending& pending, const Target& target, bool 
   const BackupLog log{
       .first = end_ + 1,
       .last = entries.back().index,
-      .time_ms = is_last ? target.now_ms : time_ms_,
+      .time_ms = is_last ? std::max(target.now_ms, latest_ms) : time_ms_,
       .digest = is_whole ? content_.digest() : std::nullopt,
       .changes_catalog = std::ranges::count(entries, EntryKind::catalog, &Entry::kind) != 0};
   if (write) {

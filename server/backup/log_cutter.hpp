@@ -26,6 +26,7 @@ class LogCutter {
     std::string log_directory;
     Index index = 0;
     Digest digest;
+    // The last file gets this time, or that of its latest entry if that is later.
     std::int64_t now_ms = 0;
   };
   using Write = std::function<Result<void>(const BackupLog&, std::vector<Entry>)>;

@@ -277,3 +277,23 @@ def test_undo_reads_only_the_entries_of_its_database(make_server: MakeServer, tm
     undone = run(*undo, "--database", "shop")
     assert undone.returncode == 0, undone.stderr
     assert shop.rows(ROWS) == [[1]] and server.rows(ROWS) == []
+
+
+def test_a_round_that_main_holds_up_claims_no_later_time(make_server: MakeServer, tmp_path: Path) -> None:
+    server = make_server("--db", tmp_path / "data.db", "--backup-to", tmp_path / "backups", "--backup-every-ms", 800)
+    shop = with_row(server, "shop")
+    wait_for_backup(server)
+    early = insert(shop, 2)
+    endless = "CREATE TABLE n AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n"
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(server.write, endless, timeout_ms=2_000)
+        time.sleep(0.2)
+        insert(shop, 3)
+        moment = now().replace("+00:00", "Z")
+        wait_until(server, lambda: report(server)["index"] >= early)
+        restored = run("restore", "--from", tmp_path / "backups", "--db", tmp_path / "r.db", "--database", "shop",
+                       "--to", moment)
+    assert restored.returncode == 0, restored.stderr
+    with contextlib.closing(sqlite3.connect(tmp_path / "r.db")) as file:
+        has_all = file.execute(ROWS).fetchall() == [(1,), (2,), (3,)]
+    assert has_all or "The backup has nothing after" in restored.stderr
