@@ -98,6 +98,7 @@ add_library(quorate_engines STATIC
   sqlite/pages/page_layout.cpp
   sqlite/pages/page_ledger.cpp
   sqlite/pages/page_stamp.cpp
+  sqlite/pages/page_writer.cpp
   sqlite/pages/pinned_copy.cpp
   sqlite/pages/spill_file.cpp
   sqlite/pages/state_database.cpp

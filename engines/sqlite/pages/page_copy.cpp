@@ -40,6 +40,7 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
       file_(file, PageFile::Access::write),
       log_(file_.database(), footprint_of(own_page == 0).wal),
       watch_(file_.database(), log_),
+      pages_(*committed_, file_, readers_->ledger()),
       progress_(row.progress),
       log_base_(row.log_base) {
   committed_->row = std::move(row);
@@ -58,7 +59,7 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
   }
   if (!distrust_.empty()) progress_ = this->row().progress;
   committed_->is_level = distrust_.empty() && missing_entries().empty();
-  if (distrust_.empty() && has_checksums_of_file()) fill_ledger();
+  if (distrust_.empty() && has_checksums_of_file()) pages_.fill_ledger();
 }
 
 void PageCopy::open_state() {
@@ -179,7 +180,7 @@ Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
   const std::lock_guard lock(committed_->mutex);
   row.log_base = log_base_ = 0;
   if (!state_) row.state_id = new_state_id(layout());
-  const std::string page = page_with(row, layout());
+  const std::string page = pages_.page_with(row, layout());
   if (!state_) {
     const std::filesystem::path file = state_file_of(committed_->file);
     if (auto created = StateDatabase::create(file, row.state_id, row.format); !created)
@@ -198,7 +199,7 @@ Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
   checkpoint_index_ = progress_.applied.index;
   distrust_ = has_checksums_of_file() ? "" : "does not fit the database";
   committed_->is_level = distrust_.empty();
-  fill_ledger();
+  pages_.fill_ledger();
   return log_.sync();
 }
 
@@ -250,52 +251,12 @@ Result<void> PageCopy::apply(std::string_view changes) {
   const bool is_known = file_is_ahead() && has_checksums_of_file();
   if (!is_known && change.head().digest_before != checksums().digest())
     throw_damage("its pages are not those that the leader has changed");
-  if (!held_) {
-    held_ = Held{.head = change.head()};
-    held_digest_.reset();
-  }
-  held_->head = change.head();
-  held_digest_.add_blob(changes);
-  if (!change.history().empty()) {
-    if (!held_->history) held_->history = std::make_unique<HeldHistory>(committed_->file);
-    held_->history->add(change.history());
-  }
-  while (!is_known && change.next()) {
-    held_->checksums.emplace_back(change.page(), change.checksum());
-    if (!file_is_ahead()) write_page(change);
-  }
-  if (!is_known && held_->head.is_last) check_whole(*held_);
-  return file_is_ahead() ? Result<void>() : log_.write_ahead(held_->checksums.size());
-}
-
-void PageCopy::write_page(const PageChangesReader& change) {
-  const PageNumber page = change.page();
-  if (change.is_new()) {
-    page_.assign(layout().page_bytes, '\0');
-  } else {
-    file_.read(page, page_);
-    make_common(layout(), page, page_);
-  }
-  change.patch(page_);
-  if (checksum_of(page, page_) != change.checksum()) throw_damaged_page(page);
-  held_->has_former_own_page |= page == layout().own_page;
-  if (page == 1) {
-    held_->first_page = page_;
-  } else if (page != layout().lock_page()) {
-    file_.write(page, page_);
-  }
-}
-
-void PageCopy::check_whole(const Held& held) const {
-  std::uint64_t digest = checksums().digest();
-  for (const auto& [page, checksum] : held.checksums) digest += checksum - checksums().of(page);
-  for (PageNumber page = checksums().pages(); page > held.head.pages; --page)
-    digest -= checksums().of(page);
-  if (digest != held.head.digest_after) throw_damage("a log entry lacks some of its pages");
+  pages_.hold(changes, change, is_known, file_is_ahead());
+  return file_is_ahead() ? Result<void>() : log_.write_ahead(pages_.count());
 }
 
 Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
-  if (held_ && !held_->head.is_last) throw_damage("a batch lacks its last part");
+  if (pages_.has_batch() && !pages_.head().is_last) throw_damage("a batch lacks its last part");
   if (auto begun = begin_writing(); !begun) return begun;
   // An earlier release takes a later format in the file for damage, unless the state has it too.
   if (change.membership) {
@@ -303,7 +264,7 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   }
   needs_flush_ = true;
   CopyProgress next = progress_after(progress_, position, change);
-  if (held_) next.digest = chain(next.digest, held_digest_.finish());
+  if (pages_.has_batch()) next.digest = chain(next.digest, pages_.finish_digest());
   const bool was_ahead = file_is_ahead();
   const std::uint64_t bytes_before = layout().file_bytes();
   {
@@ -313,13 +274,13 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
     }
     if (was_ahead && layout().is_plain()) catch_up_row(next);
     committed_->is_level = false;
-    if (!was_ahead || !has_checksums_of_file()) commit_checksums();
-    const std::unique_ptr<HeldHistory> history = held_ ? std::move(held_->history) : nullptr;
+    if (!was_ahead || !has_checksums_of_file()) pages_.commit_checksums();
+    const std::unique_ptr<HeldHistory> history = pages_.take_history();
     release();
     const bool is_at_file = position.index >= row().progress.applied.index;
     if (is_at_file && (next != row().progress || !has_checksums_of_file()))
       throw_damage("the log does not lead to its content");
-    if (was_ahead && is_at_file) fill_ledger();
+    if (was_ahead && is_at_file) pages_.fill_ledger();
     const bool tells = has_untold_restore() && state_->history().newest() < position.index;
     if (auto stored = state_->apply(next, change, history.get(), tells); !stored) return stored;
     progress_ = next;
@@ -334,7 +295,7 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
 // The row of a plain database learns from the log what the stamp does not say.
 void PageCopy::catch_up_row(const CopyProgress& next) {
   OwnRow& row = committed_->row;
-  if (held_) row.sqlite_version = held_->head.sqlite_version;
+  if (pages_.has_batch()) row.sqlite_version = pages_.head().sqlite_version;
   if (next.applied.index == row.progress.applied.index) row.progress = next;
 }
 
@@ -343,7 +304,7 @@ Result<void> PageCopy::commit_in_place() {
     const std::lock_guard lock(committed_->mutex);
     if (auto begun = begin_writing(); !begun) return begun;
     if (auto done = commit_file(progress_, {}); !done) return done;
-    commit_checksums();
+    pages_.commit_checksums();
     release();
   }
   if (auto synced = log_.sync(); !synced) return synced;
@@ -358,20 +319,15 @@ Result<void> PageCopy::commit_file(const CopyProgress& next, const MetaChange& c
   row.log_base = log_base_;
   row.has_accounts |= change.accounts.has_value();
   if (change.membership) row.format = std::max(row.format, format_for(*change.membership));
-  if (held_) {
-    row.pages_digest = held_->head.digest_after;
-    row.sqlite_version = held_->head.sqlite_version;
-    after.pages = held_->head.pages;
-    after.own_page = held_->head.own_page;
+  if (pages_.has_batch()) {
+    row.pages_digest = pages_.head().digest_after;
+    row.sqlite_version = pages_.head().sqlite_version;
+    after.pages = pages_.head().pages;
+    after.own_page = pages_.head().own_page;
   }
-  const std::string row_page = page_with(row, after);
-  bool has_new_schema = false;
-  if (held_ && !held_->first_page.empty()) {
-    file_.read(1, page_);
-    has_new_schema =
-        field_at(page_, kSchemaCookieField) != field_at(held_->first_page, kSchemaCookieField);
-  }
-  write_with_row(after, row_page);
+  const std::string row_page = pages_.page_with(row, after);
+  const bool has_new_schema = pages_.changes_schema();
+  pages_.write_with_row(after, row_page);
   if (!log_.make_room(after.pages) && log_.is_large()) {
     // After this commit, the log could not be emptied any more, and would keep its space.
     release();
@@ -379,7 +335,7 @@ Result<void> PageCopy::commit_file(const CopyProgress& next, const MetaChange& c
     return fail(ErrorCode::disk_full, "The database has no room to grow.");
   }
   end_reading();
-  commit_checked(after, row_page);
+  pages_.commit_checked(after, row_page);
   if (log_.take_restart()) log_base_ = progress_.applied.index;
   committed_->row = std::move(row);
   committed_->layout = after;
@@ -390,72 +346,8 @@ Result<void> PageCopy::commit_file(const CopyProgress& next, const MetaChange& c
   return {};
 }
 
-std::string PageCopy::page_with(const OwnRow& row, const PageLayout& layout) {
-  if (!layout.is_plain()) return own_page_with(row, layout);
-  std::string page = held_ ? held_->first_page : std::string();
-  if (page.empty()) {
-    file_.read(1, page);
-    make_common(layout, 1, page);
-    if (checksum_of(1, page) != checksums().of(1)) throw_damaged_page(1);
-  }
-  put_header_stamp(page, row);
-  return page;
-}
-
-// Writes what is left: the row, and page 1, which must come last.
-void PageCopy::write_with_row(const PageLayout& after, const std::string& row_page) {
-  const auto truncate_to = after.pages < layout().pages ? std::optional(after.pages) : std::nullopt;
-  if (after.is_plain()) return file_.write_first_page(row_page, truncate_to);
-  const PageNumber former = layout().own_page;
-  if (former != after.own_page && former <= after.pages && !held_->has_former_own_page)
-    file_.write(former, empty_leaf(after));
-  file_.write(after.own_page, row_page);
-  if (held_ && !held_->first_page.empty()) file_.write_first_page(held_->first_page, truncate_to);
-}
-
-// Readers may see the commit before it returns, so they must know its pages by then.
-void PageCopy::commit_checked(const PageLayout& after, std::string_view row_page) {
-  PageLedger& ledger = readers_->ledger();
-  try {
-    const PageNumber former = layout().own_page;
-    if (former != after.own_page) ledger.expect(former, checksums().of(former));
-    if (held_) {
-      for (const auto& [page, checksum] : held_->checksums) ledger.expect(page, checksum);
-    }
-    ledger.expect(after.row_page(), checksum_of(after.row_page(), row_page));
-    file_.commit();
-  } catch (...) {
-    ledger.undo();
-    throw;
-  }
-  ledger.settle();
-}
-
-// Readers see the page that has the row with it. If that page is damaged, they reject it.
-void PageCopy::fill_ledger() {
-  PageLedger& ledger = readers_->ledger();
-  const PageNumber page = layout().row_page();
-  std::uint64_t checksum = 0;
-  try {
-    checksum = checksum_of(page, page_with(row(), layout()));
-  } catch (const SQLite::Exception& failure) {
-    if (failure.getErrorCode() != SQLITE_CORRUPT) throw;
-    checksum = checksums().of(page);
-  }
-  file_.end_reading();
-  ledger.reset(checksums());
-  ledger.expect(page, checksum);
-  ledger.settle();
-}
-
-void PageCopy::commit_checksums() {
-  if (!held_) return;
-  for (const auto& [page, checksum] : held_->checksums) committed_->checksums.set(page, checksum);
-  committed_->checksums.truncate(held_->head.pages);
-}
-
 void PageCopy::release() noexcept {
-  held_.reset();
+  pages_.release();
   is_writing_ = false;
   file_.rollback();
 }

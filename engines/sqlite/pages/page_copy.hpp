@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
-#include "engines/common/value_digest.hpp"
 #include "engines/sqlite/pages/copy_state.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
+#include "engines/sqlite/pages/page_writer.hpp"
 #include "engines/sqlite/pages/pinned_copy.hpp"
 #include "engines/sqlite/pages/replica.hpp"
 
@@ -74,34 +74,14 @@ class PageCopy final : public SqliteCopy {
   void end_reading() noexcept;
 
  private:
-  // The parts of a batch so far.
-  struct Held {
-    ChangesHead head;
-    std::vector<std::pair<PageNumber, std::uint64_t>> checksums = {};
-    // Written last, see PageFile::write_first_page(). Empty if it has not changed.
-    std::string first_page = {};
-    // The page that had the row has been given other content.
-    bool has_former_own_page = false;
-    // Null if the batch has none.
-    std::unique_ptr<HeldHistory> history = {};
-  };
-
   void open_state();
   bool file_is_ahead() const { return progress_.applied.index < row().progress.applied.index; }
   bool has_checksums_of_file() const { return checksums().digest() == row().pages_digest; }
   Result<void> check_trusted();
   Result<void> begin_writing();
-  void write_page(const PageChangesReader& change);
-  void check_whole(const Held& held) const;
   Result<void> commit_file(const CopyProgress& next, const MetaChange& change);
-  void write_with_row(const PageLayout& after, const std::string& row_page);
-  void commit_checked(const PageLayout& after, std::string_view row_page);
-  // Returns PageLayout::row_page() with this row, and with what is held.
-  std::string page_with(const OwnRow& row, const PageLayout& layout);
   void catch_up_row(const CopyProgress& next);
   Result<void> check_row_is_known();
-  void commit_checksums();
-  void fill_ledger();
   void tell_of_restore(const CopyProgress& last);
   bool has_untold_restore();
   Result<void> level(OwnRow row, const MetaChange& change);
@@ -113,6 +93,7 @@ class PageCopy final : public SqliteCopy {
   PageFile file_;
   WriteAheadLog log_;
   FileWatch watch_;
+  PageWriter pages_;
   // Reads while file_ holds changes. Opened when first needed.
   std::optional<PageFile> beside_;
   // Nullopt if there is none that belongs to the file.
@@ -127,9 +108,6 @@ class PageCopy final : public SqliteCopy {
   // See OwnRow::log_base.
   std::uint64_t log_base_;
   bool is_writing_ = false;
-  std::optional<Held> held_;
-  ValueDigest held_digest_;
-  std::string page_;
 };
 
 }  // namespace quorate
