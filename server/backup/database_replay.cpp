@@ -1,6 +1,7 @@
 #include "server/backup/database_replay.hpp"
 
 #include "core/replica/replica_restore.hpp"
+#include "server/cluster/offline_replay.hpp"
 
 namespace quorate {
 
@@ -37,10 +38,7 @@ Result<void> DatabaseReplay::replace(const Entry& entry, const RestoreEnd& end) 
   replay_.emplace(engine, id_);
   if (auto made = make_replacement(entry, end, std::nullopt, engine, engine, files); !made)
     return made;
-  if (auto restored = engine.restore(files.completed().value()); !restored) return restored;
-  if (auto removed = files.remove_completed(); !removed) return removed;
-  files.drop_replacement();
-  return {};
+  return install_completed_snapshot(engine, files);
 }
 
 }  // namespace quorate

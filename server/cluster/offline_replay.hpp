@@ -1,4 +1,5 @@
-// Applies log entries to a database of a stopped node, for `quorate recover`. Blocks.
+// Applies log entries to a database of a stopped node, for `quorate recover` and for restores.
+// Blocks.
 #pragma once
 
 #include <span>
@@ -14,8 +15,8 @@ namespace quorate {
 Result<std::size_t> replay_offline(std::span<const Entry> entries, ReplicatedEngine& engine,
                                    SnapshotStore& snapshots);
 
-// Replaces the database with the complete snapshot, if there is one. Errors: those of
-// EngineFiles::restore().
+// Replaces the database with the complete snapshot, if there is one. Unlike restore_completed(), it
+// keeps a damaged one, because no other node may be left. Errors: those of EngineFiles::restore().
 Result<void> install_completed_snapshot(ReplicatedEngine& engine, SnapshotStore& snapshots);
 
 // Continues from the copy's position, whichever entries the other parts of the engine have.
