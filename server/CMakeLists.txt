@@ -120,6 +120,7 @@ add_library(quorate_server STATIC
   backup/aws/temporary_keys.cpp
   backup/aws/xml_texts.cpp
   backup/backup_catalog.cpp
+  backup/backup_expiry.cpp
   backup/backup_health.cpp
   backup/backup_keeper.cpp
   backup/backup_key.cpp
@@ -128,6 +129,7 @@ add_library(quorate_server STATIC
   backup/backup_restore.cpp
   backup/backup_store.cpp
   backup/backup_watch.cpp
+  backup/backup_writer.cpp
   backup/content_chain.cpp
   backup/database_list.cpp
   backup/database_rebuilder.cpp

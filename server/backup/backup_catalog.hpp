@@ -93,6 +93,8 @@ struct BackupCatalog {
   std::vector<StrayPart> strays = {};
   std::vector<BackupManifest> manifests = {};
 
+  // Returns the name that a file of this timeline has in the store.
+  std::string path_of(const std::string& name) const { return cluster_id + "/" + name; }
   // Whether the cluster has had other databases than `main`.
   bool has_databases() const;
   // Returns the manifests, also those that are not stored, in the order of their times.

@@ -4,17 +4,15 @@
 
 #include <algorithm>
 
-#include "core/catalog/catalog.hpp"
 #include "core/storage/backed_up.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/util/unix_time.hpp"
+#include "server/backup/backup_expiry.hpp"
 
 namespace quorate {
 namespace {
 
 constexpr std::int64_t kPatienceMs = 10'000;
-// Until then, another leader may still be uploading the snapshot of a part.
-constexpr std::chrono::milliseconds kStrayTime = std::chrono::hours(24);
 // How often a process looks whether it is its turn to keep the backup.
 constexpr std::chrono::milliseconds kKeeperLookTime{500};
 constexpr std::chrono::seconds kFinishTime{3};
@@ -35,14 +33,6 @@ LogCutter::Target applied_by(const NodeConfig& node, const NodeStatus& status,
           .now_ms = now_ms};
 }
 
-// Whether the cluster has had other databases than `main`.
-Result<bool> has_had_databases(RunningCluster& cluster) {
-  if (cluster.databases() == nullptr) return false;
-  const std::shared_ptr<const Catalog> known = cluster.databases()->known_catalog();
-  if (!known) return fail(ErrorCode::node_unavailable, "This node has no list of the databases.");
-  return *known != Catalog(known->position());
-}
-
 }  // namespace
 
 BackupKeeper::BackupKeeper(RunningCluster& cluster, std::unique_ptr<BackupStore> store,
@@ -55,6 +45,7 @@ BackupKeeper::BackupKeeper(RunningCluster& cluster, std::unique_ptr<BackupStore>
       health_(options_.every),
       check_(options_, cluster.config().nodes.front().database),
       watch_([this](const std::vector<BackupCatalog>& all) { timeline_.announce(all); }),
+      writer_(cluster, *store_, timeline_, log_, watch_, options_.every),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 BackupKeeper::~BackupKeeper() {
@@ -80,7 +71,7 @@ void BackupKeeper::run(const std::stop_token& stop) {
     if (stop.stop_requested()) return;
   }
   check_.stop();
-  failed_snapshot_.reset();
+  writer_.forget_failure();
   manifests_.forget();
   attempt([this] { return keep_last_writes(); });
   const std::lock_guard lock(mutex_);
@@ -117,8 +108,8 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
   if (timeline_.take_vanished()) health_.note_complete(0);
   if (!done)
     health_.note_failure(done.error());
-  else if (failed_snapshot_)
-    health_.note_failure(failed_snapshot_->error);
+  else if (writer_.failure())
+    health_.note_failure(writer_.failure()->error);
   else if (manifests_.failure())
     health_.note_failure(manifests_.failure()->error);
   else if (catalog_)
@@ -133,7 +124,8 @@ void BackupKeeper::check_restore() {
     const BackupCheck passed{.index = **result, .time_ms = unix_ms()};
     spdlog::info("backup: the restore check of index {} has passed", passed.index);
     health_.note_check(passed);
-    if (catalog_ && store_->put(path_of(name_of(passed)), "")) catalog_->checks.push_back(passed);
+    if (catalog_ && store_->put(catalog_->path_of(name_of(passed)), ""))
+      catalog_->checks.push_back(passed);
   } else if (result) {
     health_.note_failed_check(result->error());
     watch_.distrust();
@@ -185,7 +177,7 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   if (!leads_) {
     if (node == nullptr && !status.leader.empty()) timeline_.note_followed(status.term);
     check_.stop();
-    failed_snapshot_.reset();
+    writer_.forget_failure();
     manifests_.forget();
     // If the majority is lost, nobody else will add what this node has decided last.
     const Result<void> kept =
@@ -206,7 +198,7 @@ Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
   }
   if (kept && catalog_) {
     // First, because the disk may be full. A store that refuses it still gets the new files.
-    const Result<void> removed = remove_old(now_ms);
+    const Result<void> removed = remove_expired_files(*store_, *catalog_, options_.keep, now_ms);
     kept = keep_as_leader(status, *node, now_ms, stop);
     if (kept) kept = removed;
   }
@@ -218,7 +210,7 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
                                           std::int64_t now_ms, const std::stop_token& stop) {
   const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
   if (catalog_->snapshots.empty()) {
-    if (auto taken = take_snapshot(stop); !taken) return taken;
+    if (auto taken = writer_.take_snapshot(*catalog_, stop); !taken) return taken;
     go_on_from_snapshot();
   }
   Result<void> kept = keep_log(node, leader, round_horizon_ms_);
@@ -230,7 +222,7 @@ Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const Nod
   if (is_unfinished && now_ms - unfinished_since_ms_ < kPatienceMs) return {};
   if (is_unfinished || (!kept && kept.error().code == ErrorCode::not_found)) {
     // The backup could not be written for too long, or the log is damaged.
-    kept = take_snapshot(stop, leader.applied_index);
+    kept = writer_.take_snapshot(*catalog_, stop, leader.applied_index);
     if (kept) {
       spdlog::warn(
           "backup: the log no longer has everything after index {}, so no moment between that and "
@@ -260,14 +252,16 @@ Result<void> BackupKeeper::keep_snapshot(const NodeConfig& node, std::int64_t no
                                          const std::stop_token& stop) {
   if (!needs_snapshot_ &&
       now_ms - catalog_->snapshots.back().time_ms <= options_.snapshot_every.count()) {
-    failed_snapshot_.reset();
+    writer_.forget_failure();
     return {};
   }
-  if (failed_snapshot_ && now_ms < failed_snapshot_->next_ms) return {};
+  if (writer_.failure() && now_ms < writer_.failure()->next_ms) return {};
   const auto meanwhile = [&] { return keep_log_meanwhile(node); };
   const bool was_needed = std::exchange(needs_snapshot_, false);
   const Index idle_index = std::min(log_.closed_end(), unfinished_.all_after(kMainDatabase));
-  if (auto taken = take_snapshot(stop, idle_index, was_needed ? Meanwhile() : meanwhile); !taken) {
+  if (auto taken = writer_.take_snapshot(*catalog_, stop, idle_index,
+                                         was_needed ? BackupWriter::Meanwhile() : meanwhile);
+      !taken) {
     needs_snapshot_ |= was_needed;
     return taken;
   }
@@ -286,10 +280,12 @@ void BackupKeeper::keep_manifest(const NodeConfig& node, std::int64_t now_ms,
            std::chrono::steady_clock::now() >= until;
   };
   const auto put = [&](SnapshotParts& parts, BackupSnapshot& snapshot) {
-    return put_parts(parts, snapshot, stop, [&] { return keep_log_meanwhile(node); });
+    return writer_.put_parts(*catalog_, parts, snapshot, stop,
+                             [&] { return keep_log_meanwhile(node); });
   };
   const auto add = [this](const std::string& name, const std::string& bytes) {
-    return add_file(name, [&] { return write_file(*store_, *catalog_, name, bytes); });
+    return writer_.add_file(*catalog_, name,
+                            [&] { return write_file(*store_, *catalog_, name, bytes); });
   };
   const bool was_awaited = manifests_.is_awaited(*catalog_);
   unfinished_.forget_abandoned(now_ms);
@@ -317,7 +313,7 @@ Result<void> BackupKeeper::look_for_damage() {
 Result<void> BackupKeeper::check_files() {
   const std::string& latest =
       catalog_->logs.empty() ? name_of(catalog_->snapshots.back()) : name_of(catalog_->logs.back());
-  const auto there = store_->get(path_of(latest));
+  const auto there = store_->get(catalog_->path_of(latest));
   return there || there.error().code != ErrorCode::not_found ? Result<void>()
                                                              : fail(timeline_.vanished());
 }
@@ -365,101 +361,9 @@ Result<void> BackupKeeper::begin_another(const ClusterStatus& status, const std:
   if (!begun) return fail(begun);
   forget_timeline();
   catalog_ = std::move(*begun);
-  const Result<void> taken = take_snapshot(stop);
+  const Result<void> taken = writer_.take_snapshot(*catalog_, stop);
   if (taken) go_on_from_snapshot();
   return taken;
-}
-
-Result<void> BackupKeeper::take_snapshot(const std::stop_token& stop, Index idle_index,
-                                         const Meanwhile& meanwhile) {
-  if (failed_snapshot_ && unix_ms() < failed_snapshot_->next_ms)
-    return fail(failed_snapshot_->error);
-  Result<void> taken = add_snapshot(*stream_snapshot_parts(cluster_), idle_index, stop, meanwhile);
-  if (!taken && needs_copy(taken.error())) {
-    spdlog::info("backup: the snapshot is copied first. {}", taken.error().message);
-    taken = add_snapshot(*copy_snapshot_parts(cluster_), idle_index, stop, meanwhile);
-  }
-  if (taken) {
-    failed_snapshot_.reset();
-    return {};
-  }
-  taken.error().message = "A snapshot failed: " + taken.error().message;
-  failed_snapshot_ = FailedSnapshot::after(failed_snapshot_, taken.error(), options_.every);
-  return taken;
-}
-
-// Adds a file that restores rely on, if the timeline is still this process's.
-Result<void> BackupKeeper::add_file(const std::string& name,
-                                    const std::function<Result<void>()>& put) {
-  if (auto held = timeline_.check_held(); !held) return held;
-  if (auto written = put(); !written) return written;
-  const Result<void> held = timeline_.check_held();
-  if (held || held.error().code != ErrorCode::leadership_lost) return held;
-  // The other process may have missed the file. Unless it is this node's successor, it may go on
-  // with another history.
-  const ClusterStatus status = cluster_.cluster().known_status();
-  if (status.leader != status.source) return held;
-  const Result<void> removed = store_->remove(path_of(name));
-  return removed ? held : removed;
-}
-
-Result<void> BackupKeeper::add_snapshot(SnapshotParts& parts, Index idle_index,
-                                        const std::stop_token& stop, const Meanwhile& meanwhile) {
-  const Result<SnapshotPipe::Head> head = parts.head();
-  if (!head) return fail(head);
-  const Result<bool> has_databases = has_had_databases(cluster_);
-  if (!has_databases) return fail(has_databases);
-  BackupSnapshot snapshot{.index = head->index,
-                          .time_ms = unix_ms(),
-                          .digest = head->digest,
-                          .has_databases = *has_databases};
-  if (*has_databases && head->index <= log_.closed_end())
-    snapshot.index = std::max(head->index, idle_index);
-  // The next manifest is due once the snapshot is the later of the two, whatever the clocks say.
-  if (!catalog_->manifests.empty())
-    snapshot.time_ms = std::max(snapshot.time_ms, catalog_->manifests.back().time_ms + 1);
-  Result<void> taken = put_parts(parts, snapshot, stop, meanwhile);
-  if (taken) {
-    taken = add_file(name_of(snapshot), [&] {
-      return store_->put(path_of(name_of(snapshot)), store_->key ? store_->key->fingerprint() : "");
-    });
-  }
-  if (!taken) {
-    // What stays is removed later, as strays.
-    [[maybe_unused]] const auto removed = remove_snapshot(snapshot);
-    return taken;
-  }
-  catalog_->snapshots.push_back(snapshot);
-  watch_.note_written(snapshot);
-  spdlog::info("backup: a snapshot of index {}", snapshot.index);
-  return {};
-}
-
-Result<void> BackupKeeper::put_parts(SnapshotParts& parts, BackupSnapshot& snapshot,
-                                     const std::stop_token& stop, const Meanwhile& meanwhile) {
-  auto turn_at = std::chrono::steady_clock::now() + options_.every;
-  while (!stop.stop_requested()) {
-    const Result<std::string> bytes = parts.next();
-    if (!bytes) return fail(bytes);
-    if (bytes->empty()) return {};
-    const std::string name = name_of_part(snapshot, ++snapshot.parts);
-    if (auto written = write_file(*store_, *catalog_, name, *bytes); !written) return written;
-    const bool is_due = std::chrono::steady_clock::now() >= turn_at || is_backup_awaited();
-    if (!meanwhile || !is_due) continue;
-    if (auto done = meanwhile(); !done) return done;
-    turn_at = std::chrono::steady_clock::now() + options_.every;
-  }
-  return fail(ErrorCode::shutting_down, "The server stops during a snapshot.");
-}
-
-Result<void> BackupKeeper::remove_snapshot(const BackupSnapshot& snapshot) {
-  // Without this file, the others do not count.
-  if (auto removed = store_->remove(path_of(name_of(snapshot))); !removed) return removed;
-  for (std::uint64_t part = 1; part <= snapshot.parts; ++part) {
-    const std::string name = path_of(name_of_part(snapshot, part));
-    if (auto removed = store_->remove(name); !removed) return removed;
-  }
-  return {};
 }
 
 Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& status,
@@ -470,7 +374,7 @@ Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& st
     const LogFrame frame{.entries = std::move(entries)};
     const std::string bytes = encode(frame);
     const auto put = [&] { return write_file(*store_, *catalog_, name_of(log), bytes); };
-    if (auto added = add_file(name_of(log), put); !added) return added;
+    if (auto added = writer_.add_file(*catalog_, name_of(log), put); !added) return added;
     catalog_->logs.push_back(log);
     if (log.digest) backed_up_to() = log.last;
     return unfinished_.take(frame.entries, unix_ms());
@@ -493,44 +397,6 @@ Result<void> BackupKeeper::keep_log_meanwhile(const NodeConfig& node) {
   backed_up_to() = log_.closed_end();
   note_kept(horizon_ms);
   return {};
-}
-
-// Keeps the latest snapshot that is old enough, so that every moment since then can be restored.
-Result<void> BackupKeeper::remove_old(std::int64_t now_ms) {
-  std::vector<BackupSnapshot>& snapshots = catalog_->snapshots;
-  std::vector<BackupManifest>& manifests = catalog_->manifests;
-  const auto is_old = [&](const auto& file) {
-    return now_ms - file.time_ms > options_.keep.count();
-  };
-  // Until then, the other databases are restored from the log after an earlier snapshot.
-  const bool has_old_manifest = !manifests.empty() && is_old(manifests.front());
-  while (snapshots.size() > 1 && is_old(snapshots[1]) &&
-         (snapshots[0].has_databases || !snapshots[1].has_databases || has_old_manifest)) {
-    if (auto removed = remove_snapshot(snapshots.front()); !removed) return removed;
-    snapshots.erase(snapshots.begin());
-  }
-  // Removes the first files of a list for as long as they are needless.
-  const auto remove_first = [this](auto& files, const auto& is_needless) -> Result<void> {
-    for (; !files.empty() && is_needless(files.front()); files.erase(files.begin())) {
-      if (auto removed = store_->remove(path_of(name_of(files.front()))); !removed) return removed;
-    }
-    return {};
-  };
-  Result<void> removed =
-      remove_first(manifests, [&](auto&) { return manifests.size() > 1 && is_old(manifests[1]); });
-  if (!removed) return removed;
-  removed = remove_first(catalog_->logs, [&](const BackupLog& log) {
-    if (snapshots.empty() || log.last > snapshots.front().index || !is_old(snapshots.front()))
-      return false;
-    return manifests.empty() ? !snapshots.front().has_databases
-                             : log.last <= manifests.front().log_after;
-  });
-  if (removed)
-    removed = remove_first(catalog_->checks, [&](auto&) { return catalog_->checks.size() > 1; });
-  if (!removed) return removed;
-  return remove_first(catalog_->strays, [&](const StrayPart& stray) {
-    return now_ms - stray.time_ms > kStrayTime.count();
-  });
 }
 
 }  // namespace quorate

@@ -16,11 +16,11 @@
 #include "server/backup/applied_horizon.hpp"
 #include "server/backup/backup_health.hpp"
 #include "server/backup/backup_watch.hpp"
+#include "server/backup/backup_writer.hpp"
 #include "server/backup/log_cutter.hpp"
 #include "server/backup/manifest_keeper.hpp"
 #include "server/backup/own_timeline.hpp"
 #include "server/backup/restore_check.hpp"
-#include "server/backup/snapshot_parts.hpp"
 #include "server/backup/unfinished_writes.hpp"
 #include "server/cluster/running_cluster.hpp"
 
@@ -57,25 +57,12 @@ class BackupKeeper {
   Result<void> open_catalog(const OwnTimeline::Node& node);
   Result<void> begin_another(const ClusterStatus& status, const std::stop_token& stop);
   void forget_timeline();
-  Result<void> add_file(const std::string& name, const std::function<Result<void>()>& put);
   void go_on_from_snapshot();
   void go_on_from(Index end, const Digest& digest);
   Result<void> check_files();
   Result<void> look_for_damage();
-  // Called between the parts of a snapshot.
-  using Meanwhile = std::function<Result<void>()>;
-  // If the last entry of `main` is not after the backup's end, the snapshot gets `idle_index`.
-  Result<void> take_snapshot(const std::stop_token& stop, Index idle_index = 0,
-                             const Meanwhile& meanwhile = {});
-  Result<void> add_snapshot(SnapshotParts& parts, Index idle_index, const std::stop_token& stop,
-                            const Meanwhile& meanwhile);
-  Result<void> put_parts(SnapshotParts& parts, BackupSnapshot& snapshot,
-                         const std::stop_token& stop, const Meanwhile& meanwhile);
-  Result<void> remove_snapshot(const BackupSnapshot& snapshot);
   Result<void> keep_log(const NodeConfig& node, const NodeStatus& status, std::int64_t horizon_ms);
   Result<void> keep_log_meanwhile(const NodeConfig& node);
-  Result<void> remove_old(std::int64_t now_ms);
-  std::string path_of(const std::string& name) const { return catalog_->cluster_id + "/" + name; }
 
   RunningCluster& cluster_;
   const std::unique_ptr<BackupStore> store_;
@@ -93,10 +80,9 @@ class BackupKeeper {
   BackupHealth health_;
   RestoreCheck check_;
   BackupWatch watch_;
+  BackupWriter writer_;
   // The latest snapshot is damaged, or may lack a part of a batch or of a restored file.
   bool needs_snapshot_ = false;
-  // Set if the last snapshot of `main` has failed.
-  std::optional<FailedSnapshot> failed_snapshot_;
   // Since when the log's end could not be read. 0: it can.
   std::int64_t unfinished_since_ms_ = 0;
   // Guards the two flags below.
