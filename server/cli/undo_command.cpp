@@ -1,5 +1,4 @@
 #include "server/cli/undo_command.hpp"
-#include "server/remote/client/database_choice.hpp"
 
 #include <CLI/CLI.hpp>
 #include <cstdlib>
@@ -43,10 +42,13 @@ Result<JsonTree> undo_from_backup(UndoFlags& flags) {
   if (!scratch) return fail(scratch);
   flags.backup.to = flags.target;
   flags.backup.database = flags.server.options.database;
-  // Such a path may be a database's or a proxy's, and the rows of one must not go to another.
-  if (!paths_in_urls(flags.server.url()).empty()) {
+  // A URL does not tell the name of its database, and the rows of one must not go to another.
+  const Result<std::string> choice = flags.server.choice_in_url();
+  if (!choice) return fail(choice);
+  if (!choice->empty()) {
     return fail(ErrorCode::malformed_request,
-                "With --from, name the database with --database, and give a URL without a path.");
+                "This URL may lead to a database other than main. With --from, name the database "
+                "with --database, and give a URL without a path.");
   }
   const Result<BackupDifference> difference =
       write_backup_difference(flags.backup, flags.tables, **scratch);

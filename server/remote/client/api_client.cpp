@@ -283,12 +283,32 @@ Result<JsonTree> ApiClient::learn_nodes() {
   if (!cluster) return cluster;
   if (!cluster->contains("nodes") || !cluster->contains("leader"))
     return fail(ErrorCode::io_error, url() + " is no Quorate server.");
-  if (!paths_in_urls(options.url).empty()) return cluster;
   for (const JsonTree& node : (*cluster)["nodes"]) {
     const std::string url = node.value("url", "");
-    if (!url.empty() && std::ranges::find(urls_, url) == urls_.end()) urls_.push_back(url);
+    if (url.empty() || std::ranges::find(urls_, url) != urls_.end()) continue;
+    if (const Result<std::string> choice = choice_in_url(); !choice || !choice->empty()) break;
+    urls_.push_back(url);
   }
   return cluster;
+}
+
+Result<std::string> ApiClient::choice_in_url() {
+  std::string paths = paths_in_urls(options.url);
+  // A request that names its database reaches no other.
+  if (!paths.empty() || !options.database.empty()) return paths;
+  if (!is_url_of_further_database_.has_value()) {
+    FetchRequest base{.url = url(),
+                      .authorities = options.authorities,
+                      .time = kPatience,
+                      .is_repeatable = true,
+                      .is_cancelled = &is_cancelled};
+    if (!options.authorization.empty())
+      base.headers.push_back("Authorization: " + options.authorization);
+    const Result<bool> is_further = leads_to_further_database(base);
+    if (!is_further) return fail(is_further);
+    is_url_of_further_database_ = *is_further;
+  }
+  return *is_url_of_further_database_ ? options.url : std::string();
 }
 
 }  // namespace quorate

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -56,6 +57,10 @@ class ApiClient {
   // Returns what GET /v1/cluster does, and remembers the nodes for later. From then on, it asks for
   // them now and then.
   Result<JsonTree> learn_nodes();
+  // Returns the part of `options.url` that may choose a database, or an empty text. Unless it is
+  // empty, the URL that a node advertises may lead to other data, and must not be used. It may ask
+  // the node that answered last, so a request must have succeeded. Error: io_error.
+  Result<std::string> choice_in_url();
   // The node that answered last.
   const std::string& url() const { return urls_.front(); }
   // Returns the URL of a route on that node, and in the chosen database if it is a route of data.
@@ -96,6 +101,8 @@ class ApiClient {
   // The one in use first.
   std::vector<std::string> urls_;
   JsonTree last_problem_;
+  // What leads_to_further_database() has returned.
+  std::optional<bool> is_url_of_further_database_;
   // When to ask for the nodes again.
   std::chrono::steady_clock::time_point ask_again_ = std::chrono::steady_clock::time_point::max();
 };

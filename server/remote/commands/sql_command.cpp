@@ -1,5 +1,4 @@
 #include "server/remote/commands/sql_command.hpp"
-#include "server/remote/client/database_choice.hpp"
 
 #include <signal.h>
 #include <unistd.h>
@@ -85,12 +84,11 @@ int run_script(SqlShell& shell, const std::string& sql) {
   return report_failure("The result cannot be written.");
 }
 
-// Tells the database from all others, also from an earlier one of the same name.
+// Tells the named database from all others, also from an earlier one of the same name.
 Result<std::string> identity_of_data(ApiClient& server, const JsonTree& cluster) {
   std::string cluster_id = to_text(cluster.value("cluster_id", JsonTree(server.url())));
   const std::string& name = server.options.database;
-  if (name.empty()) return cluster_id + paths_in_urls(server.options.url);
-  if (name == kMainName) return cluster_id;
+  if (name.empty() || name == kMainName) return cluster_id;
   const auto database = described_database(server.send("GET", path_of_database(name)));
   if (!database) return fail(database);
   return cluster_id + "/" + database->id;

@@ -1,5 +1,4 @@
 #include "server/remote/commands/vacuum_command.hpp"
-#include "server/remote/client/database_choice.hpp"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -35,7 +34,8 @@ std::string size_of_database(ApiClient& server) {
 Result<ApiClient*> prefer_leader(ApiClient& given, ApiClient& leader) {
   const Result<JsonTree> cluster = given.send("GET", "/v1/cluster");
   if (!cluster) return fail(cluster);
-  if (!paths_in_urls(given.options.url).empty()) return &given;
+  if (const Result<std::string> choice = given.choice_in_url(); !choice || !choice->empty())
+    return &given;
   leader.options = given.options;
   for (const JsonTree& node : cluster->value("nodes", JsonTree::array())) {
     if (node.value("id", JsonTree()) != cluster->value("leader", JsonTree())) continue;

@@ -117,7 +117,10 @@ Result<Digest> identify_import(const ShellSession& session, CsvFile& file, const
                                const std::string& table) {
   const Result<ImportPrefix> first = file.start_rows(plan, 1);
   if (!first) return fail(first);
-  return chain(digest_of(session.identity + to_lower(insert_sql(plan, table))), first->digest);
+  const Result<std::string> choice = session.server.choice_in_url();
+  if (!choice) return fail(choice);
+  return chain(digest_of(session.identity + *choice + to_lower(insert_sql(plan, table))),
+               first->digest);
 }
 
 Result<Imported> import_planned(ShellSession& session, CsvFile& file, const CsvPlan& plan,

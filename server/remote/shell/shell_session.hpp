@@ -15,7 +15,8 @@ namespace quorate {
 struct ShellSession {
   ApiClient& server;
   SqlDialect dialect = SqlDialect::sqlite;
-  // Tells this database from others, also of other clusters, whichever node answers.
+  // With ApiClient::choice_in_url(), tells this database from others, also of other clusters,
+  // whichever node answers.
   std::string identity = {};
   // Of files and standard input, as the user has named it. Empty: it is detected.
   std::string encoding = {};
