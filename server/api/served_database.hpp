@@ -53,6 +53,7 @@ struct ServedDatabase {
   std::shared_ptr<WebhookControl> webhooks = {};
   // Requests in progress; see RequestSlot.
   mutable std::atomic<std::size_t> backups = 0;
+  mutable std::atomic<std::size_t> restores = 0;
   mutable std::atomic<std::size_t> vacuums = 0;
 };
 

@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kBackupChunkBytes = 512UL * 1024;
-// Each is a whole copy on disk.
+// Each is a whole copy on disk. `main` can always add its own.
 constexpr std::size_t kMostBackups = 8;
 // For the other nodes, once the leader serves the content. One may lack the room for it.
 constexpr std::chrono::seconds kFollowTime{5};
@@ -115,7 +115,7 @@ HandlerResult get_backup(const ServedDatabase& served, const HttpRequest& reques
   RequestSlot turn(served.backups, 1);
   if (!turn.is_acquired())
     co_return fail(ErrorCode::overloaded, "A backup is already in progress.");
-  RequestSlot room(served.process.backups, kMostBackups);
+  RequestSlot room(served.process.backups, kMostBackups + (served.is_main() ? 1 : 0));
   if (!room.is_acquired())
     co_return fail(ErrorCode::overloaded, "Too many backups are in progress. Retry shortly.");
   if (*consistency == ReadConsistency::linearizable) {
@@ -157,6 +157,9 @@ HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& requ
   }
   const Result<std::uint64_t> max_bytes = co_await size_limit_of(served, request);
   if (!max_bytes) co_return fail(max_bytes);
+  const RequestSlot turn(served.restores, 1);
+  if (!turn.is_acquired())
+    co_return fail(ErrorCode::overloaded, "A restore is already in progress.");
   Result<PendingBase> base = PendingBase::for_restore(
       served.process, request, {.id = served.access.id, .max_bytes = *max_bytes});
   if (!base) co_return fail(base);

@@ -19,6 +19,11 @@ using boost::asio::awaitable;
 constexpr std::size_t kBaseChunkBytes = 512UL * 1024;
 constexpr std::chrono::seconds kInstallTime{30};
 constexpr std::chrono::milliseconds kInstallPause{20};
+// An upload keeps its slot for as long as it likes. So the first slot is only for restores of
+// `main`, and the second only for creations. These share the others with all other restores.
+constexpr std::size_t kFirstCreationSlot = 1;
+constexpr std::size_t kFirstSharedSlot = 2;
+static_assert(kFirstSharedSlot + 1 < UploadPlace::kBaseSlots);
 
 awaitable<Result<std::uint64_t>> send_record(Database& database, const HttpRequest& request,
                                              RestoreRecord record, Deadline deadline) {
@@ -64,9 +69,14 @@ Result<PendingBase> PendingBase::begin(ServerProcess& process, const HttpRequest
 
 Result<PendingBase> PendingBase::for_restore(ServerProcess& process, const HttpRequest& request,
                                              Target target) {
-  RequestSlot slot(process.bases.front().taken, 1);
-  if (!slot.is_acquired()) return fail(ErrorCode::overloaded, "A restore is already in progress.");
-  return begin(process, request, target, 0, std::move(slot));
+  const bool is_main = target.id == kMainDatabase;
+  const std::size_t end = is_main ? kFirstCreationSlot : process.bases.size();
+  for (std::size_t number = is_main ? 0 : kFirstSharedSlot; number < end; ++number) {
+    RequestSlot slot(process.bases.at(number).taken, 1);
+    if (slot.is_acquired()) return begin(process, request, target, number, std::move(slot));
+  }
+  return fail(ErrorCode::overloaded,
+              "Too many databases are being restored, forked or imported. Retry shortly.");
 }
 
 awaitable<Result<PendingBase>> PendingBase::for_creation(ServerProcess& process,
@@ -74,7 +84,7 @@ awaitable<Result<PendingBase>> PendingBase::for_creation(ServerProcess& process,
                                                          Deadline deadline) {
   boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   while (std::chrono::steady_clock::now() < deadline && !process.stopping) {
-    for (std::size_t number = 1; number < process.bases.size(); ++number) {
+    for (std::size_t number = kFirstCreationSlot; number < process.bases.size(); ++number) {
       RequestSlot slot(process.bases.at(number).taken, 1);
       if (slot.is_acquired()) co_return begin(process, request, target, number, std::move(slot));
     }
