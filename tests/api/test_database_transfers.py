@@ -1,6 +1,7 @@
 """Exports and restores of several databases that take long."""
 
 import contextlib
+import sqlite3
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -8,7 +9,7 @@ import pytest
 import requests
 from conftest import Server, assert_problem
 from raw_http import Connection
-from test_databases import FILE, TABLE, Tenant, create, send, sqlite_file, wait_for
+from test_databases import FILE, TABLE, Tenant, create, delete, metric, send, sqlite_file, wait_for
 
 # More than the buffers of a connection hold.
 LARGE_BYTES = 8_000_000
@@ -71,3 +72,22 @@ def test_slow_exports_leave_room_for_main(main: Server) -> None:
         assert_problem(other.get("/v1/backup"), 429, "overloaded")
         assert main.get("/v1/backup").status_code == 200
     wait_for(lambda: other.get("/v1/backup").status_code == 200)
+
+
+@pytest.mark.parametrize("event", ["closed", "deleted"])
+def test_an_export_outlives_its_database(main: Server, tmp_path: Path, event: str) -> None:
+    database = create_large(main, event)
+    with begin_export(database) as export:
+        if event == "closed":
+            wait_for(lambda: metric(main, "quorate_node_open_databases") == 0)
+            database.must_write("DELETE FROM t")
+            assert_problem(database.get("/v1/backup"), 429, "overloaded")
+        else:
+            delete(main, event)
+            assert create(main, event, TABLE).get("/v1/backup").status_code == 200
+        (tmp_path / "export.db").write_bytes(export.content)
+    with contextlib.closing(sqlite3.connect(tmp_path / "export.db")) as file:
+        assert file.execute("PRAGMA integrity_check").fetchall() == [("ok",)]
+        assert file.execute("SELECT length(data) FROM t").fetchall() == [(LARGE_BYTES,)]
+    wait_for(lambda: database.get("/v1/backup").status_code == 200)
+    assert not list(main.folder.glob("*.export-*"))
