@@ -78,6 +78,16 @@ def test_taken_and_unknown_names_are_errors(quorate, tmp_path):
     assert names(quorate) == ["main", "shop"] and not list(tmp_path.glob("none*"))
 
 
+@pytest.mark.parametrize(("arguments", "words"), [
+    ("create a --from none", "`quorate db list` lists"), ("limit none 1MiB", "`quorate db list` lists"),
+    ("delete none --yes", "`quorate db list` lists"), ("create a --from main --at 1", "Without --at,"),
+    ("create a --from main --at yesterday", "--at must be"), ("create a --from main --max-size 1", "--max-size of 1."),
+])
+def test_errors_name_options_and_commands(quorate, arguments, words):
+    said = quorate("db", *arguments.split(), status=1)
+    assert words in said and not any(term in said for term in ("/v1/", '"at"', "max_bytes"))
+
+
 def test_an_export_is_a_sqlite_file_and_replaces_nothing(server, quorate, tmp_path):
     create(quorate, "shop")
     file = tmp_path / "shop.db"

@@ -9,6 +9,8 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
+#include <string_view>
+#include <utility>
 
 #include "config/setting_values.hpp"
 #include "core/cluster/database_info.hpp"
@@ -52,10 +54,28 @@ JsonTree max_bytes_of(const DatabaseFlags& flags) {
   return bytes ? JsonTree(*bytes) : JsonTree();
 }
 
+// Returns the server's message with options and commands in place of fields and routes. Each term
+// has a character that the name of a database cannot have.
+std::string in_terms_of_commands(const Error& error) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kTerms{
+      {{"GET /v1/databases", "`quorate db list`"},
+       {"\"at\":", "--at"},
+       {"\"at\"", "--at"},
+       {"/at must", "--at must"},
+       {"the database's max_bytes", "the --max-size"}}};
+  std::string message = error.message;
+  for (const auto& [of_http, of_command] : kTerms) {
+    for (std::size_t at = message.find(of_http); at != std::string::npos;
+         at = message.find(of_http, at + of_command.size()))
+      message.replace(at, of_http.size(), of_command);
+  }
+  return on_one_line(message);
+}
+
 // These changes have no idempotency key, so the user has to look.
 int report_change_failure(const Error& error) {
   const bool is_open = error.outcome == Outcome::unknown;
-  return report_failure(on_one_line(error.message) +
+  return report_failure(in_terms_of_commands(error) +
                         (is_open ? " `quorate db list` shows whether it took effect." : ""));
 }
 
@@ -88,7 +108,7 @@ Result<JsonTree> create_or_fork(DatabaseFlags& flags) {
 int run_db_create(DatabaseFlags& flags) {
   // A read is retried on all nodes, and so finds one that serves.
   if (auto found = flags.server.send("GET", "/v1/databases?limit=1"); !found)
-    return report_failure(on_one_line(found.error().message));
+    return report_failure(in_terms_of_commands(found.error()));
   const bool is_empty = flags.from.empty() && flags.file.empty();
   if (!is_empty) flags.server.options.time = kCopyPatience;
   const Result<ListedDatabase> created =
@@ -113,7 +133,7 @@ void print_database_table(const std::vector<ListedDatabase>& databases) {
 
 int run_db_list(DatabaseFlags& flags) {
   const Result<std::vector<ListedDatabase>> databases = list_databases(flags.server);
-  if (!databases) return report_failure(on_one_line(databases.error().message));
+  if (!databases) return report_failure(in_terms_of_commands(databases.error()));
   if (flags.format == "table") {
     print_database_table(*databases);
     return EXIT_SUCCESS;
@@ -144,13 +164,13 @@ int run_db_limit(DatabaseFlags& flags) {
 int run_db_export(DatabaseFlags& flags) {
   const Result<ListedDatabase> found =
       described_database(flags.server.send("GET", path_of_database(flags.name)));
-  if (!found) return report_failure(on_one_line(found.error().message));
+  if (!found) return report_failure(in_terms_of_commands(found.error()));
   flags.server.options.database = flags.name;
   Progress progress("export", found->bytes);
   const Result<std::uint64_t> size = export_database(
       flags.server, flags.file, [&progress](std::uint64_t bytes) { progress.show(bytes); });
   progress.clear();
-  if (!size) return report_failure(on_one_line(size.error().message));
+  if (!size) return report_failure(in_terms_of_commands(size.error()));
   std::cout << "exported " << flags.name << " to " << flags.file << ", " << rounded_size(*size)
             << "\n";
   return EXIT_SUCCESS;
@@ -172,7 +192,7 @@ int run_db_delete(DatabaseFlags& flags) {
                           ".");
   const Result<ListedDatabase> found =
       described_database(flags.server.send("GET", path_of_database(flags.name)));
-  if (!found) return report_failure(on_one_line(found.error().message));
+  if (!found) return report_failure(in_terms_of_commands(found.error()));
   if (!flags.is_confirmed && !confirm_deletion(*found))
     return report_failure("Nothing was deleted.");
   if (auto deleted = flags.server.send("DELETE", path_of_database(flags.name)); !deleted)
