@@ -1,5 +1,6 @@
 #include "server/telemetry/otlp_json.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -37,14 +38,22 @@ JsonTree to_json(Span span, std::int64_t offset_us) {
   return json;
 }
 
+// A thread that is preempted between reading the two clocks would shift all its spans against those
+// of other processes. That only ever lowers the difference, so the greatest of a few is right.
+std::int64_t unix_offset_us() {
+  auto greatest = std::chrono::nanoseconds::min();
+  for (int attempt = 0; attempt < 5; ++attempt) {
+    const auto unix_time = std::chrono::system_clock::now().time_since_epoch();
+    greatest = std::max(greatest, unix_time - std::chrono::steady_clock::now().time_since_epoch());
+  }
+  return std::chrono::duration_cast<std::chrono::microseconds>(greatest).count();
+}
+
 }  // namespace
 
 std::string to_otlp_json(std::vector<Span> spans,
                          const std::map<std::string, std::string>& resource) {
-  const auto unix_time = std::chrono::system_clock::now().time_since_epoch();
-  const auto offset = unix_time - std::chrono::steady_clock::now().time_since_epoch();
-  const std::int64_t offset_us =
-      std::chrono::duration_cast<std::chrono::microseconds>(offset).count();
+  const std::int64_t offset_us = unix_offset_us();
   JsonTree list = JsonTree::array();
   for (Span& span : spans) list.push_back(to_json(std::move(span), offset_us));
   JsonTree of_process;
