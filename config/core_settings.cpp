@@ -151,7 +151,8 @@ void add_catch_up(std::vector<Setting>& settings) {
       "witness-retain-bytes", catch_up,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.witness_retain_bytes; },
       "How much of the log a witness keeps for a data node that is away. A node that has missed "
-      "more can catch up only from the other data node."));
+      "more can catch up only from the other data node. With further databases, data nodes keep "
+      "as much."));
   add({.name = "snapshot-bytes-per-second",
        .group = catch_up,
        .value_name = "BYTES|unlimited",

@@ -172,6 +172,10 @@ enum class Rule {
   read_after_own_entries,
   // Other databases wait until `main` has applied a change of the mode, members or accounts.
   follow_cluster_entries,
+  // With a witness and further databases, data nodes keep as much of the log as the witness does.
+  keep_log_like_witness,
+  // There, a node that repairs `main` installs the snapshot only once its log has come as far.
+  repair_within_log,
 };
 
 inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>({
@@ -258,6 +262,8 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::notice_older_catalog, "notice_older_catalog"},
     {Rule::read_after_own_entries, "read_after_own_entries"},
     {Rule::follow_cluster_entries, "follow_cluster_entries"},
+    {Rule::keep_log_like_witness, "keep_log_like_witness"},
+    {Rule::repair_within_log, "repair_within_log"},
 });
 
 }  // namespace quorate

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/replica/witnessed_log.hpp"
 #include "core/storage/backed_up.hpp"
 
 namespace quorate {
@@ -77,7 +78,7 @@ void LogCompactor::note_backup(Drops drops) {
     backup_awaited_us_ = node_.now_us();
 }
 
-Index LogCompactor::first_needed(Drops drops) const {
+Index LogCompactor::first_needed_by_nodes(Drops drops) const {
   Index needed = durable();
   for (const Member& member : cluster_.membership.members) {
     if (member.id == node_.id() || member.witness) continue;
@@ -88,8 +89,23 @@ Index LogCompactor::first_needed(Drops drops) const {
     const AppliedReport& report = found->second;
     needed = std::min(needed, drops == Drops::durable ? report.durable : report.applied.index);
   }
+  return needed;
+}
+
+Index LogCompactor::first_needed(Drops drops) const {
+  const Index needed = first_needed_by_nodes(drops);
   const bool is_stuck = backup_awaited_us_ && node_.now_us() - *backup_awaited_us_ > kBackupStuckUs;
   return drops == Drops::all_possible && is_stuck ? needed : std::min(needed, backed_up_);
+}
+
+// Returns the index up to which data nodes drop entries even if they are needed.
+Index LogCompactor::surplus(Drops drops) const {
+  const ConsensusView view = driver_.view();
+  const Index surplus = surplus_below(view, node_.limits().log_retain_bytes);
+  if (!must_catch_up_by_log(cluster_.membership) || !node_.keeps(Rule::keep_log_like_witness))
+    return surplus;
+  const Index of_witness = surplus_below(view, node_.limits().witness_retain_bytes);
+  return std::min(surplus, std::max(of_witness, first_needed_by_nodes(drops)));
 }
 
 // The log is needed from the point where the least durable database ends. Data nodes keep only as
@@ -101,8 +117,7 @@ void LogCompactor::compact_if_due(Drops drops) {
   note_progress();
   note_backup(drops);
   const Index needed = first_needed(drops);
-  const Index surplus = surplus_below(driver_.view(), node_.limits().log_retain_bytes);
-  Index floor = std::max(needed, std::min(surplus, durable()));
+  Index floor = std::max(needed, std::min(surplus(drops), durable()));
   // The receiver of the snapshot continues from there in the log. Without these entries it would
   // have to start over, again and again. But it may have no room to receive it, and keep asking.
   const auto lent = replica_.log_needed_from();

@@ -60,7 +60,9 @@ class LogCompactor {
  private:
   void note_progress();
   void note_backup(Drops drops);
+  Index first_needed_by_nodes(Drops drops) const;
   Index first_needed(Drops drops) const;
+  Index surplus(Drops drops) const;
 
   const NodeRuntime& node_;
   const ClusterState& cluster_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/replica/witnessed_log.hpp"
 #include "core/wire/chunk_blocks.hpp"
 #include "core/wire/chunk_compression.hpp"
 
@@ -24,6 +25,11 @@ constexpr std::int64_t kAfterFailureUs = 1'000'000;
 }  // namespace
 
 void SnapshotTransfer::fetch(const NodeId& source, Index at_least) {
+  is_beyond_log_ = true;
+  begin_fetch(source, at_least);
+}
+
+void SnapshotTransfer::begin_fetch(const NodeId& source, Index at_least) {
   const std::int64_t now = node_.now_us();
   if (fetch_ && now - fetch_->progress_us < kStalledTransferUs) {
     fetch_->at_least = std::max(fetch_->at_least, at_least);
@@ -109,6 +115,7 @@ void SnapshotTransfer::continue_fetch() {
     if (is_needless) store_.drop_incoming();
     return;
   }
+  if (fetch_->info && fetch_->received == fetch_->info->total_bytes) return finish_fetch();
   if (now - fetch_->asked_us >= kAskAgainUs) fetch_->requested = fetch_->received;
   if (fetch_->info || now - fetch_->asked_us >= kAskAgainUs) request_chunks();
 }
@@ -124,7 +131,7 @@ void SnapshotTransfer::repair_if_possible() {
   // entry that failed here.
   if (is_distrusted_ && repair_from_ == 0) repair_from_ = consensus.leader_commit;
   if (is_distrusted_ && repair_from_ == 0) return;
-  fetch(leader, std::max(consensus.base, repair_from_));
+  begin_fetch(leader, std::max(consensus.base, repair_from_));
 }
 
 void SnapshotTransfer::abandon_fetch(const Error& why) {
@@ -202,9 +209,16 @@ Result<std::optional<std::string>> SnapshotTransfer::unpack(SnapshotChunk& chunk
   return whole;
 }
 
+bool SnapshotTransfer::awaits_log() const {
+  if (is_beyond_log_ || !node_.keeps(Rule::repair_within_log)) return false;
+  const ConsensusView view = consensus_.view();
+  return must_catch_up_by_log(*view.membership) && view.commit < fetch_->info->position.index;
+}
+
 // Makes the received snapshot ready to install. This happens when the node is reopened; until then,
 // its log and content stay as they are.
 void SnapshotTransfer::finish_fetch() {
+  if (awaits_log()) return;
   const SnapshotInfo info = *fetch_->info;
   const std::uint64_t fetched = fetch_->fetched;
   fetch_.reset();

@@ -89,10 +89,12 @@ class SnapshotTransfer {
     std::map<NodeId, std::uint64_t> sent_to = {};
   };
 
+  void begin_fetch(const NodeId& source, Index at_least);
   void request_chunks();
   void send_request(SnapshotRequest request);
   Result<std::optional<std::string>> unpack(SnapshotChunk& chunk) const;
   void continue_fetch();
+  bool awaits_log() const;
   void finish_fetch();
   void abandon_fetch(const Error& why);
   void repair_if_possible();
@@ -113,6 +115,8 @@ class SnapshotTransfer {
   std::atomic<bool> is_fetching_ = false;
   std::optional<Fetch> fetch_;
   std::int64_t fetch_not_before_us_ = 0;
+  // Somebody else has asked for a snapshot, so the log will not bring what it has.
+  bool is_beyond_log_ = false;
   // A snapshot did not match its digest, perhaps because of a block from the own copy.
   bool fetches_whole_ = false;
   // The minimum index of a snapshot that replaces untrusted content; 0: not known yet.

@@ -1,6 +1,7 @@
 // Nodes that are away for a long time, or for good. The remaining ones must be able to continue.
 #include <algorithm>
 
+#include "core/replica/witnessed_log.hpp"
 #include "tests/sim/world.hpp"
 
 namespace quorate::sim {
@@ -33,6 +34,36 @@ void World::check_absence() {
   crash(*lost, false);
   start(**away);
   expect_writes("although a majority has everything");
+  start(*lost);
+  check_membership();
+}
+
+// One of two data nodes is away, and may come back with a damaged `main`. The leader is lost just
+// when that node has a new `main` or a shorter log. The witness has the rest of every database.
+void World::check_loss_during_catch_up() {
+  Host* const lost = leader();
+  const Membership& members = *committed_membership();
+  const bool keeps_little = limits_.witness_retain_bytes < CoreLimits{}.witness_retain_bytes;
+  if (lost == nullptr || members.voters() != 3 || !is_whole() || keeps_little ||
+      !must_catch_up_by_log(members))
+    return;
+  const auto found = std::ranges::find_if(hosts_, [&](const auto& host) {
+    return host.get() != lost && host->node && members.has_voter(host->config.id);
+  });
+  if (found == hosts_.end() || !has_all(**found)) return;
+  Host& away = **found;
+  const Index last = away.log.last_index();
+  crash(away, false);
+  run_until(scheduler_.now_us() + 4 * kSecond);
+  if (leader() != lost) return start(away);
+  const bool repairs = away.repairs = scheduler_.random.chance(500);
+  start(away);
+  const auto has_moved = [&] { return repairs ? !away.repairs : away.log.base.index > last; };
+  if (!run_until_true(has_moved, 5 * kSecond) || leader() != lost) return;
+  crash(*lost, false);
+  expect_writes("although the witness has everything");
+  if (!run_until_true([&] { return away.node && has_all(away); }, 5 * kSecond))
+    throw Violation(away.config.id + " lacks databases although the witness has their entries");
   start(*lost);
   check_membership();
 }

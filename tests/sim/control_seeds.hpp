@@ -74,6 +74,8 @@ inline constexpr auto kControlSeeds = std::to_array<std::pair<Rule, std::uint64_
     {Rule::catch_up_from_log, 1},
     {Rule::notice_older_catalog, 4},
     {Rule::read_after_own_entries, 17},
+    {Rule::keep_log_like_witness, 34},
+    {Rule::repair_within_log, 12},
 });
 
 }  // namespace quorate::sim

@@ -154,16 +154,17 @@ std::int64_t World::lane_delay_us() {
   return random.chance(5) ? random.between(0, 20'000) : random.between(0, 100);
 }
 
-// Whether all other data nodes have a sound replica. One must be as new as this host's: the log of
-// a witness does not make up for that (docs/promises.md).
+// Whether all other data nodes have a sound replica. One must be as new as this host's, unless the
+// nodes have had room for all of the log.
 bool World::can_spare_database(const Host& host, DatabaseId id) {
   const MemoryDisk::Version own = host.content_of(id);
   if (own == nullptr || !has_all_members() || host.is_out) return false;
+  const bool has_all_log = limits_.witness_retain_bytes == CoreLimits{}.witness_retain_bytes;
   std::size_t current = 0;
   for (const auto& each : hosts_) {
     if (each->is_witness || each->is_out) continue;
     if (each->damage.contains(id) || each->content_of(id) == nullptr) return false;
-    if (each->content_of(id)->meta->applied >= own->meta->applied) ++current;
+    if (has_all_log || each->content_of(id)->meta->applied >= own->meta->applied) ++current;
   }
   return current > 1 && can_spare(host);
 }

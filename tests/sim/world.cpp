@@ -421,6 +421,7 @@ void World::run_scenarios() {
   run_some({&World::check_transfer, &World::check_stranger, &World::check_cut_off_follower,
             &World::check_cut_off_leader});
   check_absence();
+  if (has_databases_) check_loss_during_catch_up();
   if (scheduler_.random.chance(250)) check_old_copy();
   if (scheduler_.random.chance(250)) check_forgotten_acknowledgements();
   check_removal_from_two();

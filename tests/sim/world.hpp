@@ -353,6 +353,7 @@ class World {
   // absences.cpp
   void expect_writes(const char* when);
   void check_absence();
+  void check_loss_during_catch_up();
   void check_removal_from_two();
   void check_failed_handover();
 
