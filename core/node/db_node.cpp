@@ -142,8 +142,11 @@ void DbNode::advance_at(Index index) {
 
 void DbNode::advance_transfer() {
   lanes_.hold_writes(transfer_.holds_writes());
-  if (transfer_.is_pending())
-    transfer_.advance(std::max(replica_.busy_until_us(), lanes_.busy_until_us()));
+  if (!transfer_.is_pending()) return;
+  std::optional<std::int64_t> until_us = std::max(replica_.busy_until_us(), lanes_.busy_until_us());
+  // All databases wait meanwhile, so even a load gets only the time of an ordinary transaction.
+  if (until_us && lanes_.has_databases()) until_us = 0;
+  transfer_.advance(until_us);
 }
 
 void DbNode::on_lane_drained() {
