@@ -27,7 +27,8 @@ GrowingPool::Options lane_pool(const NodeId& node, const CoreLimits& limits) {
   GrowingPool::Options options{.name = node + "-lane",
                                .threads = std::max(kFewestLaneThreads, usual_threads()),
                                .ended_at_once = 0};
-  options.most_replaced = std::max(options.most_replaced, limits.open_databases);
+  // LaneTable opens up to four times as many, and some for repairs, while none can be closed.
+  options.most_replaced = std::max(options.most_replaced, 5 * limits.open_databases);
   return options;
 }
 
