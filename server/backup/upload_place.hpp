@@ -9,7 +9,7 @@
 namespace quorate {
 
 struct UploadPlace {
-  // The bases that a process makes at once: one for restores, the others for new databases.
+  // The bases that a process makes at once, for restores and new databases.
   static constexpr std::size_t kBaseSlots = 5;
 
   static UploadPlace of(const ClusterConfig& config) {
