@@ -155,7 +155,7 @@ std::int64_t World::lane_delay_us() {
 }
 
 // Whether all other data nodes have a sound replica. One must be as new as this host's, unless the
-// nodes have had room for all of the log.
+// nodes have had room for all of the log. A fetched catalog is of no use to an older replica.
 bool World::can_spare_database(const Host& host, DatabaseId id) {
   const MemoryDisk::Version own = host.content_of(id);
   if (own == nullptr || !has_all_members() || host.is_out) return false;
@@ -164,7 +164,8 @@ bool World::can_spare_database(const Host& host, DatabaseId id) {
   for (const auto& each : hosts_) {
     if (each->is_witness || each->is_out) continue;
     if (each->damage.contains(id) || each->content_of(id) == nullptr) return false;
-    if (has_all_log || each->content_of(id)->meta->applied >= own->meta->applied) ++current;
+    const bool can_catch_up = has_all_log && !each->damage.contains(kMainDatabase);
+    if (can_catch_up || each->content_of(id)->meta->applied >= own->meta->applied) ++current;
   }
   return current > 1 && can_spare(host);
 }
