@@ -7312,9 +7312,9 @@ components:
           type: string
           enum: [running, starting, catching_up, repairing, installing, failed, quarantined, removed, stopped, unreachable, unknown]
           description: |
-            `running`: it has applied what was committed a second ago. `repairing`: its copy is not trusted, and it is
-            re-syncing from the others. `installing`: it is installing a snapshot. `stopped`: also while it shuts down.
-            `unknown`: only the leader knows.
+            `running`: it has applied what was committed a second ago. `repairing`: its copy of some database is missing
+            or not trusted, and it is re-syncing from the others. `installing`: it is installing a snapshot. `stopped`: also
+            while it shuts down. `unknown`: only the leader knows.
         safe_to_stop:
           allOf:
             - $ref: '#/components/schemas/Verdict'

@@ -19,6 +19,8 @@ class LackingDatabases {
     std::int64_t since_us = 0;
     // It came with a fetched catalog, so the node has not had it as it is now.
     bool is_new = false;
+    // Its file was not found, and no lane has confirmed that yet.
+    bool is_suspected = false;
     // Set while its lane is closed: the earliest time for the next attempt.
     std::optional<std::int64_t> rests_until_us = {};
   };
@@ -38,6 +40,7 @@ class LackingDatabases {
   void add(DatabaseId id, Lack lack) {
     const auto [found, is_added] = lacks_.try_emplace(id, lack);
     if (is_added && lack.is_new) ++new_ones_;
+    found->second.is_suspected = lack.is_suspected;
     found->second.why = std::move(lack.why);
   }
 

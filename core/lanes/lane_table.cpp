@@ -159,11 +159,12 @@ void LaneTable::flush(DatabaseId id, Index through) {
   slot.phase == Phase::open ? slot.lane->flush_through(through) : enqueue(id, slot);
 }
 
-void LaneTable::fetch(DatabaseId id) {
+void LaneTable::fetch(DatabaseId id, LackingDatabases::Lack lack) {
   const Lock lock(mutex_);
   if (!slot_of(id)) return;
   const std::int64_t now = host_.node.now_us();
-  lacking_.add(id, {.why = "It has not been fetched yet.", .since_us = now, .is_new = true});
+  lack.since_us = now;
+  lacking_.add(id, std::move(lack));
   lacking_.rest(id, now);
 }
 
@@ -314,7 +315,9 @@ void LaneTable::on_opened(DatabaseId id, Result<OpenedLane> opened) {
   }
   Lock lock(mutex_);
   LaneSlot& slot = slots_.at(id);
-  const bool is_news = opened->repairs() && lacking_.find(id) == nullptr && !slot.is_dropped;
+  const LackingDatabases::Lack* const lack = lacking_.find(id);
+  const bool is_news =
+      opened->repairs() && (lack == nullptr || lack->is_suspected) && !slot.is_dropped;
   opened->repairs() ? note_lack(id, slot, opened->repair_reason) : lacking_.remove(id);
   slot.complete(*opened, host_);
   LaneRuntime& runtime = *slot.runtime;

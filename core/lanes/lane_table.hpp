@@ -54,8 +54,8 @@ class LaneTable final : private LaneOwner {
   // Has the database flushed for a checkpoint.
   void flush(DatabaseId id, Index through);
 
-  // Has a database that came with a fetched catalog checked, and fetched if necessary.
-  void fetch(DatabaseId id);
+  // Has a database checked, and fetched if necessary. No lane may have been opened yet.
+  void fetch(DatabaseId id, LackingDatabases::Lack lack);
   bool lacks(DatabaseId id) const;
   LaneShortfall shortfall() const;
   // Returns the size of a database that has been open; nullopt for any other.

@@ -43,10 +43,20 @@ Lanes::Lanes(const LaneOptions& options, LanesStart start, bool is_active)
       transfer_(host_, std::move(start.former)),
       comparisons_(host_, table_) {
   if (!is_active_) table_.stop();
-  if (!start.catalog) return;
-  for (const DatabaseId id : start.catalog->lacking) table_.fetch(id);
+  if (start.catalog) fetch_lacking(*start.catalog);
+}
+
+// An idle database may not be opened for a long time, and its other copies could go meanwhile.
+void Lanes::fetch_lacking(const StoredCatalog& stored) {
+  for (const auto& [id, record] : stored.catalog.records()) {
+    if (stored.lacking.contains(id)) {
+      table_.fetch(id, {.why = "It has not been fetched yet.", .is_new = true});
+    } else if (record.last != record.created && host_.store.bytes(id) == 0) {
+      table_.fetch(id, {.why = "Its file is missing.", .is_suspected = true});
+    }
+  }
   // The stored list gets shorter only with a checkpoint.
-  if (!start.catalog->lacking.empty()) checkpoints_.hurry();
+  if (!stored.lacking.empty()) checkpoints_.hurry();
 }
 
 void Lanes::start() {

@@ -78,6 +78,7 @@ class Lanes {
   std::string detail() const;
 
  private:
+  void fetch_lacking(const StoredCatalog& stored);
   void take_of_main(const Entry& entry);
   void take_of_other(Entry& entry, const std::map<NodeId, Index>& matches);
   void change_catalog(const Entry& entry);

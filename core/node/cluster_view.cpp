@@ -13,6 +13,7 @@ std::string state_of(const AppliedReport& report, std::uint64_t lag, bool in_con
   if (!in_contact) return "unreachable";
   switch (report.state) {
     case NodeState::running: {
+      if (report.lacks_databases && !report.fetches_databases) return "repairing";
       // The detail then tells what keeps it from catching up.
       const bool is_behind = !keeps_up || report.fetches_databases || lag > kCaughtUpLag ||
                              (lag != 0 && !report.detail.empty());
@@ -37,7 +38,8 @@ AppliedReport own_report(const NodeView& view) {
           .engine_version = view.engine_version,
           .api_url = view.api_url,
           .version = kVersion,
-          .fetches_databases = view.fetches_databases};
+          .fetches_databases = view.fetches_databases,
+          .lacks_databases = view.lacks_databases};
 }
 
 void add_detail(NodeStatus& node, const std::string& sentence) {

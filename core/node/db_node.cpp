@@ -276,7 +276,8 @@ void DbNode::sweep() {
   make_room();
   compactor_.maintain();
   look_at_lanes(now);
-  publisher_.publish_shortages(write_refusal(), lanes_.is_fetching());
+  publisher_.publish_shortages(write_refusal(), lanes_.is_fetching(),
+                               lanes_.lacks_since_us().has_value());
   replica_.check_database(now);
   replica_.expire_writes(now);
   report_progress(replica_.is_report_due());
@@ -342,7 +343,8 @@ void DbNode::report_progress(bool now) {
                          .version = kVersion,
                          .is_stopping = publisher_.is_stopping(),
                          .refuses_entries = space_.is_behind(),
-                         .fetches_databases = lanes_.is_fetching()});
+                         .fetches_databases = lanes_.is_fetching(),
+                         .lacks_databases = lanes_.lacks_since_us().has_value()});
 }
 
 void DbNode::on_down(NodeState state, Error why) {

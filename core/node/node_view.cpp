@@ -22,10 +22,12 @@ void ViewPublisher::publish_reports() {
   view_.reports = cluster_.reports;
 }
 
-void ViewPublisher::publish_shortages(std::optional<Error> refusal, bool fetches_databases) {
+void ViewPublisher::publish_shortages(std::optional<Error> refusal, bool fetches_databases,
+                                      bool lacks_databases) {
   const std::lock_guard lock(view_mutex_);
   view_.write_refusal = std::move(refusal);
   view_.fetches_databases = fetches_databases;
+  view_.lacks_databases = lacks_databases;
 }
 
 NodeView ViewPublisher::view() const {

@@ -48,8 +48,9 @@ struct NodeView {
   // See ClusterStatus::write_refusal.
   std::optional<Error> write_refusal;
   bool is_stopping = false;
-  // See AppliedReport::fetches_databases.
+  // See AppliedReport for these two.
   bool fetches_databases = false;
+  bool lacks_databases = false;
   TimeUs now = 0;
 };
 
@@ -70,7 +71,8 @@ class ViewPublisher {
   // Must come before any response to a client, whose next request may depend on it.
   void publish(const Digest& digest);
   void publish_reports();
-  void publish_shortages(std::optional<Error> refusal, bool fetches_databases);
+  void publish_shortages(std::optional<Error> refusal, bool fetches_databases,
+                         bool lacks_databases);
 
   // [any]
   NodeView view() const;

@@ -90,6 +90,8 @@ struct AppliedReport {
   bool knows_databases = true;
   // It lacks the catalog, or databases that it has never had.
   bool fetches_databases = false;
+  // It has no usable copy of some database other than `main`.
+  bool lacks_databases = false;
 };
 
 // From the leader to a data node whose copy differs from the majority's: re-sync from a snapshot.

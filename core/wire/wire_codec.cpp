@@ -109,8 +109,10 @@ void fields(auto& visit, Like<ReleaseBatch> auto& m) {
 void fields(auto& visit, Like<AppliedReport> auto& m) {
   visit(m.applied, m.durable, m.digest, m.state, m.doubt, m.is_short_of_space, m.free_bytes,
         m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version);
-  if (visit.version() >= 20)
-    return visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases);
+  if (visit.version() >= 20) {
+    return visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases,
+                 m.lacks_databases);
+  }
   // Earlier releases say it only in words.
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
     m.refuses_entries = m.detail.contains("Its disk has no room for the latest changes.");

@@ -93,6 +93,36 @@ def test_bad_files_are_repaired_while_the_other_databases_serve(make_cluster):
     assert tenants.file(node, "sound").stat().st_ino == sound
 
 
+def test_a_missing_file_is_noticed_although_its_database_is_not_used(make_cluster):
+    cluster = make_cluster(flags=FORGETFUL)
+    tenants = Tenants(cluster, "idle")
+    tenants.check()
+    for node in cluster:
+        tenants.wait_checkpoint(node)
+    for node in cluster:
+        assert node.terminate() == 0
+        tenants.replace_files(node, "idle", {})
+        node.start()
+        node.wait_log("database idle", "has no copy")
+        cluster.wait_ready()
+        assert wait_until(lambda: states_in(cluster) == {"running"}, PATIENCE_S)
+    tenants.check_equal()
+    cluster.stop()
+    for node in cluster:
+        tenants.replace_files(node, "idle", {})
+        node.start()
+    assert wait_until(lambda: states_in(cluster) == {"repairing"}, PATIENCE_S)
+    assert not any(node["safe_to_stop"]["ok"] for node in tenants.send("GET", "/v1/cluster").json()["nodes"])
+    tenants.add("main")
+    tenants.delete("idle")
+    assert wait_until(lambda: states_in(cluster) == {"running"}, PATIENCE_S)
+
+
+def states_in(cluster):
+    response = attempt(cluster.leader(), "GET", "/v1/cluster")
+    return {node["state"] for node in response.json()["nodes"]} if response else set()
+
+
 def test_two_nodes_with_damage_in_different_databases_serve_both(make_cluster):
     cluster = make_cluster(2, FORGETFUL)
     tenants = Tenants(cluster, "a", "b")
