@@ -173,6 +173,11 @@ bool LaneTable::lacks(DatabaseId id) const {
   return lacking_.find(id) != nullptr;
 }
 
+bool LaneTable::knows(DatabaseId id) const {
+  const Lock lock(mutex_);
+  return slots_.contains(id);
+}
+
 LaneShortfall LaneTable::shortfall() const {
   const Lock lock(mutex_);
   if (lacking_.all().empty()) return {};

@@ -57,6 +57,8 @@ class LaneTable final : private LaneOwner {
   // Has a database checked, and fetched if necessary. No lane may have been opened yet.
   void fetch(DatabaseId id, LackingDatabases::Lack lack);
   bool lacks(DatabaseId id) const;
+  // Whether it has been asked for this database, and has not finished removing it.
+  bool knows(DatabaseId id) const;
   LaneShortfall shortfall() const;
   // Returns the size of a database that has been open; nullopt for any other.
   std::optional<std::uint64_t> bytes_of(DatabaseId id) const;

@@ -75,8 +75,8 @@ void Lanes::remove_dropped_files() const {
   const auto files = host_.store.list();
   if (!files) return;
   for (const DatabaseId id : *files) {
-    // A later drop is left to the LaneTable, because its lane may be open.
-    if (is_stopped_ || !checkpoints_.knows_drop_of(id)) continue;
+    // A drop since the start is left to the LaneTable, because its lane may still be open.
+    if (is_stopped_ || !checkpoints_.knows_drop_of(id) || table_.knows(id)) continue;
     [[maybe_unused]] const Result<void> removed = host_.store.remove(id);
   }
 }
