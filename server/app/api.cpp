@@ -435,12 +435,14 @@ void Api::note(const CompletedRequest& answered) const {
                           answered.bytes);
   log_request(answered, settings_.now().log_requests);
   end_span(answered);
-  const HttpRequest& request = answered.request;
+}
+
+void Api::audit(const HttpRequest& request, const HttpResponse& response) const {
   const bool changes_cluster =
       request.route != nullptr &&
       (is_of_admins(request.route->needs) || request.route->path.starts_with("/v1/users/")) &&
       request.method != HttpMethod::get && request.method != HttpMethod::head;
-  if (changes_cluster) services_.process.authenticator.note_change(request, answered.response);
+  if (changes_cluster) services_.process.authenticator.note_change(request, response);
 }
 
 }  // namespace quorate

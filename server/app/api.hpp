@@ -29,6 +29,7 @@ class Api final : public Application {
   HttpResponse reject(HttpRequest& request, const Error& error) const override;
   HttpResponse reject(HttpRequest& request, HttpProblem problem,
                       std::string_view detail) const override;
+  void audit(const HttpRequest& request, const HttpResponse& response) const override;
   void note(const CompletedRequest& answered) const override;
   std::atomic<std::int64_t>& connections() const override { return services_.metrics.connections; }
 

@@ -63,6 +63,8 @@ class Application {
   virtual HttpResponse reject(HttpRequest& request, HttpProblem problem,
                               std::string_view detail) const = 0;
 
+  // Called before every response, for what must be recorded before the client knows of it.
+  virtual void audit(const HttpRequest& /*request*/, const HttpResponse& /*response*/) const {}
   // Called after every response, for logs and metrics. The request still has its context and route.
   virtual void note(const CompletedRequest& answered) const = 0;
 

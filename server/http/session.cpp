@@ -114,6 +114,7 @@ asio::awaitable<void> Session::serve_requests() {
       // Reading the upload failed, which takes precedence over the handler's response.
       if (rejection_) response = std::move(*rejection_);
     }
+    context_.application.audit(request_, response);
     // The body is no longer needed. Free it now, so that a client that reads its response slowly
     // does not hold memory that others need. An upload may go on while the response is sent.
     if (request_.upload == nullptr) {

@@ -432,7 +432,7 @@ def test_logs_name_the_database_and_metrics_do_not(make_server: MakeServer, tmp_
     wait_for(
         lambda: "database acme: slow statement" in server.log() and "/v1/vacuum 200, database acme" in server.log()
     )
-    wait_for(lambda: "POST /db/acme/v1/vacuum" in audit.read_text())
+    assert "POST /db/acme/v1/vacuum" in audit.read_text()
     text = server.get("/metrics").text
     assert "acme" not in text and "secrets" not in text and 'route="/v1/query"' in text
     assert metric(server, "quorate_node_databases") == 1
