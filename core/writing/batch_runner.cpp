@@ -28,8 +28,13 @@ void return_transactions(Batch batch, std::vector<Submission>& submissions) {
   for (std::size_t i = 0; i < batch.size(); ++i) submissions[i].transaction = std::move(batch[i]);
 }
 
-ConsistencyMode mode_of(const Submission& submission, ConsistencyMode cluster_mode) {
-  return stronger(cluster_mode, submission.transaction.mode.value_or(cluster_mode));
+// Outside `main`, the cluster's mode may change at any moment. Transactions that were gathered
+// under one mode may then need different ones, and a batch must read it only once.
+ConsistencyMode mode_of(const std::vector<Submission>& submissions, ConsistencyMode cluster_mode) {
+  ConsistencyMode mode = cluster_mode;
+  for (const Submission& each : submissions)
+    mode = stronger(mode, each.transaction.mode.value_or(mode));
+  return mode;
 }
 
 }  // namespace
@@ -61,11 +66,14 @@ void BatchRunner::extend(std::vector<Submission> submissions) {
 
 void BatchRunner::begin(std::vector<Submission> submissions) {
   const std::int64_t now = node_.now_us();
-  const ConsistencyMode mode = mode_of(submissions.front(), cluster_.mode);
+  const ConsistencyMode mode = mode_of(submissions, cluster_.mode);
+  // The other nodes prepare a batch on what they have applied.
+  if (mode == ConsistencyMode::dual_write && !batches_.in_flight.empty())
+    return scheduler_.requeue(std::move(submissions));
   Batch batch = take_transactions(submissions);
   auto outcome = draft_.prepare(batch, limits_.of(submissions, batch, mode));
   if (drop_culprit(submissions, batch)) return;
-  open_batch(std::move(submissions), std::move(batch), std::move(outcome), now);
+  open_batch(std::move(submissions), std::move(batch), std::move(outcome), mode, now);
 }
 
 // Must follow each run of the engine. If a transaction was refused meanwhile, undoes the open
@@ -85,14 +93,15 @@ bool BatchRunner::drop_culprit(std::vector<Submission>& submissions, Batch& batc
 }
 
 void BatchRunner::open_batch(std::vector<Submission> submissions, Batch batch,
-                             Result<BatchOutcome> outcome, std::int64_t since_us) {
+                             Result<BatchOutcome> outcome, ConsistencyMode mode,
+                             std::int64_t since_us) {
   if (!outcome) {
     return_transactions(std::move(batch), submissions);
     return fail_all(std::move(submissions), std::move(outcome.error()));
   }
   batches_.open = WriteBatch{
       .term = cluster_.leadership.term,
-      .mode = stronger(cluster_.mode, batch.front().mode.value_or(cluster_.mode)),
+      .mode = mode,
       .id = {node_.writer().random(), node_.writer().random()},
       .is_full = outcome->transactions.size() < batch.size() || submissions.front().runs_alone};
   add_results(std::move(submissions), std::move(batch), *outcome, since_us);
@@ -102,7 +111,7 @@ void BatchRunner::open_batch(std::vector<Submission> submissions, Batch batch,
 void BatchRunner::run_step(std::vector<Submission> submissions) {
   if (answer_without_running(submissions.front())) return;
   const std::int64_t since_us = node_.now_us();
-  const ConsistencyMode mode = mode_of(submissions.front(), cluster_.mode);
+  const ConsistencyMode mode = mode_of(submissions, cluster_.mode);
   Batch batch = take_transactions(submissions);
   const Transaction& step = batch.front();
   auto outcome = draft_.prepare_step(step, limits_.of(submissions, batch, mode));
@@ -110,7 +119,7 @@ void BatchRunner::run_step(std::vector<Submission> submissions) {
   outcome ? scheduler_.note_step(step, outcome->transactions.front(), submissions.front().via)
           : scheduler_.free_lock();
   if (!outcome || !is_only_tried(step))
-    return open_batch(std::move(submissions), std::move(batch), std::move(outcome), since_us);
+    return open_batch(std::move(submissions), std::move(batch), std::move(outcome), mode, since_us);
   Result<TransactionResult>& result = outcome->transactions.front();
   Result<WriteReceipt> answer =
       result ? Result<WriteReceipt>(WriteReceipt{.transaction_id = step.id,
@@ -167,7 +176,7 @@ void BatchRunner::fail_all(std::vector<Submission> submissions, Error error) {
       space_.take_one_at_a_time();
       return scheduler_.requeue(std::move(submissions));
     }
-    error = space_.no_room(mode_of(submissions.front(), cluster_.mode));
+    error = space_.no_room(mode_of(submissions, cluster_.mode));
   } else if (is_database_failure(error.code)) {
     router_.give_back(std::move(submissions));
     return health_.go_down(std::move(error));

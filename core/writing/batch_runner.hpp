@@ -55,7 +55,7 @@ class BatchRunner {
   void extend(std::vector<Submission> submissions);
   void begin(std::vector<Submission> submissions);
   void open_batch(std::vector<Submission> submissions, Batch batch, Result<BatchOutcome> outcome,
-                  std::int64_t since_us);
+                  ConsistencyMode mode, std::int64_t since_us);
   void run_step(std::vector<Submission> submissions);
   bool answer_without_running(Submission& submission);
   std::vector<Submission> take_open_before(std::vector<Submission> submissions);

@@ -38,6 +38,20 @@ struct PairWithTenant : NodePair {
     }
   }
 
+  void set_mode(ConsistencyMode mode) {
+    ask(ModeCall{mode});
+    settle();
+    REQUIRE(a->mode() == mode);
+  }
+
+  // Other threads do that while the database runs the SQL of its next batch.
+  void set_mode_during_next_batch(ConsistencyMode mode) {
+    databases["a"].disks.at(database)->fault = [this, mode](std::string_view operation) {
+      if (operation == "prepare" && a->mode() != mode) set_mode(mode);
+      return std::optional<Error>();
+    };
+  }
+
   std::optional<Result<CallResponse>> response;
 };
 
@@ -119,6 +133,41 @@ bool overtakes_change_of_mode(std::optional<Rule> broken) {
 TEST_CASE("a database passes a change of the mode only once main has applied it") {
   CHECK_FALSE(overtakes_change_of_mode({}));
   CHECK(overtakes_change_of_mode(Rule::follow_cluster_entries));
+}
+
+TEST_CASE("a write that asks for dual_write gets it, although the mode changes under its batch") {
+  PairWithTenant pair({});
+  pair.set_mode(ConsistencyMode::dual_write);
+  pair.set_mode_during_next_batch(ConsistencyMode::quorum);
+  pair.insert(1);
+  NodePair::Answer answer;
+  Transaction transaction{.id = "x", .statements = {{.sql = "INSERT INTO t (id) VALUES (2)"}}};
+  transaction.mode = ConsistencyMode::dual_write;
+  pair.a->submit({.transaction = std::move(transaction),
+                  .deadline_us = pair.executor.time_us + 60'000'000,
+                  .done = [&answer](Result<WriteReceipt> given) { answer = std::move(given); },
+                  .database = pair.database});
+  pair.settle();
+  REQUIRE(pair.a->mode() == ConsistencyMode::quorum);
+  REQUIRE(NodePair::is_applied(answer));
+  CHECK((*answer)->mode == ConsistencyMode::dual_write);
+}
+
+TEST_CASE("a batch that runs on top of an undecided one does not turn into dual_write") {
+  PairWithTenant pair({});
+  pair.wait();
+  const auto& first = pair.insert(1);
+  pair.work();
+  pair.set_mode_during_next_batch(ConsistencyMode::dual_write);
+  pair.wait();
+  const auto& second = pair.insert(2);
+  pair.work();
+  pair.settle();
+  REQUIRE(pair.a->mode() == ConsistencyMode::dual_write);
+  CHECK(NodePair::is_applied(first));
+  REQUIRE(NodePair::is_applied(second));
+  CHECK((*second)->mode == ConsistencyMode::quorum);
+  CHECK(pair.a->counts().lacking_databases == 0);
 }
 
 TEST_CASE("a change of the catalog that was sent in another term has no effect") {
