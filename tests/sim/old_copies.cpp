@@ -60,6 +60,7 @@ void World::put_back_one() {
   if (copy == nullptr || std::ranges::any_of(hosts_, &Host::is_witness)) return;
   later(scheduler_.random.between(10'000, kSecond), [this, &host, copy] {
     if (!disturbs_ || !may_forget(host, *copy)) return;
+    if (has_databases_) host.damage[kMainDatabase] = {.lost_index = host.log.last_index()};
     put_back(host, *copy);
     start_later(host);
   });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/catalog/catalog_file.hpp"
 #include "core/catalog/database_meta.hpp"
 #include "tests/sim/world.hpp"
 
@@ -154,20 +155,41 @@ std::int64_t World::lane_delay_us() {
   return random.chance(5) ? random.between(0, 20'000) : random.between(0, 100);
 }
 
-// Whether all other data nodes have a sound replica. One must be as new as this host's, unless the
-// nodes have had room for all of the log. A fetched catalog is of no use to an older replica.
+// Whether the host's own log continues its replica. After a snapshot or a fetched catalog, an older
+// replica is of no use.
+bool World::can_continue(Host& host, DatabaseId id) {
+  if (host.damage.contains(kMainDatabase)) return false;
+  const auto stored = read_catalog_file(host.files, kCatalogFile);
+  if (!stored) return false;
+  if (!*stored) return host.log.base.index == 0;
+  const Catalog& catalog = (*stored)->catalog;
+  const DatabaseRecord* record = catalog.find(id);
+  return catalog.position().index >= host.log.base.index &&
+         (record == nullptr || host.content_of(id)->meta->applied.index >= record->last.index);
+}
+
+// Whether no node has to catch up by a snapshot, however long it is away.
+bool World::keeps_all_log() const {
+  if (std::ranges::any_of(hosts_, &Host::is_witness))
+    return limits_.witness_retain_bytes == CoreLimits{}.witness_retain_bytes;
+  return std::ranges::all_of(hosts_, [](const auto& host) {
+    return host->limits.log_retain_bytes == CoreLimits{}.log_retain_bytes;
+  });
+}
+
+// Whether all other data nodes have a sound replica, and one of them can supply all that this
+// host's has.
 bool World::can_spare_database(const Host& host, DatabaseId id) {
   const MemoryDisk::Version own = host.content_of(id);
   if (own == nullptr || !has_all_members() || host.is_out) return false;
-  const bool has_all_log = limits_.witness_retain_bytes == CoreLimits{}.witness_retain_bytes;
-  std::size_t current = 0;
+  bool has_source = false;
   for (const auto& each : hosts_) {
     if (each->is_witness || each->is_out) continue;
     if (each->damage.contains(id) || each->content_of(id) == nullptr) return false;
-    const bool can_catch_up = has_all_log && !each->damage.contains(kMainDatabase);
-    if (can_catch_up || each->content_of(id)->meta->applied >= own->meta->applied) ++current;
+    if (each.get() == &host || !can_continue(*each, id)) continue;
+    has_source |= keeps_all_log() || each->content_of(id)->meta->applied >= own->meta->applied;
   }
-  return current > 1 && can_spare(host);
+  return has_source && can_spare(host);
 }
 
 void World::damage_database() {

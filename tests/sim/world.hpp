@@ -104,7 +104,7 @@ class World {
     std::int64_t wall_offset_us = 0;
     std::shared_ptr<MemoryDisk> disk = std::make_shared<MemoryDisk>();
     MemoryDatabases databases;
-    // By database. That of the catalog is listed under `main`.
+    // By database. That of the catalog, or of all files, is listed under `main`.
     std::map<DatabaseId, Damage> damage;
     // Databases whose replica here was ever damaged.
     std::set<DatabaseId> was_damaged;
@@ -310,6 +310,8 @@ class World {
   void on_database_down(const NodeId& node, DatabaseId id, NodeState state, const Error& why);
   void choose_database_faults();
   std::int64_t lane_delay_us();
+  static bool can_continue(Host& host, DatabaseId id);
+  bool keeps_all_log() const;
   bool can_spare_database(const Host& host, DatabaseId id);
   void sabotage_databases();
   void fail_replica();
