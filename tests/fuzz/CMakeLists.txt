@@ -18,6 +18,14 @@ set(codec
   ${PROJECT_SOURCE_DIR}/core/wire/chunk_compression.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/wire_codec.cpp
 )
+set(catalog
+  ${PROJECT_SOURCE_DIR}/core/catalog/catalog.cpp
+  ${PROJECT_SOURCE_DIR}/core/catalog/catalog_file.cpp
+  ${PROJECT_SOURCE_DIR}/core/util/digest.cpp
+  ${PROJECT_SOURCE_DIR}/core/util/error_reason.cpp
+  ${PROJECT_SOURCE_DIR}/core/wire/batch_codec.cpp
+  ${PROJECT_SOURCE_DIR}/core/wire/result_codec.cpp
+)
 set(frames ${PROJECT_SOURCE_DIR}/server/peer/peer_frame.cpp)
 set(log
   ${PROJECT_SOURCE_DIR}/core/storage/file.cpp
@@ -28,7 +36,7 @@ set(log
 )
 set(sanitizers address,undefined)
 
-add_library(fuzzed STATIC ${codec} ${frames} ${log})
+add_library(fuzzed STATIC ${codec} ${catalog} ${frames} ${log})
 target_compile_options(fuzzed PUBLIC -fsanitize=fuzzer-no-link,${sanitizers} -fno-sanitize-recover=all)
 target_link_options(fuzzed PUBLIC -fsanitize=${sanitizers})
 target_link_libraries(fuzzed PUBLIC PkgConfig::XXHASH PkgConfig::ZSTD)

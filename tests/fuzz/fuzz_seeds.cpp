@@ -1,14 +1,18 @@
 // fuzz_seeds FOLDER: writes the initial inputs of the fuzzers to FOLDER, with a directory for each
 // fuzzer. Replaces existing directories, including the inputs that a fuzzer has added.
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 
+#include "core/catalog/catalog_file.hpp"
 #include "core/cluster/accounts.hpp"
+#include "core/data/bytes.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "core/wire/wire_codec.hpp"
 #include "server/peer/peer_frame.hpp"
+#include "tests/fuzz/record_form.hpp"
 #include "tests/fuzz/sample_messages.hpp"
 #include "tests/sim/sim_disk.hpp"
 
@@ -50,6 +54,37 @@ void write_log(const std::filesystem::path& directory) {
   write(directory, 1, contents);
 }
 
+void write_record(const std::filesystem::path& directory, RecordForm form,
+                  const std::string& bytes) {
+  write(directory, static_cast<std::size_t>(form), static_cast<char>(form) + bytes);
+}
+
+// A catalog with a named, an unnamed and a deleted database, in all forms.
+void write_catalog(const std::filesystem::path& directory) {
+  const std::vector<CatalogChange> changes{
+      {.id = 1, .name = "shop", .max_bytes = 4096, .has_webhooks = true, .clock_ms = 1},
+      {.id = 2},
+      {.kind = CatalogChange::Kind::drop, .id = 3}};
+  StoredCatalog stored{.cluster_id = "c", .instance = 1, .lacking = {2}};
+  for (const CatalogChange& change : changes) {
+    Entry entry{.index = stored.catalog.position().index + 1, .term = 1};
+    entry.kind = EntryKind::catalog;
+    entry.database = change.id;
+    entry.payload = std::make_shared<const std::string>(encode(change));
+    stored.catalog.apply(entry).value();
+  }
+  sim::Random random(1);
+  sim::SimDisk disk(random);
+  write_catalog_file(disk, "node/catalog", stored).value();
+  const std::string& file = disk.content("node/catalog");
+  if (!file.starts_with(kCatalogFileStart)) std::abort();
+  Decoder in(std::string_view(file).substr(kCatalogFileStart.size() + sizeof(std::uint64_t)));
+  write_record(directory, RecordForm::catalog_change, encode(changes.front()));
+  write_record(directory, RecordForm::catalog, stored.catalog.encode());
+  write_record(directory, RecordForm::catalog_file, file);
+  write_record(directory, RecordForm::catalog_file_body, in.get_string());
+}
+
 void write_all(const std::filesystem::path& directory) {
   for (const std::string name : {"fuzz_accounts", "fuzz_wire_codec", "fuzz_peer_frames",
                                  "fuzz_chunk_compression", "fuzz_log_frames"}) {
@@ -60,7 +95,8 @@ void write_all(const std::filesystem::path& directory) {
   AccountsChange accounts{.version = 1, .users = {{"gone", std::nullopt}}};
   accounts.users["u"] = User{.name = "u", .tables = {{"t", Access::read}}, .password_hash = "h"};
   accounts.tokens["t"] = Token{.id = "t", .user = "u", .hash = "h", .expires_ms = 1};
-  write(directory / "fuzz_accounts", 0, encode(accounts));
+  write_record(directory / "fuzz_accounts", RecordForm::accounts, encode(accounts));
+  write_catalog(directory / "fuzz_accounts");
   const std::string cut_after_seven_bytes(1, '\6');
   std::size_t number = 0;
   std::string stream =
