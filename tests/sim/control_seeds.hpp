@@ -71,7 +71,7 @@ inline constexpr auto kControlSeeds = std::to_array<std::pair<Rule, std::uint64_
     {Rule::databases_need_all_members, 1},
     {Rule::flush_databases_first, 2},
     {Rule::notice_older_database, 0},
-    {Rule::catch_up_from_log, 1},
+    {Rule::catch_up_from_log, 29},
     {Rule::notice_older_catalog, 4},
     {Rule::read_after_own_entries, 17},
     {Rule::keep_log_like_witness, 34},
