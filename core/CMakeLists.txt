@@ -76,11 +76,15 @@ add_library(quorate_core STATIC
   node/log_room.cpp
   node/log_scrubber.cpp
   node/membership_manager.cpp
+  node/mount_table.cpp
   node/node.cpp
   node/node_reads.cpp
   node/node_view.cpp
   node/removal_check.cpp
   node/witness_node.cpp
+  pages/page_list.cpp
+  pages/page_query.cpp
+  pages/page_step.cpp
   replica/checkpoints.cpp
   replica/index_repair.cpp
   replica/kept_moments.cpp

@@ -66,6 +66,7 @@ add_library(quorate_engines STATIC
   sqlite/history/recorded_tables.cpp
   sqlite/history/row_recorder.cpp
   sqlite/history/unrecorded_parents.cpp
+  sqlite/import/application_mark.cpp
   sqlite/import/database_copy.cpp
   sqlite/import/foreign_database.cpp
   sqlite/import/node_database.cpp
@@ -107,6 +108,7 @@ add_library(quorate_engines STATIC
   sqlite/read/checked_reader.cpp
   sqlite/read/database_inspection.cpp
   sqlite/read/history_reader.cpp
+  sqlite/read/page_reader.cpp
   sqlite/read/past_reader.cpp
   sqlite/read/sqlite_cursor.cpp
   sqlite/read/sqlite_reader.cpp
@@ -160,10 +162,13 @@ add_library(quorate_engines STATIC
   sqlite/vectors/vector_distance.cpp
   sqlite/vectors/vector_functions.cpp
   sqlite/vectors/vector_index.cpp
+  sqlite/write/application_indexes.cpp
   sqlite/write/command_runner.cpp
   sqlite/write/definition_checks.cpp
   sqlite/write/draft_session.cpp
   sqlite/write/draft_space.cpp
+  sqlite/write/mount_writes.cpp
+  sqlite/write/page_intake.cpp
   sqlite/write/row_watch.cpp
   sqlite/write/schema_memory.cpp
   sqlite/write/session_state.cpp

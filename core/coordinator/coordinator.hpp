@@ -73,6 +73,7 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
                       Callback<DatabaseInfo> done) override;
   void list_databases(DatabaseFilter filter, WriteOptions options,
                       Callback<DatabasePage> done) override;
+  void call_mounts(MountsCall call, WriteOptions options, Callback<MountList> done) override;
   std::shared_ptr<Database> database(const DatabaseInfo& info) override;
   void verify(DatabaseId id, WriteOptions options, Callback<VerifyReport> done) override;
   void stream_snapshot(DatabaseId id, const std::shared_ptr<SnapshotPipe>& pipe,

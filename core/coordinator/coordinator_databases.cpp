@@ -96,6 +96,20 @@ void MultiDbCoordinator::list_databases(DatabaseFilter filter, WriteOptions opti
               .context = std::move(options.context)});
 }
 
+void MultiDbCoordinator::call_mounts(MountsCall call, WriteOptions options,
+                                     Callback<MountList> done) {
+  impl_->ask({.body = std::move(call),
+              .deadline_us = to_us(options.deadline),
+              .done =
+                  [done = std::move(done)](Result<CallResponse> answer) mutable {
+                    if (!answer) return done(fail(answer));
+                    // A leader of release 0.3 only confirms that it leads. It has no mounts.
+                    auto* list = std::get_if<MountList>(&*answer);
+                    done(list == nullptr ? MountList() : std::move(*list));
+                  },
+              .context = std::move(options.context)});
+}
+
 void MultiDbCoordinator::verify(DatabaseId id, WriteOptions options, Callback<VerifyReport> done) {
   options.database = id;
   verify(std::move(options), std::move(done));

@@ -31,6 +31,10 @@ class DatabaseDirectory {
   // Linearizable.
   virtual void list_databases(DatabaseFilter filter, WriteOptions options,
                               Database::Callback<DatabasePage> done) = 0;
+  // Passes a mount's report to the leader, or asks it for those of mounts. Linearizable. Errors:
+  // overloaded, if there are too many; not_permitted, for the id of another user's mount.
+  virtual void call_mounts(MountsCall call, WriteOptions options,
+                           Database::Callback<MountList> done) = 0;
 
   // Returns the way to a database, which may be `main`. It opens nothing, and must not outlive this
   // object. Once the database is deleted, requests fail with database_gone().

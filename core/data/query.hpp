@@ -31,6 +31,8 @@ enum class QueryKind : std::uint8_t {
   schema,
   // Reads the history of rows: see core/history/history_query.hpp.
   history,
+  // Reads pages for a mount: see core/pages/page_query.hpp.
+  pages,
 };
 
 // Shows these tables as they were at an earlier index, from their history. The statement must read

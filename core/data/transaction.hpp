@@ -74,7 +74,8 @@ struct Transaction {
   LockStep lock = {};
   // Who has sent it, for the history; set by the coordinator. Empty if nobody has to log in.
   std::string user = {};
-  // Its statements are not SQL: see core/history/history_commands.hpp.
+  // Its statements are not SQL: see core/history/history_commands.hpp and
+  // core/pages/page_step.hpp.
   bool is_command = false;
 };
 

@@ -18,7 +18,8 @@ Error as_retry(Error error) {
 
 bool DatabaseCalls::takes(const Call& call) {
   return call.database != kMainDatabase || std::holds_alternative<CatalogCall>(call.body) ||
-         std::holds_alternative<DatabasesCall>(call.body);
+         std::holds_alternative<DatabasesCall>(call.body) ||
+         std::holds_alternative<MountsCall>(call.body);
 }
 
 void DatabaseCalls::serve(NodeId from, Call call, Answer done) {
@@ -32,6 +33,8 @@ void DatabaseCalls::serve(NodeId from, Call call, Answer done) {
   // Its sender has turned to a later leader, and may have been refused there.
   if (call.term != 0 && call.term != driver_.leadership().term)
     return done(fail(not_leader(node_.id())));
+  if (auto* mounts = std::get_if<MountsCall>(&call.body))
+    return serve_mounts(std::move(*mounts), deadline_us, std::move(done));
   // The others must see the catalog and the accounts as they were when they were sent.
   auto then = [this, call = std::move(call), deadline_us,
                done = std::move(done)](ReadAnswer answer) mutable {
@@ -58,6 +61,21 @@ void DatabaseCalls::serve_write(NodeId from, Call call, std::int64_t deadline_us
   };
   lanes_.table().visit(call.database,
                        {.deadline_us = deadline_us, .is_client = true, .visit = std::move(visit)});
+}
+
+// The table is used first, and leadership is confirmed afterwards. So a later leader's table begins
+// after each report that was answered, and no report can have reached one before a list was made.
+void DatabaseCalls::serve_mounts(MountsCall call, std::int64_t deadline_us, Answer done) {
+  const Leadership leadership = driver_.leadership();
+  if (leadership.role != Role::leader) return done(fail(not_leader(node_.id())));
+  Result<MountList> list = mounts_.serve(std::move(call), leadership.term, node_.now_us());
+  auto then = [this, term = leadership.term, list = std::move(list),
+               done = std::move(done)](ReadAnswer answer) mutable {
+    if (!answer.confirmed || driver_.leadership().term != term)
+      return done(fail(not_leader(node_.id())));
+    list ? done(std::move(*list)) : done(fail(list));
+  };
+  driver_.read_index(std::move(then), deadline_us);
 }
 
 // Permissions may have changed since the client was let in, by a process that may lag behind.

@@ -1,9 +1,10 @@
-// Answers the calls about the catalog and about databases other than `main`, as leader. Only the
+// Answers the calls about the catalog, mounts and databases other than `main`, as leader. Only the
 // upgrade before the first creation involves the writer thread of `main`.
 //
 // Threads: any. All members return immediately.
 #pragma once
 
+#include "core/node/mount_table.hpp"
 #include "core/node/node_reads.hpp"
 
 namespace quorate {
@@ -31,6 +32,7 @@ class DatabaseCalls {
 
  private:
   void serve_write(NodeId from, Call call, std::int64_t deadline_us, Answer done);
+  void serve_mounts(MountsCall call, std::int64_t deadline_us, Answer done);
   void serve_current(Call call, Index index, std::int64_t deadline_us, Answer done);
   Result<void> check_permission(const Call& call) const;
   void serve_in_lane(Lane& lane, Call call, std::int64_t deadline_us, Answer done) const;
@@ -45,6 +47,7 @@ class DatabaseCalls {
   Replica& main_;
   Lanes& lanes_;
   NodeReads& reads_;
+  MountTable mounts_;
   std::atomic<std::uint64_t> main_bytes_ = 0;
 };
 

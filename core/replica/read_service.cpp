@@ -47,6 +47,7 @@ Result<QueryResult> read_history_with(Reader& reader, const Query& query) {
 Result<QueryResult> read_with(Reader& reader, const Query& query) {
   if (query.kind == QueryKind::statement) return reader.query(query);
   if (query.kind == QueryKind::history) return read_history_with(reader, query);
+  if (query.kind == QueryKind::pages) return reader.read_pages(query);
   Result<SchemaDescription> schema = reader.describe_tables(query.sql, query.deadline);
   if (!schema) return fail(schema);
   if (auto permitted = keep_readable(reader, *schema, query); !permitted) return fail(permitted);
@@ -55,7 +56,7 @@ Result<QueryResult> read_with(Reader& reader, const Query& query) {
 
 std::optional<Result<QueryResult>> read_at_once_with(Reader& reader, const Query& query) {
   if (query.kind == QueryKind::statement) return reader.try_fast_query(query);
-  if (query.kind == QueryKind::history) return std::nullopt;
+  if (query.kind != QueryKind::schema) return std::nullopt;
   std::optional<SchemaDescription> schema = reader.try_cached_description(query.sql);
   if (!schema || !keep_readable(reader, *schema, query)) return std::nullopt;
   return to_rows(*schema, query);

@@ -55,6 +55,12 @@ class Reader {
     return fail(ErrorCode::not_supported, "This engine keeps no history of rows.");
   }
 
+  // Answers a query of the kind `pages`. Errors: not_permitted, malformed_request, io_error,
+  // corrupt.
+  virtual Result<QueryResult> read_pages(const Query&) {
+    return fail(ErrorCode::not_supported, "This engine has no pages that could be mounted.");
+  }
+
   // Freezes what this reader sees at the current committed position until unpin(), and returns that
   // position.
   virtual Result<Position> pin() {

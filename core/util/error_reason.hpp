@@ -40,6 +40,14 @@ enum class ErrorReason : std::uint8_t {
   database_full,
   // The node cannot serve this database at the moment, but soon may. The coordinator retries.
   database_not_open,
+  // The pages were built on others than the database has now.
+  pages_stale,
+  // The parts of a commit of pages must be sent again, from the first.
+  pages_interrupted,
+  // The database was restored, or belongs to another cluster, since its pages were read.
+  database_replaced,
+  // An exclusive mount is the only one that may write to the database.
+  database_owned,
 };
 
 // Returns the snake_case name that clients see. Empty for `none`, and for the reasons of a failed

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "core/cluster/database_info.hpp"
+#include "core/cluster/mount_report.hpp"
 #include "core/consensus/types.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/request_context.hpp"
@@ -257,7 +258,7 @@ struct DatabasesCall {
 
 using CallBody = std::variant<WriteCall, ModeCall, ReadIndexCall, QueryCall, VerifyCall, StatusCall,
                               TransferCall, MemberCall, OutcomeCall, RestoreCall, AccountsCall,
-                              KnownAccountsCall, CatalogCall, DatabasesCall>;
+                              KnownAccountsCall, CatalogCall, DatabasesCall, MountsCall>;
 
 struct Call {
   // Unique for its sender; echoed in the reply.
@@ -284,7 +285,7 @@ struct KnownAccounts {
 };
 // A CatalogCall is answered with a DatabasePage that has its database.
 using CallResponse = std::variant<IndexAnswer, WriteReceipt, QueryResponse, VerifyReport,
-                                  ClusterStatus, KeyState, KnownAccounts, DatabasePage>;
+                                  ClusterStatus, KeyState, KnownAccounts, DatabasePage, MountList>;
 
 struct CallReply {
   std::uint64_t id = 0;

@@ -199,6 +199,13 @@ void fields(auto& visit, Like<CatalogCall> auto& m) {
 void fields(auto& visit, Like<DatabasesCall> auto& m) {
   visit(m.filter.name, m.filter.after, m.filter.limit, m.filter.ids);
 }
+void fields(auto& visit, Like<MountReport> auto& m) {
+  visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,
+        m.silent_ms);
+}
+void fields(auto& visit, Like<MountsCall> auto& m) {
+  visit(m.report, m.id);
+}
 void fields(auto& visit, Like<RequestContext> auto& m) {
   visit(m.id, m.trace, m.login);
 }
@@ -207,7 +214,8 @@ void fields(auto& visit, Like<Call> auto& m) {
     // An earlier release would take these for damaged messages. Its IndexAnswer tells the sender
     // that there is no catalog.
     const bool needs_catalog = std::holds_alternative<CatalogCall>(m.body) ||
-                               std::holds_alternative<DatabasesCall>(m.body);
+                               std::holds_alternative<DatabasesCall>(m.body) ||
+                               std::holds_alternative<MountsCall>(m.body);
     if (visit.version() < 20 && needs_catalog)
       return visit(m.id, m.term, m.timeout_us, CallBody(ReadIndexCall{}), m.context);
   }
@@ -241,6 +249,9 @@ void fields(auto& visit, Like<KnownAccounts> auto& m) {
 }
 void fields(auto& visit, Like<DatabasePage> auto& m) {
   visit(m.databases, m.has_more, m.main_bytes);
+}
+void fields(auto& visit, Like<MountList> auto& m) {
+  visit(m.mounts, m.others_silent_ms);
 }
 void fields(auto& visit, Like<QueryResult> auto& m) {
   visit(m.columns, m.types, m.rows, m.truncated, m.index, m.others);

@@ -46,7 +46,7 @@ inline constexpr ErrorCode kLast<ErrorCode> = ErrorCode::internal;
 template <>
 inline constexpr ErrorReason kLast<ErrorReason> = ErrorReason{UINT8_MAX};
 template <>
-inline constexpr QueryKind kLast<QueryKind> = QueryKind::history;
+inline constexpr QueryKind kLast<QueryKind> = QueryKind::pages;
 template <>
 inline constexpr NodeState kLast<NodeState> = NodeState::removed;
 template <>

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/data/turn_step.hpp"
+#include "core/pages/page_step.hpp"
 
 namespace quorate {
 namespace {
@@ -25,7 +26,8 @@ void FormerHolder::note_term(Term term, std::int64_t now_us) {
 }
 
 bool FormerHolder::may_have_sent(const Transaction& step) const {
-  return turn_ == 0 ? is_step(step) && is_continuation(step) : step.lock.id == turn_;
+  return turn_ == 0 ? is_step(step) && (is_continuation(step) || has_held_lock(step))
+                    : step.lock.id == turn_;
 }
 
 void FormerHolder::note(const Transaction& step, std::int64_t now_us) {

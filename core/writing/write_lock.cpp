@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "core/data/maintenance.hpp"
+#include "core/pages/page_step.hpp"
 
 namespace quorate {
 namespace {
@@ -43,7 +44,8 @@ void WriteLock::note(const Transaction& step, const Result<TransactionResult>& r
                      std::int64_t now_us, const NodeId& via) {
   const bool fails_replay =
       !result && !is_continuation(step) && result.error().statement.value_or(0) < first_new(step);
-  if (!is_only_tried(step) || fails_replay) {
+  const bool goes_on = is_only_tried(step) || (result && keeps_lock(step));
+  if (!goes_on || fails_replay) {
     if (result && is_of_silent_user(step)) silent_user_.reset();
     return end();
   }

@@ -163,6 +163,8 @@ bool WriteScheduler::run_next(std::int64_t now_us) {
 // Runs the holder's next step, or frees the lock if others have waited long enough. Returns false
 // if they must wait longer.
 bool WriteScheduler::serve_holder(std::int64_t now_us) {
+  // A mount may keep the lock beyond its commit, and steps run with nothing in flight.
+  if (!batches_.empty()) return false;
   const bool must_yield = lock_.is_overdue(now_us) && queue_.has_any([&](const Submission& each) {
     return !lock_.is_holder(each.transaction);
   });

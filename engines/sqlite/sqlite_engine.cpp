@@ -15,6 +15,7 @@
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/legacy/row_copy.hpp"
+#include "engines/sqlite/pages/mount_notes.hpp"
 #include "engines/sqlite/read/checked_reader.hpp"
 #include "engines/sqlite/read/sqlite_cursor.hpp"
 #include "engines/sqlite/schema/schema.hpp"
@@ -36,6 +37,7 @@ SqliteEngine::~SqliteEngine() = default;
 void SqliteEngine::open() {
   replica_ = open_replica(file_->path, file_->is_plain);
   copy_ = dynamic_cast<PageCopy*>(replica_.get());
+  file_->committed = copy_ == nullptr ? nullptr : copy_->committed();
   file_->note_inode();
   file_->stored_index = get_version().index;
   file_->terms.note(get_version());
@@ -46,6 +48,7 @@ void SqliteEngine::close() {
   is_open_ = false;
   writer_.reset();
   copy_ = nullptr;
+  file_->committed.store(nullptr);
   replica_.reset();
 }
 
@@ -170,7 +173,9 @@ bool SqliteEngine::needs_batch() const {
   if (copy_ == nullptr) return false;
   const Result<bool> is_overdue = guarded(
       [this]() -> Result<bool> { return copy_->committed()->is_level && copy_->needs_tick(); });
-  return copy_->row().sqlite_version != SQLITE_VERSION_NUMBER || is_overdue.value_or(false);
+  const std::uint32_t version = copy_->row().sqlite_version;
+  return (version != SQLITE_VERSION_NUMBER && version != kApplicationsSqlite) ||
+         is_overdue.value_or(false);
 }
 
 template <typename Change>
@@ -305,9 +310,13 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
     take(record_of(
         {.place = place, .is_last = true, .time_us = meta.clock_us, .bytes = block.take()}));
   };
+  const auto with_restore_note = [&](const HistorySink& take) {
+    history(take);
+    if (file_->is_plain) take(record_of_note(kRestoreNote, std::to_string(meta.applied.index)));
+  };
   return guarded([&]() -> Result<void> {
     if (format == ContentFormat::pages) {
-      add_state_to_base(file, meta, all_outcomes, history, file_->is_plain);
+      add_state_to_base(file, meta, all_outcomes, with_restore_note, file_->is_plain);
     } else if (auto marked = mark_as_row_snapshot(file, meta, outcomes); !marked) {
       return marked;
     }

@@ -169,7 +169,8 @@ inline std::vector<MessageBody> sample_calls() {
                         .has_webhooks = true,
                         .clock_ms = 9}},
            DatabasesCall{
-               {.name = "a", .after = "b", .limit = 3, .ids = std::vector<DatabaseId>{7, 8}}}}) {
+               {.name = "a", .after = "b", .limit = 3, .ids = std::vector<DatabaseId>{7, 8}}},
+           MountsCall{.report = MountReport{.id = 1, .host = "h", .locks = {"shop"}}, .id = 2}}) {
     bodies.push_back(Call{.id = 1,
                           .term = 2,
                           .timeout_us = -3,
@@ -252,6 +253,8 @@ inline std::vector<MessageBody> sample_replies() {
           .id = 9,
           .answer =
               DatabasePage{.databases = {sample_database()}, .has_more = true, .main_bytes = 6}},
+      CallReply{.id = 10,
+                .answer = MountList{.mounts = {{.id = 1, .silent_ms = 2}}, .others_silent_ms = 3}},
   };
 }
 

@@ -6,6 +6,7 @@
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/legacy/row_copy.hpp"
 #include "engines/sqlite/schema/schema.hpp"
@@ -83,6 +84,7 @@ Result<void> check_snapshot_as(const fs::path& source, const fs::path& target,
 }
 
 Result<void> make_plain(const fs::path& file) {
+  if (is_applications(file)) return leave_write_ahead_log(file);
   Connection connection(file, Connection::Access::write);
   SQLite::Database& database = connection.database();
   if (auto sound = check_for_damage(database); !sound) return sound;

@@ -9,7 +9,9 @@
 
 #include "core/storage/file.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/import/utf16_database.hpp"
 #include "engines/sqlite/pages/own_row.hpp"
 #include "engines/sqlite/pages/write_ahead_log.hpp"
@@ -88,6 +90,23 @@ Result<void> settle_indexes(SQLite::Database& database) {
               "Its indexes do not fit its tables, and cannot be rebuilt: " + problem + ".");
 }
 
+// Its collations, functions and modules may be unknown here, and its indexes stay as they are.
+Result<void> accept_applications(const std::filesystem::path& file) {
+  {
+    Connection connection(file, Connection::Access::inspect);
+    SQLite::Database& database = connection.database();
+    for (const auto check :
+         {check_encoding, check_page_table, check_for_damage, check_cluster_names}) {
+      if (auto passed = check(database); !passed) return passed;
+    }
+    drop_own_tables(database);
+    // It records the size in the header, which very old versions of SQLite leave out.
+    const std::string version = database.execAndGet("PRAGMA user_version").getString();
+    database.exec("PRAGMA user_version = " + version + "; PRAGMA journal_mode = WAL");
+  }
+  return mark_as_applications(file);
+}
+
 }  // namespace
 
 Result<void> check_foreign(const std::filesystem::path& file) {
@@ -99,8 +118,21 @@ Result<void> check_foreign(const std::filesystem::path& file) {
   return {};
 }
 
+Result<void> take_in_journal(const std::filesystem::path& file) {
+  const Result<void> done = guarded([&file]() -> Result<void> {
+    SQLite::Database database = open_own_database(file, true);
+    const std::string mode = database.execAndGet("PRAGMA journal_mode = DELETE").getString();
+    database.exec("PRAGMA user_version = " +
+                  database.execAndGet("PRAGMA user_version").getString());
+    return mode == "delete" ? Result<void>() : fail(ErrorCode::io_error, "It stays in WAL mode.");
+  });
+  if (done) return {};
+  return fail(done.error().code, "SQLite cannot read the file: " + done.error().message);
+}
+
 Result<void> accept_database(const std::filesystem::path& file, bool is_plain) {
   if (auto known = check_header(file); !known) return known;
+  if (is_plain && is_applications(file)) return accept_applications(file);
   if (auto converted = convert_to_utf8(file); !converted) return converted;
   if (auto passed = check_foreign(file); !passed) return passed;
   Connection connection(file, Connection::Access::apply);

@@ -16,4 +16,8 @@ Result<void> check_foreign(const std::filesystem::path& file);
 // SQLite::Exception and std::filesystem::filesystem_error.
 Result<void> accept_database(const std::filesystem::path& file, bool is_plain);
 
+// Lets SQLite recover the file from the WAL or the hot journal beside it, which are gone
+// afterwards. Does not throw.
+Result<void> take_in_journal(const std::filesystem::path& file);
+
 }  // namespace quorate

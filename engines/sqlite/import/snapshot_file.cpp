@@ -5,6 +5,7 @@
 #include "core/storage/paced_writeback.hpp"
 #include "core/util/running_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
 #include "engines/sqlite/pages/copy_state.hpp"
 #include "engines/sqlite/pages/header_stamp.hpp"
@@ -298,6 +299,8 @@ void write_pages(PinnedCopy& copy, const fs::path& target) {
   Output output(target, 0);
   copy.for_each_page([&output](std::string_view page) { output.append(page); });
   output.flush();
+  if (copy.row().sqlite_version == kApplicationsSqlite)
+    throw_if_failed(mark_as_applications(target));
 }
 
 void write_snapshot(PinnedCopy& copy, const fs::path& target) {

@@ -30,6 +30,9 @@ class Draft {
   // As of the last sealed batch.
   const PageLayout& layout() const { return layout_; }
   std::uint32_t sqlite_version() const { return sqlite_version_; }
+  std::uint64_t digest() const { return digest_; }
+  // 0 beyond the last page.
+  std::uint64_t sealed_checksum(PageNumber page) const;
 
   const PageCopy& copy() const { return copy_; }
 
@@ -86,7 +89,6 @@ class Draft {
   bool is_in_file(Slot slot) const;
   void load(PageNumber page, Slot slot, std::uint64_t checksum, std::string& bytes);
   void read_sealed(PageNumber page, std::string& bytes);
-  std::uint64_t sealed_checksum(PageNumber page) const;
   void seal_next_page();
   void finish_sealing();
   void free(Slot slot);

@@ -73,6 +73,14 @@ std::string record_of(const HistoryBlock& block) {
   return out.take();
 }
 
+std::string record_of_note(std::string_view key, std::string_view value) {
+  Encoder out;
+  out.put(static_cast<char>(HistoryRecord::note));
+  out.put(key);
+  out.put(value);
+  return out.take();
+}
+
 HistoryStore::Statements::Statements(sqlite3* state)
     : head(state, "SELECT settings, oldest_index, oldest_us FROM history_head"),
       forwards(state, kHeads + kForwards),
@@ -125,6 +133,13 @@ HistoryHead HistoryStore::head() {
   return {.settings = std::move(*settings),
           .oldest = static_cast<std::uint64_t>(integer_at(row, 1)),
           .oldest_us = integer_at(row, 2)};
+}
+
+std::optional<std::string> HistoryStore::note(std::string_view key) {
+  if (!is_used()) return std::nullopt;
+  RawStatement row(state_.getHandle(), "SELECT value FROM history_notes WHERE key = ?");
+  row.bind(1, key);
+  return row.step() ? std::optional<std::string>(row.bytes(0)) : std::nullopt;
 }
 
 std::optional<StoredBlock> HistoryStore::nearest(RawStatement Statements::* statement,
@@ -262,13 +277,7 @@ void HistoryStore::for_each_record(const HistorySink& take) {
   first.put(stored.oldest_us);
   take(first.take());
   RawStatement notes(state_.getHandle(), "SELECT key, value FROM history_notes ORDER BY key");
-  while (notes.step()) {
-    Encoder note;
-    note.put(static_cast<char>(HistoryRecord::note));
-    note.put(notes.bytes(0));
-    note.put(notes.bytes(1));
-    take(note.take());
-  }
+  while (notes.step()) take(record_of_note(notes.bytes(0), notes.bytes(1)));
   RawStatement blocks(state_.getHandle(), kBlocks + "ORDER BY place");
   while (blocks.step()) take(record_of(block_in(blocks)));
 }

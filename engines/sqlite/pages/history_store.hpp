@@ -63,6 +63,7 @@ class HistoryStore {
   // Whether the history has ever been switched on, or a note has been stored.
   bool is_used();
   HistoryHead head();
+  std::optional<std::string> note(std::string_view key);
   // Return the nearest block at or after, and at or before, this place.
   std::optional<StoredBlock> first_from(HistoryPlace place);
   std::optional<StoredBlock> last_until(HistoryPlace place);
@@ -114,5 +115,6 @@ class HistoryStore {
 enum class HistoryRecord : char { head = 'h', note = 'n', block = 'b' };
 
 std::string record_of(const HistoryBlock& block);
+std::string record_of_note(std::string_view key, std::string_view value);
 
 }  // namespace quorate

@@ -60,7 +60,7 @@ struct OwnRow {
   // A random number that the state database has, too.
   std::uint64_t state_id = 0;
   std::uint64_t pages_digest = 0;
-  // SQLITE_VERSION_NUMBER of the SQLite that has computed the indexes.
+  // SQLITE_VERSION_NUMBER of the SQLite that has computed the indexes, or kApplicationsSqlite.
   std::uint32_t sqlite_version = 0;
   // Never above the format of the state database, and never lowered.
   int format = kFileFormat;

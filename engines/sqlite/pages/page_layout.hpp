@@ -37,6 +37,10 @@ inline constexpr std::size_t kSqliteVersionField = 96;
 inline constexpr std::size_t kHeaderStampBytes = 20;
 inline constexpr std::size_t kHeaderBytes = 100;
 
+// In place of a version of SQLite: an application's own has computed the indexes, through a mount.
+// Nothing may rebuild them. A file has it in kSqliteVersionField.
+inline constexpr std::uint32_t kApplicationsSqlite = 1;
+
 // Read and write a big-endian integer.
 std::uint32_t field_at(std::string_view page, std::size_t offset, std::size_t bytes = 4);
 void set_field(std::string& page, std::size_t offset, std::size_t bytes, std::uint64_t value);

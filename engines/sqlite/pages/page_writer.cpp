@@ -2,6 +2,8 @@
 
 #include <sqlite3.h>
 
+#include <ranges>
+
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/header_stamp.hpp"
 
@@ -115,8 +117,12 @@ void PageWriter::fill_ledger() {
 
 void PageWriter::commit_checksums() {
   if (!held_) return;
+  const std::uint64_t digest_before = checksums().digest();
   for (const auto& [page, checksum] : held_->checksums) committed_.checksums.set(page, checksum);
   committed_.checksums.truncate(held_->head.pages);
+  if (!committed_.recent.is_followed()) return;
+  const auto pages = std::views::keys(held_->checksums);
+  committed_.recent.add(digest_before, checksums().digest(), {pages.begin(), pages.end()});
 }
 
 }  // namespace quorate

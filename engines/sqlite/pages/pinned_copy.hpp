@@ -9,6 +9,7 @@
 #include <string>
 
 #include "engines/sqlite/pages/page_file.hpp"
+#include "engines/sqlite/pages/recent_pages.hpp"
 #include "engines/sqlite/pages/state_database.hpp"
 
 namespace quorate {
@@ -23,6 +24,8 @@ struct CommittedCopy {
   Checksums checksums = {};
   // The checksums and the state are as of the row's entry.
   bool is_level = false;
+  // Readers change it too, under the mutex.
+  RecentPages recent = {};
 };
 
 class PinnedCopy {

@@ -19,6 +19,7 @@
 #include "engines/sqlite/pages/checked_vfs.hpp"
 #include "engines/sqlite/read/history_reader.hpp"
 #include "engines/sqlite/read/idle_pasts.hpp"
+#include "engines/sqlite/read/page_reader.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/schema/table_descriptions.hpp"
 
@@ -201,6 +202,7 @@ SqliteReader::Session& SqliteReader::session() {
     session_.reset();
     small_session_.reset();
     history_.reset();
+    pages_.reset();
     if (pasts_) pasts_->drop_unwanted();
     session_ = std::make_unique<Session>(*file_, Connection::Access::read);
     generation_ = generation;
@@ -400,6 +402,23 @@ Result<HistoryPage> SqliteReader::read_history(const HistoryQuery& query) {
       history_ = std::make_unique<HistoryReader>(state);
     }
     return history_->read(query, index);
+  });
+}
+
+Result<QueryResult> SqliteReader::read_pages(const Query& query) {
+  if (query.rights && !query.rights->everywhere(Access::read))
+    return fail(ErrorCode::not_permitted, "Pages require the permission to read all tables.");
+  const Result<PageQuery> asked = page_query_in(query);
+  if (!asked) return fail(asked);
+  return guarded([&]() -> Result<QueryResult> {
+    session();
+    if (!pages_) {
+      std::shared_ptr<CommittedCopy> copy = file_->committed;
+      if (!file_->is_plain || !copy)
+        return fail(ErrorCode::not_supported, "This database cannot be mounted.");
+      pages_ = std::make_unique<PageReader>(std::move(copy));
+    }
+    return pages_->read(*asked);
   });
 }
 

@@ -19,6 +19,7 @@ namespace quorate {
 
 class CheckedVfs;
 class IdlePasts;
+struct CommittedCopy;
 
 // The database file, as shared by the engine and its readers.
 struct DatabaseFile {
@@ -41,6 +42,8 @@ struct DatabaseFile {
   // Owned by the readers that have read the past, so it closes with them. Guarded by the mutex.
   mutable std::weak_ptr<IdlePasts> pasts;
   mutable std::mutex pasts_mutex;
+  // Null unless the database has the format `pages`.
+  std::atomic<std::shared_ptr<CommittedCopy>> committed;
 
   // Call this once the writer has opened the file.
   void note_inode();
@@ -52,6 +55,7 @@ struct DatabaseFile {
 };
 
 class HistoryReader;
+class PageReader;
 
 class SqliteReader : public ContentReader {
  public:
@@ -64,6 +68,7 @@ class SqliteReader : public ContentReader {
   Result<SchemaDescription> describe_tables(const std::string& table, Deadline deadline) override;
   std::optional<SchemaDescription> try_cached_description(const std::string& table) override;
   Result<HistoryPage> read_history(const HistoryQuery& query) override;
+  Result<QueryResult> read_pages(const Query& query) override;
   Result<Position> pin() override;
   void unpin() override;
   Result<ContentDigest> content_digest() override;
@@ -88,7 +93,8 @@ class SqliteReader : public ContentReader {
   std::unique_ptr<Session> session_;
   // Uses Connection::Access::read_small. Opened when first needed.
   std::unique_ptr<Session> small_session_;
-  // These two are opened when first needed.
+  // These three are opened when first needed.
+  std::unique_ptr<PageReader> pages_;
   std::unique_ptr<HistoryReader> history_;
   std::shared_ptr<IdlePasts> pasts_;
   // DatabaseFile::generation when session_ was opened.

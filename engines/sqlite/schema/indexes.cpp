@@ -58,6 +58,18 @@ bool can_reindex(SQLite::Database& database, const std::string& name) {
   }
 }
 
+std::vector<std::string> tables_with_computed_indexes(SQLite::Database& database) {
+  std::vector<std::string> tables;
+  for (const ListedTable& table : list_tables(database.getHandle())) {
+    const auto is_it = [&](const ListedIndex& index) {
+      return is_computed(database, table.name, index);
+    };
+    if (table.type == "table" && std::ranges::any_of(indexes_of(database, table.name), is_it))
+      tables.push_back(table.name);
+  }
+  return tables;
+}
+
 void rebuild_computed_indexes(SQLite::Database& database) {
   for (const ListedTable& table : list_tables(database.getHandle())) {
     if (table.type != "table") continue;

@@ -31,6 +31,9 @@ bool has_key_index(SQLite::Database& database, const std::string& table);
 // here. Throws SQLite::Exception.
 bool can_reindex(SQLite::Database& database, const std::string& name);
 
+// Returns the tables that have an index whose entries SQLite computes. Throws SQLite::Exception.
+std::vector<std::string> tables_with_computed_indexes(SQLite::Database& database);
+
 // Rebuilds the indexes whose entries SQLite computes, because another version may have computed
 // other ones. Leaves those that cannot be rebuilt. Throws SQLite::Exception if the database fails.
 void rebuild_computed_indexes(SQLite::Database& database);

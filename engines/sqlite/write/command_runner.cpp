@@ -59,6 +59,10 @@ Result<StatementResult> set_history(const Statement& command, const CommandConte
   const auto* const bytes = argument_at<Blob>(command, 0);
   auto wanted = bytes == nullptr ? std::nullopt : decode_history_settings(bytes->bytes);
   if (!wanted) return malformed_command(command);
+  if (context.is_applications && wanted->is_on()) {
+    return fail(ErrorCode::precondition_failed,
+                "A mount writes to this database, and a history of rows would miss its writes.");
+  }
   const TablesByName tables = tables_by_name(context.connection);
   for (const auto& [name, since] : std::exchange(wanted->tables, {})) {
     // A table that is listed already may be gone for now, in the middle of a migration.
@@ -111,6 +115,10 @@ Result<StatementResult> undo(const Statement& command, const CommandContext& con
 Result<StatementResult> run_command(const Statement& command, const CommandContext& context) {
   if (command.sql == kSetHistoryCommand) return set_history(command, context);
   if (command.sql == kNoteCommand) return set_note(command, context);
+  if (context.is_applications) {
+    return fail(ErrorCode::precondition_failed,
+                "A mount writes to this database, so nothing can be undone in it.");
+  }
   if (command.sql == kStageUndoCommand) return stage(command, context);
   if (command.sql == kUndoCommand) return undo(command, context);
   return malformed_command(command);

@@ -23,6 +23,8 @@ struct CommandContext {
   ResultBudget& budget;
   // Lasts from one step of a transaction to the next. Null when a transaction begins.
   std::shared_ptr<NetChanges>& staged;
+  // See kApplicationsSqlite.
+  bool is_applications = false;
 };
 
 // Throws SQLite::Exception and ThrownError. After a failure, the caller rolls back.

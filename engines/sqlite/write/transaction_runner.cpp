@@ -355,13 +355,15 @@ Result<StatementResult> TransactionRunner::run_recorded(const Statement& stateme
   const std::uint64_t before = recorder_.begin_statement();
   const std::uint64_t definitions_before = definitions_;
   Result<StatementResult> result =
-      transaction.is_command ? run_command(statement, {.connection = connection_,
-                                                       .batch = recorder_.history(),
-                                                       .stored = copy_.history().store(),
-                                                       .rights = transaction.rights,
-                                                       .budget = budget,
-                                                       .staged = staged_})
-                             : run_statement(statement, transaction.rights, limits, budget);
+      transaction.is_command
+          ? run_command(statement, {.connection = connection_,
+                                    .batch = recorder_.history(),
+                                    .stored = copy_.history().store(),
+                                    .rights = transaction.rights,
+                                    .budget = budget,
+                                    .staged = staged_,
+                                    .is_applications = application_indexes_.has_value()})
+          : run_statement(statement, transaction.rights, limits, budget);
   if (result) {
     recorder_.end_statement(statement.sql, definitions_ != definitions_before);
     rows_.follow_savepoints(statement.sql);
@@ -371,12 +373,30 @@ Result<StatementResult> TransactionRunner::run_recorded(const Statement& stateme
   return result;
 }
 
+void TransactionRunner::forget_stale_statements() {
+  are_statements_stale_ |= session_.take_stale();
+  if (!std::exchange(are_statements_stale_, false)) return;
+  statements_.clear();
+  if (application_indexes_) application_indexes_->forget_schema();
+}
+
+// The statement runs with the permissions that it was checked for last.
+Result<void> TransactionRunner::check_permitted(const Statement& statement,
+                                                CompiledStatement& client,
+                                                const SharedValue<Rights>& rights) {
+  const Result<void> is_kept =
+      application_indexes_
+          ? application_indexes_->check(connection_.database(), client, statement.sql)
+          : Result<void>();
+  const Result<void> permitted = client.check_rights(rights);
+  return permitted ? is_kept : permitted;
+}
+
 Result<StatementResult> TransactionRunner::run_statement(const Statement& statement,
                                                          const SharedValue<Rights>& rights,
                                                          const PrepareLimits& limits,
                                                          ResultBudget& budget) {
-  are_statements_stale_ |= session_.take_stale();
-  if (std::exchange(are_statements_stale_, false)) statements_.clear();
+  forget_stale_statements();
   const std::int64_t inserted_before = sqlite3_last_insert_rowid(connection_.handle());
   if (statements_.find(statement.sql) == nullptr) {
     const Result<bool> has_run = session_.try_run(statement.sql, rights);
@@ -399,7 +419,8 @@ Result<StatementResult> TransactionRunner::run_statement(const Statement& statem
   const Result<CompiledStatement*> compiled = statements_.get(connection_, statement.sql);
   if (!compiled) return fail(compiled);
   CompiledStatement& client = **compiled;
-  if (auto permitted = client.check_rights(rights); !permitted) return fail(permitted);
+  if (auto permitted = check_permitted(statement, client, rights); !permitted)
+    return fail(permitted);
   rows_.begin_statement();
   // ROLLBACK TO may bring back another schema.
   are_statements_stale_ |= client.kind() == StatementKind::other;

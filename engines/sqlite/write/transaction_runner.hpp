@@ -10,6 +10,7 @@
 #include "engines/sqlite/functions/functions.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
+#include "engines/sqlite/write/application_indexes.hpp"
 #include "engines/sqlite/write/command_runner.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
 #include "engines/sqlite/write/schema_memory.hpp"
@@ -37,6 +38,11 @@ class TransactionRunner {
   // Must be called when the schema may have been changed by anything other than run(). Throws
   // SQLite::Exception.
   void note_other_sql();
+
+  // Must be called if the database has kApplicationsSqlite.
+  void keep_application_indexes() {
+    if (!application_indexes_) application_indexes_.emplace();
+  }
 
   // Must be called when a batch begins.
   void begin_batch();
@@ -77,6 +83,9 @@ class TransactionRunner {
   Result<StatementResult> run_statement(const Statement& statement,
                                         const SharedValue<Rights>& rights,
                                         const PrepareLimits& limits, ResultBudget& budget);
+  void forget_stale_statements();
+  Result<void> check_permitted(const Statement& statement, CompiledStatement& client,
+                               const SharedValue<Rights>& rights);
   // Run the statement once with what is bound, or once for each of its rows of parameters. Both add
   // to `result`.
   Result<void> run_bound(const Statement& statement, CompiledStatement& client,
@@ -107,6 +116,7 @@ class TransactionRunner {
   SQLite::Statement settled_;
   RawStatement read_cookie_;
   StatementCache statements_;
+  std::optional<ApplicationIndexes> application_indexes_;
   // CPU time of this thread when the batch began.
   std::chrono::microseconds batch_began_{};
   // Counts the statements that may have changed the schema.

@@ -57,6 +57,7 @@ void Writer::discard_batch() noexcept {
   if (session_ && !session_->roll_back()) session_.reset();
   draft_.discard_open();
   history_.discard();
+  mounts_.discard();
   copy_.end_reading();
 }
 
@@ -68,7 +69,9 @@ void Writer::begin(const PrepareLimits& limits) {
       draft_.layout().is_plain() && limits.write_bytes >= kAmpleWriteBytes;
   if (limits.growth_bytes == 0 && !is_at_size_limit) session_->save_space();
   session_->begin();
-  if (draft_.sqlite_version() != SQLITE_VERSION_NUMBER) {
+  if (draft_.sqlite_version() == kApplicationsSqlite) {
+    session_->runner().keep_application_indexes();
+  } else if (draft_.sqlite_version() != SQLITE_VERSION_NUMBER) {
     session_->limit_growth(kAnyGrowth);
     rebuild_computed_indexes(session_->database());
   }
@@ -104,6 +107,12 @@ Result<BatchOutcome> Writer::prepare_step(const Transaction& step, const Prepare
   if (auto closed = check_closed(); !closed) return fail(closed);
   const bool goes_on = is_continuation(step);
   if (goes_on && !has_open_turn_) return fail(ErrorCode::internal, "No transaction is open.");
+  if (is_page_command(step)) return attempt([&] { return prepare_pages(step, limits); });
+  if (goes_on && !session_) return fail(transaction_not_open());
+  if (auto admitted = mounts_.admit(step); !admitted) {
+    discard_batch();
+    return fail(admitted);
+  }
   return attempt([&]() -> Result<BatchOutcome> {
     if (!goes_on) begin(limits);
     Result<TransactionResult> done = session_->runner().run_step(step, limits);
@@ -122,8 +131,23 @@ Result<BatchOutcome> Writer::prepare_step(const Transaction& step, const Prepare
   });
 }
 
+Result<BatchOutcome> Writer::prepare_pages(const Transaction& step, const PrepareLimits& limits) {
+  if (!is_continuation(step)) {
+    discard_batch();
+    session_.reset();
+    is_open_ = true;
+  }
+  Result<TransactionResult> done = mounts_.run(step, limits);
+  if (!done && is_database_failure(done.error().code)) return fail(done);
+  has_open_turn_ = is_only_tried(step);
+  if (!done) discard_batch();
+  BatchOutcome outcome;
+  outcome.transactions.push_back(std::move(done));
+  return outcome;
+}
+
 Result<std::optional<BatchOutcome>> Writer::extend(const Batch& more, const PrepareLimits& limits) {
-  if (!is_open_) return fail(ErrorCode::internal, "extend() needs an open batch.");
+  if (!is_open_ || !session_) return fail(ErrorCode::internal, "extend() needs an open batch.");
   return attempt([&]() -> Result<std::optional<BatchOutcome>> {
     Settled settled(more.size());
     BatchOutcome outcome;
@@ -163,6 +187,7 @@ Result<bool> Writer::run_pass(std::span<const Transaction> batch, const PrepareL
   outcome.transactions.clear();
   outcome.transactions.reserve(batch.size());
   for (std::size_t i = 0; i < batch.size(); ++i) {
+    if (auto admitted = mounts_.admit(batch[i]); !admitted) settled[i] = fail(admitted);
     if (settled[i]) {
       outcome.transactions.push_back(*settled[i]);
       continue;
@@ -191,6 +216,11 @@ Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
     return fail(ErrorCode::internal, "changes() needs an open batch.");
   return attempt([&]() -> Result<ChangesPart> {
     if (draft_.is_sealing()) return take(max_bytes);
+    if (mounts_.is_open()) {
+      draft_.begin_sealing(0, mounts_.seal(), {});
+      is_open_ = false;
+      return take(max_bytes);
+    }
     const Result<void> committed = guarded([this]() -> Result<void> {
       session_->commit();
       return {};
@@ -200,7 +230,9 @@ Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
     std::unique_ptr<DraftSession> session = std::move(session_);
     if (session->failure()) return std::unexpected(*session->failure());
     const PageNumber own_page = draft_.has_new_schema() ? session->find_own_page() : 0;
-    draft_.begin_sealing(own_page, SQLITE_VERSION_NUMBER, session->runner().take_summary());
+    const bool is_applications = draft_.sqlite_version() == kApplicationsSqlite;
+    draft_.begin_sealing(own_page, is_applications ? kApplicationsSqlite : SQLITE_VERSION_NUMBER,
+                         session->runner().take_summary());
     session_ = std::move(session);
     is_open_ = false;
     return take(max_bytes);

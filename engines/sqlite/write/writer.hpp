@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engines/sqlite/write/draft_session.hpp"
+#include "engines/sqlite/write/mount_writes.hpp"
 
 namespace quorate {
 
@@ -20,7 +21,8 @@ class Writer {
       : copy_(copy),
         activity_(activity),
         draft_(copy, activity.vacuum),
-        history_(copy.committed()->file, copy.history().settings()) {}
+        history_(copy.committed()->file, copy.history().settings()),
+        mounts_(copy, draft_, history_) {}
 
   Draft& draft() { return draft_; }
 
@@ -47,6 +49,7 @@ class Writer {
   ChangesPart take(std::size_t max_bytes);
   // Discards what the open batch has done, and begins its write transaction.
   void begin(const PrepareLimits& limits);
+  Result<BatchOutcome> prepare_pages(const Transaction& step, const PrepareLimits& limits);
   Result<BatchOutcome> run_batch(const Batch& batch, const PrepareLimits& limits);
   // Runs the batch on top of the open one. Returns false if the write transaction must begin again,
   // because the transaction after those in `outcome` has ended it or, without savepoints, has
@@ -58,6 +61,7 @@ class Writer {
   DatabaseActivity& activity_;
   Draft draft_;
   BatchHistory history_;
+  MountWrites mounts_;
   // Opened when needed, and closed when what it has cached may be wrong.
   std::unique_ptr<DraftSession> session_;
   // Number of the next batches that are to use savepoints.

@@ -1,0 +1,49 @@
+// What a running mount tells the leader about itself. Each report also renews the mount's lease.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace quorate {
+
+// Random, and new each time a mount starts. Never 0.
+using MountId = std::uint64_t;
+
+// The longest lease that a mount may ask for.
+inline constexpr std::uint32_t kLongestLeaseMs = 60'000;
+
+struct MountReport {
+  MountId id = 0;
+  // Set by the server. Empty if nobody has to log in.
+  std::string user = {};
+  std::string host = {};
+  std::string directory = {};
+  // "shared", "read_only", "exclusive" or "standby".
+  std::string mode = {};
+  // How many databases it has fetched.
+  std::uint32_t databases = 0;
+  // For how long a database that is being read has waited to be compared with the cluster's.
+  std::uint32_t lag_ms = 0;
+  // Some of the databases whose write lock it holds.
+  std::vector<std::string> locks = {};
+  // It has stopped writing for good, so the leader may forget it.
+  bool is_leaving = false;
+  // Set by the leader: the time since this report arrived.
+  std::int64_t silent_ms = 0;
+};
+
+struct MountList {
+  std::vector<MountReport> mounts = {};
+  // A mount that is not listed has been silent for at least this long, or has left.
+  std::int64_t others_silent_ms = 0;
+};
+
+// Without a report, it asks for the mount with this id, or with 0 for all.
+struct MountsCall {
+  std::optional<MountReport> report = {};
+  MountId id = 0;
+};
+
+}  // namespace quorate

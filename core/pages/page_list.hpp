@@ -1,0 +1,25 @@
+// Whole pages as they travel between a mount and the cluster. They are as all nodes have them
+// (docs/formats.md).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/data/bytes.hpp"
+
+namespace quorate {
+
+// A request or response has about this many bytes of pages at most.
+inline constexpr std::size_t kPageMessageBytes = 1024UL * 1024;
+
+struct NumberedPage {
+  // From 1.
+  std::uint32_t number = 0;
+  std::string bytes;
+};
+
+void put_pages(Encoder& out, const std::vector<NumberedPage>& pages);
+std::vector<NumberedPage> get_pages(Decoder& in);
+
+}  // namespace quorate

@@ -1,0 +1,162 @@
+#include "core/pages/page_step.hpp"
+
+#include <utility>
+
+namespace quorate {
+namespace {
+
+constexpr std::string_view kPagesCommand = "write_pages";
+
+void put_owner(Encoder& out, const PageOwner& owner) {
+  out.put(owner.mount);
+  out.put(owner.lease_ms);
+  out.put(std::string_view(owner.host));
+}
+
+PageOwner get_owner(Decoder& in) {
+  return {.mount = in.get<MountId>(), .lease_ms = in.get<std::uint32_t>(), .host = in.get_string()};
+}
+
+Digest get_progress(Decoder& in) {
+  return {.high = in.get<std::uint64_t>(), .low = in.get<std::uint64_t>()};
+}
+
+PageStepHead get_step_head(Decoder& in) {
+  PageStepHead head{.action = static_cast<PageAction>(in.get<std::uint8_t>()),
+                    .epoch = in.get<std::uint64_t>(),
+                    .mount = in.get<MountId>(),
+                    .is_owner = in.get_bool(),
+                    .sequence = in.get<std::uint64_t>(),
+                    .lock = in.get<std::uint64_t>(),
+                    .has_held_lock = in.get_bool(),
+                    .keeps_lock = in.get_bool()};
+  if (head.action > PageAction::own) in.refuse();
+  if (in.get_bool()) head.progress = get_progress(in);
+  head.digest_before = in.get<std::uint64_t>();
+  head.digest_after = in.get<std::uint64_t>();
+  if (head.action == PageAction::own) head.new_owner = get_owner(in);
+  return head;
+}
+
+std::string_view first_blob_in(const std::vector<Value>& values) {
+  const auto* const blob = values.empty() ? nullptr : std::get_if<Blob>(&values.front());
+  return blob == nullptr ? std::string_view() : blob->bytes;
+}
+
+std::string_view step_bytes_in(const Transaction& transaction) {
+  if (!is_page_command(transaction)) return {};
+  return first_blob_in(transaction.statements.front().parameters.positional);
+}
+
+}  // namespace
+
+std::string encode(const PageOwner& owner) {
+  Encoder out;
+  put_owner(out, owner);
+  return out.take();
+}
+
+std::optional<PageOwner> decode_page_owner(std::string_view bytes) {
+  Decoder in(bytes);
+  PageOwner owner = get_owner(in);
+  return in.failed() ? std::nullopt : std::optional(std::move(owner));
+}
+
+std::string encode(const PageStep& step) {
+  const PageStepHead& head = step.head;
+  Encoder out;
+  out.put(static_cast<std::uint8_t>(head.action));
+  out.put(head.epoch);
+  out.put(head.mount);
+  out.put(head.is_owner);
+  out.put(head.sequence);
+  out.put(head.lock);
+  out.put(head.has_held_lock);
+  out.put(head.keeps_lock);
+  out.put(head.progress.has_value());
+  if (head.progress) {
+    out.put(head.progress->high);
+    out.put(head.progress->low);
+  }
+  out.put(head.digest_before);
+  out.put(head.digest_after);
+  if (head.action == PageAction::own) put_owner(out, head.new_owner);
+  put_pages(out, step.pages);
+  return out.take();
+}
+
+Result<PageStep> decode_page_step(std::string_view bytes) {
+  Decoder in(bytes);
+  PageStep step{.head = get_step_head(in), .pages = get_pages(in)};
+  const PageStepHead& head = step.head;
+  const bool has_pages = head.action == PageAction::part || head.action == PageAction::commit;
+  const bool is_sound = has_pages || (step.pages.empty() && !head.progress && !head.keeps_lock);
+  if (in.failed() || !in.at_end() || head.lock == 0 || !is_sound)
+    return fail(ErrorCode::malformed_request, "The body is not a step of a commit of pages.");
+  return step;
+}
+
+std::string encode(const PageOutcome& outcome) {
+  Encoder out;
+  out.put(outcome.is_committed);
+  out.put(outcome.digest);
+  put_owner(out, outcome.owner);
+  out.put(outcome.progress.high);
+  out.put(outcome.progress.low);
+  return out.take();
+}
+
+Result<PageOutcome> decode_page_outcome(std::string_view bytes) {
+  Decoder in(bytes);
+  PageOutcome outcome{.is_committed = in.get_bool(),
+                      .digest = in.get<std::uint64_t>(),
+                      .owner = get_owner(in),
+                      .progress = get_progress(in)};
+  if (in.failed() || !in.at_end())
+    return fail(ErrorCode::io_error, "The response is no outcome of a commit.", Outcome::unknown);
+  return outcome;
+}
+
+Transaction page_command(std::string step) {
+  Transaction command;
+  command.is_load = true;
+  command.is_command = true;
+  Statement& statement = command.statements.emplace_back();
+  statement.sql = kPagesCommand;
+  statement.parameters.positional.emplace_back(Blob{std::move(step)});
+  return command;
+}
+
+bool is_page_command(const Transaction& transaction) {
+  return transaction.is_command && transaction.statements.size() == 1 &&
+         transaction.statements.front().sql == kPagesCommand;
+}
+
+Result<PageStep> page_step_in(const Transaction& command) {
+  return decode_page_step(step_bytes_in(command));
+}
+
+bool has_held_lock(const Transaction& transaction) {
+  Decoder in(step_bytes_in(transaction));
+  return get_step_head(in).has_held_lock;
+}
+
+bool keeps_lock(const Transaction& transaction) {
+  Decoder in(step_bytes_in(transaction));
+  return get_step_head(in).keeps_lock;
+}
+
+StatementResult to_result(const PageOutcome& outcome) {
+  StatementResult result;
+  result.columns = {"outcome"};
+  result.rows.emplace_back().emplace_back(Blob{encode(outcome)});
+  return result;
+}
+
+Result<PageOutcome> page_outcome_in(const TransactionResult& result) {
+  const bool has_row = !result.statements.empty() && !result.statements.back().rows.empty();
+  return decode_page_outcome(has_row ? first_blob_in(result.statements.back().rows.front())
+                                     : std::string_view());
+}
+
+}  // namespace quorate

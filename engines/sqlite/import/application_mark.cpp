@@ -1,0 +1,39 @@
+#include "engines/sqlite/import/application_mark.hpp"
+
+#include <string>
+
+#include "core/storage/disk.hpp"
+#include "engines/sqlite/pages/page_layout.hpp"
+
+namespace quorate {
+namespace {
+
+Result<void> write_header_field(const std::filesystem::path& file, std::size_t offset,
+                                std::size_t size, std::uint32_t value) {
+  const auto opened = system_disk().open(file, Disk::Access::write);
+  if (!opened) return fail(opened);
+  std::string bytes(size, '\0');
+  set_field(bytes, 0, size, value);
+  return (*opened)->write(offset, bytes);
+}
+
+}  // namespace
+
+bool is_applications(const std::filesystem::path& file) {
+  const auto opened = system_disk().open(file, Disk::Access::read);
+  std::string header;
+  return opened && (*opened)->read(0, kHeaderBytes, header) && header.size() == kHeaderBytes &&
+         field_at(header, kSqliteVersionField) == kApplicationsSqlite;
+}
+
+Result<void> mark_as_applications(const std::filesystem::path& file) {
+  return write_header_field(file, kSqliteVersionField, 4, kApplicationsSqlite);
+}
+
+Result<void> leave_write_ahead_log(const std::filesystem::path& file) {
+  constexpr std::size_t kJournalModeField = 18;
+  constexpr std::uint32_t kRollbackJournal = 0x0101;
+  return write_header_field(file, kJournalModeField, 2, kRollbackJournal);
+}
+
+}  // namespace quorate

@@ -1,0 +1,118 @@
+#include "engines/sqlite/write/mount_writes.hpp"
+
+#include <utility>
+
+#include "core/data/turn_step.hpp"
+#include "core/util/error_reason.hpp"
+#include "engines/sqlite/pages/mount_notes.hpp"
+
+namespace quorate {
+namespace {
+
+std::unexpected<Error> owned_by(const PageOwner& owner) {
+  return fail(ErrorCode::precondition_failed, ErrorReason::database_owned,
+              "An exclusive mount on " + owner.host +
+                  " owns the database, so nothing else may write to it. If that mount is gone, "
+                  "run `quorate db release`.");
+}
+
+}  // namespace
+
+MountWrites::MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history)
+    : draft_(draft), history_(history) {
+  if (!copy.layout().is_plain()) return;
+  epoch_ = stored_epoch(copy.history().store(), copy.row().cluster_id);
+  owner_ = stored_owner(copy.history().store());
+}
+
+Result<void> MountWrites::admit(const Transaction& transaction) const {
+  // Commands only change notes, because a database with an owner has no history.
+  if (owner_.mount == 0 || transaction.is_command || transaction.statements.empty()) return {};
+  return owned_by(owner_);
+}
+
+Result<TransactionResult> MountWrites::run(const Transaction& command,
+                                           const PrepareLimits& limits) {
+  if (!draft_.layout().is_plain())
+    return fail(ErrorCode::not_supported, "The database main cannot be mounted.");
+  if (command.rights)
+    return fail(ErrorCode::not_permitted, "Only an admin of the database may write its pages.");
+  Result<PageStep> step = page_step_in(command);
+  if (!step) return fail(step);
+  if (is_continuation(command) != is_open()) return fail(transaction_not_open());
+  if (!open_) open_.emplace(PageIntake(draft_));
+  const PageStepHead& head = step->head;
+  PageOutcome outcome{.digest = draft_.digest(), .owner = owner_};
+  Result<void> done;
+  if (head.action == PageAction::own) {
+    done = change_owner(head, command);
+  } else if (head.action != PageAction::settle) {
+    done = check_sender(head);
+  }
+  if (done && (head.action == PageAction::part || head.action == PageAction::commit))
+    done = take_pages(*step, limits);
+  if (!done) return fail(done);
+  if (head.action == PageAction::commit) {
+    outcome.is_committed = true;
+    outcome.digest = head.digest_after;
+  }
+  TransactionResult result;
+  result.statements.resize(first_number(command));
+  result.statements.push_back(to_result(outcome));
+  return result;
+}
+
+Result<void> MountWrites::check_no_history() const {
+  if (!history_.settings().is_on()) return {};
+  return fail(ErrorCode::precondition_failed,
+              "The database has a history of rows, which would miss a mount's writes. Switch the "
+              "history off, or mount with --read-only.");
+}
+
+Result<void> MountWrites::check_sender(const PageStepHead& head) const {
+  if (head.epoch != epoch_) {
+    return fail(ErrorCode::precondition_failed, ErrorReason::database_replaced,
+                "The database has been restored since the mount has opened it.");
+  }
+  if (owner_.mount != 0 && owner_.mount != head.mount) return owned_by(owner_);
+  if (owner_.mount == 0 && head.is_owner) {
+    return fail(ErrorCode::precondition_failed, ErrorReason::database_owned,
+                "The mount does not own the database any more.");
+  }
+  return check_no_history();
+}
+
+Result<void> MountWrites::take_pages(PageStep& step, const PrepareLimits& limits) {
+  if (step.head.digest_before != draft_.digest()) {
+    return fail(ErrorCode::precondition_failed, ErrorReason::pages_stale,
+                "The database has changed since the transaction has read it.");
+  }
+  if (!open_) return fail(transaction_not_open());
+  open_->marks = true;
+  if (auto added = open_->pages.add(std::move(step.pages), limits); !added) return added;
+  if (step.head.action == PageAction::part) return {};
+  return open_->pages.finish(step.head.digest_after);
+}
+
+Result<void> MountWrites::change_owner(const PageStepHead& head, const Transaction& command) {
+  const PageOwner& wanted = head.new_owner;
+  if (owner_.mount != head.mount || owner_.mount == wanted.mount || !open_) return {};
+  if (auto none = check_no_history(); !none) return none;
+  const std::string note = encode(wanted);
+  history_.begin_transaction();
+  history_.set_note(kOwnerNote,
+                    wanted.mount == 0 ? std::nullopt : std::optional<std::string_view>(note));
+  history_.keep_transaction(command.id, command.user, {});
+  open_->marks = true;
+  open_->new_owner = wanted;
+  return {};
+}
+
+std::uint32_t MountWrites::seal() {
+  const bool marks = open_ && open_->marks;
+  if (open_ && open_->new_owner) owner_ = std::move(*open_->new_owner);
+  open_.reset();
+  return marks ? kApplicationsSqlite : draft_.sqlite_version();
+}
+
+}  // namespace quorate

@@ -1,0 +1,53 @@
+// Runs the steps of mounts (core/pages/page_step.hpp) in a draft, and knows who owns the database.
+//
+// Threads: the engine's. Everything here may throw SQLite::Exception and ThrownError.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "core/pages/page_step.hpp"
+#include "engines/sqlite/history/batch_history.hpp"
+#include "engines/sqlite/write/page_intake.hpp"
+
+namespace quorate {
+
+class MountWrites {
+ public:
+  // All must outlive it. Precondition: the draft has no batches.
+  MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history);
+
+  // Runs a step in the open batch, which must have nothing but earlier parts of the same commit.
+  // After a failure, that must be discarded.
+  Result<TransactionResult> run(const Transaction& command, const PrepareLimits& limits);
+  // Whether the open batch has such steps.
+  bool is_open() const { return open_.has_value(); }
+  void discard() { open_.reset(); }
+  // Ends the open batch, and returns the SQLite version that it is to be sealed with.
+  std::uint32_t seal();
+
+  // Error: database_owned, unless the transaction may run although it is not a mount's.
+  Result<void> admit(const Transaction& transaction) const;
+
+ private:
+  struct Open {
+    PageIntake pages;
+    // From this batch on, the database is an application's.
+    bool marks = false;
+    std::optional<PageOwner> new_owner = {};
+  };
+
+  Result<void> check_sender(const PageStepHead& head) const;
+  Result<void> take_pages(PageStep& step, const PrepareLimits& limits);
+  Result<void> change_owner(const PageStepHead& head, const Transaction& command);
+  Result<void> check_no_history() const;
+
+  Draft& draft_;
+  BatchHistory& history_;
+  std::uint64_t epoch_ = 0;
+  // As of the last sealed batch.
+  PageOwner owner_;
+  std::optional<Open> open_;
+};
+
+}  // namespace quorate
