@@ -49,6 +49,7 @@ find_package(ZLIB REQUIRED)
 find_package(CURL REQUIRED)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 pkg_check_modules(LIBEDIT REQUIRED IMPORTED_TARGET libedit)
+pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.12)
 pkg_check_modules(LIBPQ REQUIRED IMPORTED_TARGET libpq)
 
 # What one thread allocates another one frees here, which tcmalloc does better than the C library (docs/speed.md).

@@ -322,6 +322,10 @@ add_library(quorate_server STATIC
   libsql/socket_login.cpp
   libsql/socket_stream.cpp
   libsql/stream_pragmas.cpp
+  mounts/handle_mounts.cpp
+  mounts/handle_owner.cpp
+  mounts/handle_pages.cpp
+  mounts/mount_requests.cpp
   peer/peer_connection.cpp
   peer/peer_dialer.cpp
   peer/peer_endpoint.cpp
@@ -337,6 +341,7 @@ add_library(quorate_server STATIC
   remote/client/database_choice.cpp
   remote/client/database_export.cpp
   remote/client/database_list.cpp
+  remote/client/import_copy.cpp
   remote/client/problem_particulars.cpp
   remote/client/result_lines.cpp
   remote/client/script_upload.cpp
@@ -368,6 +373,31 @@ add_library(quorate_server STATIC
   remote/migrations/migration_versions.cpp
   remote/migrations/nested_layout.cpp
   remote/migrations/tool_history.cpp
+  remote/mount/byte_locks.cpp
+  remote/mount/checked_file.cpp
+  remote/mount/child_command.cpp
+  remote/mount/cluster_link.cpp
+  remote/mount/database_state.cpp
+  remote/mount/database_worker.cpp
+  remote/mount/fetched_file.cpp
+  remote/mount/fuse_mount.cpp
+  remote/mount/fuse_names.cpp
+  remote/mount/fuse_open_files.cpp
+  remote/mount/helper_job.cpp
+  remote/mount/helper_pool.cpp
+  remote/mount/local_replica.cpp
+  remote/mount/mount_cache.cpp
+  remote/mount/mount_command.cpp
+  remote/mount/mount_directory.cpp
+  remote/mount/mount_entry.cpp
+  remote/mount/mount_lease.cpp
+  remote/mount/mount_process.cpp
+  remote/mount/mounted_database.cpp
+  remote/mount/page_client.cpp
+  remote/mount/page_fetch.cpp
+  remote/mount/sqlite_locks.cpp
+  remote/mount/wal_frames.cpp
+  remote/mount/wal_gate.cpp
   remote/shell/cluster_table.cpp
   remote/shell/csv_file.cpp
   remote/shell/csv_import.cpp
@@ -377,6 +407,7 @@ add_library(quorate_server STATIC
   remote/shell/import_journal.cpp
   remote/shell/import_target.cpp
   remote/shell/line_editor.cpp
+  remote/shell/mount_table.cpp
   remote/shell/pager.cpp
   remote/shell/progress.cpp
   remote/shell/query_printing.cpp
@@ -444,13 +475,14 @@ target_link_libraries(quorate_server
   PUBLIC quorate_core quorate_engines quorate_config Boost::url nlohmann_json::nlohmann_json spdlog::spdlog
          CLI11::CLI11 OpenSSL::SSL
   PRIVATE quorate_console quorate_legacy PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::EXPAT PkgConfig::CJOSE ZLIB::ZLIB PkgConfig::LIBEDIT CURL::libcurl
+          PkgConfig::FUSE SQLiteCpp SQLite::SQLite3
 )
 if(QUORATE_SANITIZE)
   target_compile_options(quorate_server PRIVATE ${QUICK_TO_COMPILE})
 endif()
 compile_by_directory(quorate_legacy)
 compile_by_directory(quorate_server
-  TOGETHER "api|app|health" "rows|libsql|json" "peer|tls" "cluster|legacy" "access|backup"
+  TOGETHER "api|app|health" "mounts|scripts" "rows|libsql|json" "peer|tls" "cluster|legacy" "access|backup"
            "cli|remote/commands|remote/migrations" "remote/client|remote/shell")
 
 add_executable(quorate main.cpp)

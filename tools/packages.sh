@@ -7,12 +7,13 @@ readonly BUILD_PACKAGES=(
   clang-19 lld-19 ccache ninja-build cmake pkg-config make patch curl
   libboost1.83-dev libboost-url1.83-dev libsqlitecpp-dev libsqlite3-dev nlohmann-json3-dev libspdlog-dev libfmt-dev
   libcli11-dev libtomlplusplus-dev libxxhash-dev libzstd-dev libgoogle-perftools-dev libcurl4-gnutls-dev libsodium-dev
-  libcjose-dev libjansson-dev zlib1g-dev libssl-dev libedit-dev libpq-dev libre2-dev libexpat1-dev doctest-dev ca-certificates
+  libcjose-dev libjansson-dev zlib1g-dev libssl-dev libedit-dev libpq-dev libre2-dev libexpat1-dev libfuse3-dev doctest-dev
+  ca-certificates
 )
 # What the tests need on top of that.
 readonly TEST_PACKAGES=(
   python3 python3-jsonschema python3-prometheus-client python3-pytest python3-pytest-timeout python3-pytest-xdist
-  python3-requests python3-yaml python3-cryptography sqlite3 curl git openssl ca-certificates unicode-data iso-codes
+  python3-requests python3-yaml python3-cryptography sqlite3 curl git openssl ca-certificates unicode-data iso-codes fuse3
 )
 
 as_root() {

@@ -22,7 +22,7 @@ class CatalogEntry {
     directory_->verify(id_, std::move(options), std::move(done));
   }
 
-  // The next two are not for `main`. Error: database_gone().
+  // The next three are not for `main`. Error: database_gone().
 
   // Linearizable.
   void describe(WriteOptions options, Database::Callback<DatabaseInfo> done) const {
@@ -39,6 +39,10 @@ class CatalogEntry {
     change.kind = CatalogChange::Kind::update;
     change.id = id_;
     directory_->change_catalog(std::move(change), std::move(options), std::move(done));
+  }
+  // Asks the leader about the mount that owns the database.
+  void find_mount(MountId mount, WriteOptions options, Database::Callback<MountList> done) const {
+    directory_->call_mounts({.id = mount}, std::move(options), std::move(done));
   }
 
  private:

@@ -34,7 +34,7 @@ using Handler = std::variant<DataHandler, ClusterHandler, PlainHandler>;
 // merge_patch also accepts plain JSON. file and ndjson are uploads, of bytes and of lines, which
 // the handler reads as they arrive (HttpRequest::upload).
 // With json_or_ndjson and json_or_file, only the latter is an upload. With libsql, JSON that many
-// clients call text.
+// clients call text. bytes is a binary body of the usual size.
 enum class RouteBody {
   none,
   json,
@@ -44,6 +44,7 @@ enum class RouteBody {
   merge_patch,
   libsql,
   sql,
+  bytes,
   file,
   ndjson
 };

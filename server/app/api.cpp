@@ -97,7 +97,7 @@ std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& re
   const bool is_vague = request.headers.count("Content-Type") == 0 ||
                         (is_libsql && is_media_type("text/plain", content_type));
   if (is_json && is_vague && request.headers.count("Origin") == 0) return std::nullopt;
-  if (route.body == RouteBody::file) {
+  if (route.body == RouteBody::file || route.body == RouteBody::bytes) {
     if (is_media_type(kOctets, content_type)) return std::nullopt;
     return problem_response(HttpProblem::unsupported_media_type,
                             "The Content-Type must be application/octet-stream.", request_id);
@@ -442,7 +442,9 @@ void Api::audit(const HttpRequest& request, const HttpResponse& response) const 
       request.route != nullptr &&
       (is_of_admins(request.route->needs) || request.route->path.starts_with("/v1/users/")) &&
       request.method != HttpMethod::get && request.method != HttpMethod::head;
-  if (changes_cluster) services_.process.authenticator.note_change(request, response);
+  // A mount's commits are writes like any other.
+  if (changes_cluster && request.route->path != "/v1/pages")
+    services_.process.authenticator.note_change(request, response);
 }
 
 }  // namespace quorate

@@ -13,6 +13,7 @@
 #include "server/history/undo/undo_handlers.hpp"
 #include "server/history/webhooks/webhook_handlers.hpp"
 #include "server/libsql/libsql_handlers.hpp"
+#include "server/mounts/mount_handlers.hpp"
 #include "server/rows/row_handlers.hpp"
 #include "server/scripts/script_handlers.hpp"
 
@@ -99,6 +100,13 @@ std::span<const Route> api_routes() {
        Permission::admin},
       {HttpMethod::del, "/v1/databases/{name}", delete_database, RouteBody::none,
        Permission::admin},
+      {HttpMethod::post, "/v1/pages/query", post_pages_query, RouteBody::bytes,
+       Permission::all_tables},
+      {HttpMethod::post, "/v1/pages", post_pages, RouteBody::bytes, Permission::database_admin},
+      {HttpMethod::put, "/v1/owner", put_owner, RouteBody::json, Permission::database_admin},
+      {HttpMethod::del, "/v1/owner", delete_owner, RouteBody::none, Permission::database_admin},
+      {HttpMethod::get, "/v1/mounts", get_mounts, RouteBody::none, Permission::admin},
+      {HttpMethod::put, "/v1/mounts/{id}", put_mount, RouteBody::json, Permission::login},
       {HttpMethod::get, "/v1/users", get_users, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/users/{name}", get_user, RouteBody::none, Permission::admin},
       {HttpMethod::put, "/v1/users/{name}", put_user, RouteBody::json, Permission::admin},

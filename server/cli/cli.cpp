@@ -32,6 +32,8 @@
 #include "server/remote/commands/migrate_command.hpp"
 #include "server/remote/commands/sql_command.hpp"
 #include "server/remote/commands/vacuum_command.hpp"
+#include "server/remote/mount/helper_job.hpp"
+#include "server/remote/mount/mount_command.hpp"
 #include "server/remote/shell/cluster_table.hpp"
 
 namespace quorate {
@@ -315,6 +317,7 @@ int recover_command(RecoverFlags flags) {
 }  // namespace
 
 int run_command_line(int argc, char** argv) {
+  if (argc == 2 && std::string_view(argv[1]) == mount::kHelperCommand) return mount::run_helper();
   CLI::App app(
       "Quorate writes one SQL transaction to several database nodes, all or nothing, and keeps "
       "serving when nodes die.",
@@ -338,6 +341,7 @@ int run_command_line(int argc, char** argv) {
   std::function<int()> client_command;
   add_account_commands(app, client_command);
   add_database_commands(app, client_command);
+  add_mount_command(app, client_command);
   add_migrate_command(app, client_command);
   add_sql_command(app, client_command);
   add_status_command(app, client_command);

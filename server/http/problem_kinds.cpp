@@ -169,6 +169,15 @@ const auto& reason_kinds() {
       {to_string(ErrorReason::database_full), 413, "Database is full",
        "The write would make the database larger than its max_bytes. Nothing was applied. Delete "
        "rows, or ask an admin to raise the limit: PATCH /v1/databases/{name}."},
+      {to_string(ErrorReason::database_owned), 409, "Database is owned",
+       "An exclusive mount is the only writer of this database. Nothing was applied. Write through "
+       "that mount, or stop it. If it is gone, run `quorate db release NAME`."},
+      {to_string(ErrorReason::database_replaced), 409, "Database was replaced",
+       "The database has been restored since its pages were read. Nothing was applied. The "
+       "application must open it again."},
+      {to_string(ErrorReason::pages_stale), 409, "Pages are stale",
+       "The commit was built on other pages than the database has now. Nothing was applied. Fetch "
+       "the changed pages, and run the transaction again."},
   });
   return kinds;
 }

@@ -32,14 +32,6 @@ constexpr std::chrono::seconds kLearningPause{10};
 constexpr std::size_t kMostSaid = 200;
 constexpr const char* kCancelled = "The request was cancelled.";
 
-ErrorCode code_of(const JsonTree& problem, long status) {
-  for (int code = 0; code <= static_cast<int>(ErrorCode::internal); ++code) {
-    if (problem.value("code", "") == to_string(static_cast<ErrorCode>(code)))
-      return static_cast<ErrorCode>(code);
-  }
-  return status == 404 ? ErrorCode::not_found : ErrorCode::malformed_request;
-}
-
 // These are the refusals whose detail says that the change may have been applied.
 bool is_unknown_to_server(const JsonTree& problem) {
   return problem.is_object() && problem.value("outcome", JsonTree()) == "unknown" &&
@@ -63,7 +55,8 @@ bool is_response_to(std::string_view path, const JsonTree& json) {
 }
 
 bool is_route_of_cluster(std::string_view path) {
-  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/tokens", "/v1/users"};
+  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/mounts", "/v1/tokens",
+                              "/v1/users"};
   return std::ranges::any_of(kRoots, [path](const char* root) { return path.starts_with(root); });
 }
 

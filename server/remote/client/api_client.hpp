@@ -63,6 +63,8 @@ class ApiClient {
   Result<std::string> choice_in_url();
   // The node that answered last.
   const std::string& url() const { return urls_.front(); }
+  // All nodes, that one first. A request must have been sent.
+  const std::vector<std::string>& urls() const { return urls_; }
   // Returns the URL of a route on that node, and in the chosen database if it is a route of data.
   std::string url_of(std::string_view path) const;
   // For a node that has failed in another way than send() can see.

@@ -4,6 +4,14 @@
 
 namespace quorate {
 
+ErrorCode code_of(const JsonTree& problem, long status) {
+  for (int code = 0; code <= static_cast<int>(ErrorCode::internal); ++code) {
+    if (problem.value("code", "") == to_string(static_cast<ErrorCode>(code)))
+      return static_cast<ErrorCode>(code);
+  }
+  return status == 404 ? ErrorCode::not_found : ErrorCode::malformed_request;
+}
+
 void copy_particulars(const JsonTree& problem, Error& error) {
   const auto number = [&problem](const char* name) -> std::optional<std::size_t> {
     if (!problem.value(name, JsonTree()).is_number_unsigned()) return std::nullopt;

@@ -6,6 +6,9 @@
 
 namespace quorate {
 
+// Returns the code of a problem, which must be an object, or else one that fits the HTTP status.
+ErrorCode code_of(const JsonTree& problem, long status);
+
 // Gives the error what the problem, an object, says beyond its code and detail.
 void copy_particulars(const JsonTree& problem, Error& error);
 

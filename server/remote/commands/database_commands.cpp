@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -16,10 +17,12 @@
 #include "core/cluster/database_info.hpp"
 #include "core/storage/file.hpp"
 #include "core/text/line_ends.hpp"
+#include "core/util/error_reason.hpp"
 #include "server/remote/client/client_command.hpp"
 #include "server/remote/client/database_choice.hpp"
 #include "server/remote/client/database_export.hpp"
 #include "server/remote/client/database_list.hpp"
+#include "server/remote/client/import_copy.hpp"
 #include "server/remote/shell/progress.hpp"
 #include "server/remote/shell/result_printer.hpp"
 
@@ -38,6 +41,8 @@ struct DatabaseFlags : ServerFlags {
   std::string max_size;
   std::string format = "table";
   bool is_confirmed = false;
+  bool is_for_mount = false;
+  bool is_forced = false;
 };
 
 std::string rounded_size(std::uint64_t bytes) {
@@ -83,15 +88,16 @@ Result<JsonTree> import_database(DatabaseFlags& flags) {
   if (::access(flags.file.c_str(), R_OK) != 0) return file_error("read", flags.file);
   if (std::error_code ignored; std::filesystem::is_directory(flags.file, ignored))
     return fail(ErrorCode::malformed_request, flags.file + " is a directory.");
-  if (auto alone = check_no_journal(flags.file); !alone) {
-    alone.error().message +=
-        " The file alone may lack transactions. Import a copy made with SQLite's VACUUM INTO.";
-    return fail(alone);
+  std::optional<ImportCopy> copy;
+  if (flags.is_for_mount || !check_no_journal(flags.file)) {
+    Result<ImportCopy> made = ImportCopy::of(flags.file, flags.is_for_mount);
+    if (!made) return fail(made);
+    copy.emplace(std::move(*made));
   }
   const JsonTree limit = max_bytes_of(flags);
   return flags.server.put_file(
       path_of_database(flags.name) + (limit.is_null() ? "" : "?max_bytes=" + limit.dump()),
-      flags.file);
+      copy ? copy->path().string() : flags.file);
 }
 
 Result<JsonTree> create_or_fork(DatabaseFlags& flags) {
@@ -201,6 +207,19 @@ int run_db_delete(DatabaseFlags& flags) {
   return EXIT_SUCCESS;
 }
 
+int run_db_release(DatabaseFlags& flags) {
+  flags.server.options.database = flags.name;
+  const Result<JsonTree> released =
+      flags.server.send("DELETE", flags.is_forced ? "/v1/owner?force=true" : "/v1/owner");
+  if (!released) {
+    const bool is_owned = released.error().reason == ErrorReason::database_owned;
+    return report_failure(in_terms_of_commands(released.error()) +
+                          (is_owned ? " Stop that mount, or add --force." : ""));
+  }
+  std::cout << "no mount owns " << flags.name << "\n";
+  return EXIT_SUCCESS;
+}
+
 std::string size_limit_problem(const std::string& text) {
   const Parsed<std::size_t> bytes = parse_bytes(text);
   return bytes || text == kNoLimit ? "" : bytes.error();
@@ -230,10 +249,16 @@ void add_creation_options(CLI::App& command, DatabaseFlags& flags) {
       ->type_name("TIME|INDEX")
       ->check(emptiness_problem)
       ->needs(from);
-  command.add_option("--file", flags.file, "Import this SQLite file.")
-      ->type_name("FILE")
-      ->check(emptiness_problem)
-      ->excludes(from);
+  CLI::Option* const file =
+      command.add_option("--file", flags.file, "Import this SQLite file, with its WAL.")
+          ->type_name("FILE")
+          ->check(emptiness_problem)
+          ->excludes(from);
+  command
+      .add_flag("--for-mount", flags.is_for_mount,
+                "With --file: keep its indexes as they are, and accept collations, functions and "
+                "modules that only its application has.")
+      ->needs(file);
   command
       .add_option("--max-size", flags.max_size,
                   "Refuse writes that would make it larger than this, such as 500MiB.")
@@ -273,6 +298,11 @@ void add_database_commands(CLI::App& app, std::function<int()>& chosen) {
       ->type_name("FILE")
       ->check(emptiness_problem)
       ->required();
+  CLI::App& release =
+      add("release", "Free a database of an exclusive mount that is gone", run_db_release);
+  add_database_name(release, *flags);
+  release.add_flag("--force", flags->is_forced,
+                   "Also if that mount is running. It stops at its next write.");
   CLI::App& remove = add("delete", "Delete a database on all nodes", run_db_delete);
   add_database_name(remove, *flags);
   remove.add_flag("--yes", flags->is_confirmed,

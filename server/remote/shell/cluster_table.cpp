@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "server/remote/client/client_command.hpp"
+#include "server/remote/shell/mount_table.hpp"
 #include "server/remote/shell/terminal.hpp"
 #include "server/remote/shell/text_table.hpp"
 
@@ -137,6 +138,9 @@ int show_status(Flags& flags) {
       std::cout << cluster->dump(2) << std::endl;
     else
       std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
+    // Only a leader knows them.
+    if (cluster && !flags.is_json && verdict_of(*cluster, "can_commit").value("ok", false))
+      std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
     if (!flags.watches) {
       const bool is_healthy =
           serves_with_all_nodes(*cluster) && (flags.wait_s != 0 || has_sound_backup(*cluster));

@@ -1,0 +1,120 @@
+// GET /v1/mounts and PUT /v1/mounts/{id}
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <utility>
+
+#include "core/pages/page_step.hpp"
+#include "server/api/cluster_services.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/http/await_result.hpp"
+#include "server/json/json_tree.hpp"
+#include "server/json/request_fields.hpp"
+#include "server/mounts/mount_handlers.hpp"
+#include "server/mounts/mount_requests.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::array<std::string_view, 4> kMountModes{"shared", "read_only", "exclusive",
+                                                      "standby"};
+
+Result<std::uint32_t> expect_count(const JsonPointer& place, const JsonValue& value) {
+  const Result<std::int64_t> count =
+      expect_integer(place, value, 0, std::numeric_limits<std::uint32_t>::max());
+  if (!count) return fail(count);
+  return static_cast<std::uint32_t>(*count);
+}
+
+Result<std::vector<std::string>> expect_locks(const JsonPointer& place, JsonValue& value) {
+  Result<std::vector<std::string>> names =
+      expect_tables(place, value, kMostReportedLocks, "an array of names of databases");
+  if (!names) return names;
+  for (const std::string& name : *names) {
+    if (auto valid = check_database_name(name); !valid) return fail(valid);
+  }
+  return names;
+}
+
+Result<MountReport> decode_mount_report(const JsonLimits& limits, const HttpRequest& request) {
+  const Result<MountId> id = parse_mount_id(request.path_arguments.front(), "The id of a mount");
+  if (!id) return fail(id);
+  Result<JsonValue> json = read_json(request.body, limits);
+  if (!json) return fail(json);
+  const JsonPointer root;
+  const Result<JsonValue::Object*> object = expect_object(root, *json);
+  if (!object) return fail(object);
+  MountReport report{.id = *id, .user = request.context.user};
+  std::optional<Error> error;
+  for (auto& [name, value] : **object) {
+    const JsonPointer place = root.at(name);
+    if (name == "host") {
+      store(expect_label(place, value), report.host, error);
+    } else if (name == "directory") {
+      store(expect_label(place, value), report.directory, error);
+    } else if (name == "mode") {
+      store(expect_string(place, value), report.mode, error);
+    } else if (name == "databases") {
+      store(expect_count(place, value), report.databases, error);
+    } else if (name == "lag_ms") {
+      store(expect_count(place, value), report.lag_ms, error);
+    } else if (name == "locks") {
+      store(expect_locks(place, value), report.locks, error);
+    } else if (name == "leaving") {
+      store(expect_boolean(place, value), report.is_leaving, error);
+    } else {
+      return unknown_field(root, name, "host, directory, mode, databases, lag_ms, locks, leaving");
+    }
+  }
+  if (error) return fail(std::move(*error));
+  if (std::ranges::find(kMountModes, report.mode) == kMountModes.end())
+    return malformed(root.at("mode"), "must be shared, read_only, exclusive or standby.");
+  return report;
+}
+
+JsonTree mount_json(const MountReport& mount) {
+  return {{"id", database_id_text(mount.id)},
+          {"user", mount.user.empty() ? JsonTree() : JsonTree(mount.user)},
+          {"host", mount.host},
+          {"directory", mount.directory},
+          {"mode", mount.mode},
+          {"databases", mount.databases},
+          {"lag_ms", mount.lag_ms},
+          {"locks", mount.locks},
+          {"silent_ms", mount.silent_ms}};
+}
+
+boost::asio::awaitable<Result<MountList>> call_leader(const ClusterServices& services,
+                                                      const HttpRequest& request, MountsCall call) {
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  if (!directory) co_return fail(directory);
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&](Database::Callback<MountList> done) {
+    (*directory)->call_mounts(std::move(call), {.deadline = deadline}, std::move(done));
+  };
+  co_return co_await await_result<MountList>(deadline, std::move(start));
+}
+
+}  // namespace
+
+HandlerResult get_mounts(const ClusterServices& services, const HttpRequest& request) {
+  const Result<MountList> list = co_await call_leader(services, request, {});
+  if (!list) co_return fail(list);
+  JsonTree mounts = JsonTree::array();
+  for (const MountReport& mount : list->mounts) mounts.push_back(mount_json(mount));
+  co_return HttpResponse{.body = to_text({{"mounts", std::move(mounts)}})};
+}
+
+HandlerResult put_mount(const ClusterServices& services, const HttpRequest& request) {
+  Result<MountReport> report = decode_mount_report(services.limits.json, request);
+  if (!report) co_return fail(report);
+  MountsCall call{.report = std::move(*report)};
+  const Result<MountList> recorded = co_await call_leader(services, request, std::move(call));
+  if (!recorded) co_return fail(recorded);
+  const std::string& own = services.running.config().member.id;
+  const bool leads = own.empty() || services.process.cluster.known_status().leader == own;
+  co_return HttpResponse{.body = to_text({{"is_leader", leads}})};
+}
+
+}  // namespace quorate

@@ -1,0 +1,151 @@
+// PUT and DELETE /v1/owner
+#include <utility>
+
+#include "core/history/history_query.hpp"
+#include "core/pages/page_step.hpp"
+#include "core/util/random_number.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/write_lock_client.hpp"
+#include "server/http/await_result.hpp"
+#include "server/json/request_fields.hpp"
+#include "server/mounts/mount_handlers.hpp"
+#include "server/mounts/mount_requests.hpp"
+
+namespace quorate {
+namespace {
+
+using boost::asio::awaitable;
+
+class OwnerChange {
+ public:
+  OwnerChange(const ServedDatabase& served, const HttpRequest& request)
+      : served_(served),
+        request_(request),
+        deadline_(deadline_after(served.limits.core.default_timeout)) {}
+
+  awaitable<Result<PageOwner>> read() {
+    Result<QueryResponse> response =
+        co_await query_database(served_.access, to_query(HistoryQuery{.wants_notes = true}),
+                                {.deadline = deadline_, .context = request_.context});
+    if (!response) co_return fail(response);
+    const Result<HistoryPage> page = history_page_in(std::move(response->result));
+    if (!page) co_return fail(page);
+    const auto note = page->notes.find(std::string(kOwnerNote));
+    if (note == page->notes.end()) co_return PageOwner();
+    std::optional<PageOwner> owner = decode_page_owner(note->second);
+    if (!owner) co_return fail(ErrorCode::corrupt, "The database's owner cannot be read.");
+    co_return std::move(*owner);
+  }
+
+  // A mount stops for good before its lease ends.
+  awaitable<Result<void>> check_has_stopped(PageOwner owner) {
+    if (owner.mount == 0) co_return Result<void>();
+    auto start = [&](Database::Callback<MountList> done) {
+      served_.entry.find_mount(owner.mount, {.deadline = deadline_}, std::move(done));
+    };
+    const Result<MountList> list = co_await await_result<MountList>(deadline_, std::move(start));
+    if (!list) co_return fail(list);
+    const std::int64_t silent_ms =
+        list->mounts.empty() ? list->others_silent_ms : list->mounts.front().silent_ms;
+    if (silent_ms > owner.lease_ms) co_return Result<void>();
+    co_return is_owned_by(owner);
+  }
+
+  awaitable<Result<HttpResponse>> replace(MountId former, PageOwner wanted) {
+    WriteLockClient lock(served_.access.database, served_.access.limits, request_.context);
+    const PageStep step{.head = {.action = PageAction::own,
+                                 .mount = former,
+                                 .lock = random_number() | 1U,
+                                 .new_owner = wanted}};
+    lock.request(step.head.lock);
+    const Result<WriteReceipt> receipt =
+        co_await lock.commit(page_command(encode(step)), deadline_);
+    if (!receipt) co_return fail(receipt);
+    const Result<PageOutcome> outcome = page_outcome_in(receipt->result);
+    if (!outcome) co_return fail(outcome);
+    const MountId found = outcome->owner.mount;
+    if (found != former && found != wanted.mount) co_return is_owned_by(outcome->owner);
+    co_return HttpResponse{.status = 204};
+  }
+
+ private:
+  std::unexpected<Error> is_owned_by(const PageOwner& owner) const {
+    return fail(ErrorCode::precondition_failed, ErrorReason::database_owned,
+                owner.mount == 0 ? "The owner of " + served_.name + " has just changed."
+                                 : "A mount on " + owner.host + " owns " + served_.name +
+                                       ", and its lease has not ended.");
+  }
+
+  const ServedDatabase& served_;
+  const HttpRequest& request_;
+  const Deadline deadline_;
+};
+
+Result<PageOwner> decode_new_owner(const ServedDatabase& served, const HttpRequest& request) {
+  Result<JsonValue> json = read_json(request.body, served.limits.json);
+  if (!json) return fail(json);
+  const JsonPointer root;
+  const Result<JsonValue::Object*> object = expect_object(root, *json);
+  if (!object) return fail(object);
+  std::string mount;
+  std::string host;
+  std::int64_t lease_ms = 0;
+  std::optional<Error> error;
+  for (auto& [name, value] : **object) {
+    const JsonPointer place = root.at(name);
+    if (name == "mount") {
+      store(expect_string(place, value), mount, error);
+    } else if (name == "host") {
+      store(expect_label(place, value), host, error);
+    } else if (name == "lease_ms") {
+      store(expect_integer(place, value, 1, kLongestLeaseMs), lease_ms, error);
+    } else {
+      return unknown_field(root, name, "mount, host, lease_ms");
+    }
+  }
+  if (error) return fail(std::move(*error));
+  const Result<MountId> id = parse_mount_id(mount, "/mount");
+  if (!id) return fail(id);
+  if (lease_ms == 0) return malformed(root.at("lease_ms"), "is required.");
+  return PageOwner{.mount = *id, .lease_ms = static_cast<std::uint32_t>(lease_ms), .host = host};
+}
+
+}  // namespace
+
+HandlerResult put_owner(const ServedDatabase& served, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {"id"}); !known) co_return fail(known);
+  if (auto mountable = check_mountable(served, request); !mountable) co_return fail(mountable);
+  const Result<PageOwner> wanted = decode_new_owner(served, request);
+  if (!wanted) co_return fail(wanted);
+  OwnerChange change(served, request);
+  const Result<PageOwner> owner = co_await change.read();
+  if (!owner) co_return fail(owner);
+  if (owner->mount == wanted->mount) co_return HttpResponse{.status = 204};
+  const Result<void> stopped = co_await change.check_has_stopped(*owner);
+  if (!stopped) co_return fail(stopped);
+  co_return co_await change.replace(owner->mount, *wanted);
+}
+
+HandlerResult delete_owner(const ServedDatabase& served, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {"id", "mount", "force"}); !known)
+    co_return fail(known);
+  if (auto mountable = check_mountable(served, request); !mountable) co_return fail(mountable);
+  const std::string* const force = request.find_query("force");
+  if (force != nullptr && *force != "true" && *force != "false")
+    co_return fail(ErrorCode::malformed_request, "?force must be true or false.");
+  const std::string* const mount = request.find_query("mount");
+  const Result<MountId> leaving = mount == nullptr ? 0 : parse_mount_id(*mount, "?mount");
+  if (!leaving) co_return fail(leaving);
+  OwnerChange change(served, request);
+  const Result<PageOwner> owner = co_await change.read();
+  if (!owner) co_return fail(owner);
+  if (owner->mount == 0 || (*leaving != 0 && owner->mount != *leaving))
+    co_return HttpResponse{.status = 204};
+  if (*leaving == 0 && (force == nullptr || *force == "false")) {
+    const Result<void> stopped = co_await change.check_has_stopped(*owner);
+    if (!stopped) co_return fail(stopped);
+  }
+  co_return co_await change.replace(owner->mount, {});
+}
+
+}  // namespace quorate

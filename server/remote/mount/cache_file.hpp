@@ -1,0 +1,49 @@
+// A file in a mount's cache, which is never flushed.
+//
+// Threads: any. Errors: disk_full, io_error.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/storage/disk.hpp"
+#include "core/storage/file.hpp"
+
+namespace quorate::mount {
+
+class CacheFile {
+ public:
+  static Result<CacheFile> open(const std::filesystem::path& path, Disk::Access access) {
+    Result<std::unique_ptr<DiskFile>> file = system_disk().open(path, access);
+    if (!file) return fail(file);
+    return CacheFile(path, std::move(*file));
+  }
+
+  const std::filesystem::path& path() const { return path_; }
+  int descriptor() const { return file_->descriptor(); }
+  std::uint64_t size() const { return file_->size().value_or(0); }
+
+  // Reads fewer bytes only at the end of the file.
+  Result<void> read(std::uint64_t at, std::size_t size, std::string& bytes) const {
+    return file_->read(at, size, bytes);
+  }
+  Result<void> write(std::uint64_t at, std::string_view bytes) const {
+    return file_->write(at, bytes);
+  }
+  Result<void> resize(std::uint64_t size) const {
+    if (::ftruncate(descriptor(), static_cast<off_t>(size)) == 0) return {};
+    return file_error("resize", path_);
+  }
+
+ private:
+  CacheFile(std::filesystem::path path, std::unique_ptr<DiskFile> file)
+      : path_(std::move(path)), file_(std::move(file)) {}
+
+  std::filesystem::path path_;
+  std::unique_ptr<DiskFile> file_;
+};
+
+}  // namespace quorate::mount

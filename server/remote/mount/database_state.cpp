@@ -1,0 +1,64 @@
+#include "server/remote/mount/database_state.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+#include "core/util/error_reason.hpp"
+
+namespace quorate::mount {
+namespace {
+
+constexpr std::chrono::seconds kReadingTime{2};
+constexpr std::chrono::seconds kRepeatedLogPause{5};
+
+}  // namespace
+
+bool DatabaseState::may_write(Clock::time_point now) const {
+  if (ended || is_behind || applying || unsettled || is_committing) return false;
+  if (context.mode == MountMode::exclusive) return context.lease.is_valid();
+  return cluster_lock.is_held(now) && cluster_lock.has_slice() && !cluster_lock.is_spent(now);
+}
+
+bool DatabaseState::is_being_read(Clock::time_point now) const {
+  return now < read_at + kReadingTime || locks.has_readers();
+}
+
+PageStepHead DatabaseState::step_head(PageAction action) const {
+  return {.action = action,
+          .epoch = epoch,
+          .mount = context.lease.owner().mount,
+          .is_owner = context.mode == MountMode::exclusive,
+          .lock = cluster_lock.id() != 0 ? cluster_lock.id() : random_number() | 1U,
+          .has_held_lock = cluster_lock.was_granted() || context.mode == MountMode::exclusive};
+}
+
+void DatabaseState::note_failure(std::string_view what, const Error& error) {
+  if (ended || error.reason == ErrorReason::cancelled) return;
+  const bool is_disowned =
+      context.mode == MountMode::exclusive && error.reason == ErrorReason::database_owned;
+  if (is_gone(error) || is_disowned || error.code == ErrorCode::corrupt) return end(error);
+  if (error.reason == ErrorReason::pages_stale) is_behind = true;
+  const Clock::time_point now = Clock::now();
+  if (error.message == logged && now < logged_at + kRepeatedLogPause) return;
+  logged = error.message;
+  logged_at = now;
+  spdlog::warn("{}: {}: {}", client.name(), what, error.message);
+}
+
+void DatabaseState::end(Error reason) {
+  if (ended) return;
+  if (reason.reason == ErrorReason::unknown_database) {
+    reason.message = "The database has been deleted.";
+    ::unlink(replica.database().file().path().c_str());
+  }
+  if (reason.reason != ErrorReason::cancelled) {
+    spdlog::error("{}: {} Its open connections fail from now on.", client.name(), reason.message);
+    context.on_end();
+  }
+  ended = std::move(reason);
+  changed.notify_all();
+  has_work.notify_all();
+}
+
+}  // namespace quorate::mount

@@ -1,0 +1,32 @@
+// Translates the kernel's FUSE requests into calls of a MountDirectory and its databases.
+//
+// Threads: those of libfuse.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <set>
+
+#include "server/remote/mount/mount_directory.hpp"
+
+struct fuse_lowlevel_ops;
+
+namespace quorate::mount {
+
+// The user data of the session.
+struct FuseFiles {
+  const MountContext& context;
+  MountDirectory& directory;
+  // Who may open the files besides the mount's own user. The first one is shown as their owner.
+  std::set<uid_t> users;
+};
+
+// Returns the inode of one file of the entry with this number.
+std::uint64_t inode_of(std::uint64_t entry, Part part);
+
+// Each sets some of the operations: those on names, and those on open files.
+void add_name_operations(fuse_lowlevel_ops& operations);
+void add_file_operations(fuse_lowlevel_ops& operations);
+
+}  // namespace quorate::mount

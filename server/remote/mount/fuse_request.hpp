@@ -1,0 +1,41 @@
+// What the handlers of FUSE requests share.
+#pragma once
+
+#define FUSE_USE_VERSION 312
+#include <fuse_lowlevel.h>
+
+#include <cerrno>
+#include <memory>
+
+#include "core/util/error_reason.hpp"
+#include "server/remote/mount/fuse_files.hpp"
+
+namespace quorate::mount {
+
+// An inode has its entry's number, and the Part in these bits.
+inline constexpr unsigned kPartBits = 2;
+
+// Its address is the handle of a file that is open.
+struct OpenFile {
+  std::shared_ptr<MountedDatabase> database;
+  Part part = Part::database;
+  bool is_helpers = false;
+};
+
+inline FuseFiles& files_of(fuse_req_t request) {
+  return *static_cast<FuseFiles*>(fuse_req_userdata(request));
+}
+
+template <typename Open>
+Open& behind_handle(const fuse_file_info* info) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel keeps a handle as a number.
+  return *reinterpret_cast<Open*>(info->fh);
+}
+
+inline int errno_of(const Error& error) {
+  if (error.code == ErrorCode::disk_full || error.reason == ErrorReason::database_full)
+    return ENOSPC;
+  return error.code == ErrorCode::not_permitted ? EPERM : EIO;
+}
+
+}  // namespace quorate::mount

@@ -1,0 +1,15 @@
+// quorate mount
+#pragma once
+
+#include <functional>
+
+namespace CLI {
+class App;
+}
+
+namespace quorate {
+
+// Sets `chosen` if the command line has the command.
+void add_mount_command(CLI::App& app, std::function<int()>& chosen);
+
+}  // namespace quorate

@@ -1,0 +1,30 @@
+// What all databases of a mount share.
+//
+// Threads: any. It lives as long as the process.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <string>
+
+#include "server/remote/mount/helper_pool.hpp"
+#include "server/remote/mount/mount_lease.hpp"
+
+namespace quorate::mount {
+
+enum class MountMode : std::uint8_t { shared, read_only, exclusive };
+
+struct MountContext {
+  ClusterLink& link;
+  MountLease& lease;
+  HelperPool& helpers;
+  MountMode mode = MountMode::shared;
+  // Both are absolute.
+  std::filesystem::path directory;
+  std::filesystem::path cache;
+  // Is told when the open files of a database begin to fail for good. Must not block.
+  std::function<void()> on_end;
+};
+
+}  // namespace quorate::mount

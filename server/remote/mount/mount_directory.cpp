@@ -1,0 +1,91 @@
+#include "server/remote/mount/mount_directory.hpp"
+
+#include <ranges>
+
+#include "core/cluster/database_info.hpp"
+#include "core/util/error_reason.hpp"
+
+namespace quorate::mount {
+
+bool MountDirectory::shows(const std::string& name) const {
+  return name != kMainName && check_database_name(name) &&
+         (names_.empty() || names_.contains(name));
+}
+
+MountDirectory::Entry MountDirectory::known(const std::string& name) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = by_name_.find(name);
+  return found == by_name_.end() ? nullptr : found->second;
+}
+
+MountDirectory::Entry MountDirectory::find(std::uint64_t number) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = by_number_.find(number);
+  return found == by_number_.end() ? nullptr : found->second;
+}
+
+void MountDirectory::remove(const Entry& entry) {
+  if (entry->database() && on_replacement_) on_replacement_(entry->number());
+  const std::lock_guard lock(mutex_);
+  if (by_number_.erase(entry->number()) != 0) by_name_.erase(entry->client().name());
+}
+
+MountDirectory::Entry MountDirectory::add(const ListedDatabase& listed) {
+  const std::lock_guard lock(mutex_);
+  Entry& entry = by_name_[listed.name];
+  if (!entry) {
+    entry = std::make_shared<MountEntry>(context_, listed, ++last_number_);
+    by_number_[entry->number()] = entry;
+  }
+  entry->note_listed_bytes(listed.bytes);
+  return entry;
+}
+
+Result<MountDirectory::Entry> MountDirectory::find(const std::string& name, bool trusts_memory) {
+  if (!shows(name)) return fail(ErrorCode::not_found, "The mount does not show " + name + ".");
+  const Entry entry = known(name);
+  const std::shared_ptr<MountedDatabase> database = entry ? entry->database() : nullptr;
+  // An exclusive mount is about to stop once a database has ended.
+  const bool has_ended = database && database->has_ended() && context_.mode != MountMode::exclusive;
+  if (entry && !has_ended && (database || trusts_memory)) return entry;
+  const Result<std::string> body = context_.link.send(
+      {.method = "GET", .path = path_of_database(name)}, Clock::now() + kPatience);
+  const Result<ListedDatabase> listed =
+      body ? described_database(JsonTree::parse(*body, nullptr, false)) : fail(body);
+  const bool is_another = listed ? entry && listed->id != entry->client().id()
+                                 : listed.error().code == ErrorCode::not_found;
+  if (entry && (has_ended || is_another)) remove(entry);
+  if (!listed) return fail(listed);
+  return add(*listed);
+}
+
+Result<MountDirectory::Entry> MountDirectory::create(const std::string& name) {
+  if (auto valid = check_database_name(name); !valid) return fail(valid);
+  if (!shows(name) || context_.mode == MountMode::read_only)
+    return fail(ErrorCode::not_permitted, "This mount cannot create the database " + name + ".");
+  const Result<std::string> created = context_.link.send(
+      {.method = "PUT", .path = path_of_database(name), .body = "{}", .is_json = true},
+      Clock::now() + kPatience);
+  if (!created && created.error().reason != ErrorReason::database_exists) return fail(created);
+  return find(name);
+}
+
+Result<std::vector<std::string>> MountDirectory::list_names() const {
+  ApiClient server;
+  server.options = context_.link.options();
+  const Result<std::vector<ListedDatabase>> databases = list_databases(server);
+  if (!databases) return fail(databases);
+  std::vector<std::string> names;
+  for (const ListedDatabase& database : *databases) {
+    if (shows(database.name)) names.push_back(database.name);
+  }
+  return names;
+}
+
+std::vector<MountDirectory::Entry> MountDirectory::entries() const {
+  const std::lock_guard lock(mutex_);
+  const auto all = std::views::values(by_name_);
+  return {all.begin(), all.end()};
+}
+
+}  // namespace quorate::mount

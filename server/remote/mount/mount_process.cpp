@@ -1,0 +1,237 @@
+#include "server/remote/mount/mount_process.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <atomic>
+#include <csignal>
+#include <cstdlib>
+#include <thread>
+#include <utility>
+
+#include "core/util/error_reason.hpp"
+#include "server/remote/client/client_command.hpp"
+#include "server/remote/mount/child_command.hpp"
+#include "server/remote/mount/fuse_mount.hpp"
+#include "server/remote/mount/mount_cache.hpp"
+
+namespace quorate::mount {
+namespace {
+
+constexpr Millis kWatchPause{10};
+constexpr std::chrono::seconds kPrefetchPause{1};
+constexpr std::chrono::seconds kStopTime{2};
+
+// What a signal handler may touch.
+struct Signals {
+  std::atomic<int> last = 0;
+  // Until the files are served, a signal cancels all requests.
+  std::atomic<bool> cancels = true;
+  std::atomic<bool> is_cancelled = false;
+};
+
+Signals& signals() {
+  static constinit Signals all;
+  return all;
+}
+
+void catch_signals() {
+  struct sigaction action = {};
+  action.sa_flags = SA_RESTART;
+  action.sa_handler = [](int number) {
+    signals().last = number;
+    if (signals().cancels) signals().is_cancelled = true;
+  };
+  for (const int number : {SIGHUP, SIGINT, SIGTERM}) ::sigaction(number, &action, nullptr);
+}
+
+class MountProcess {
+ public:
+  MountProcess(const ApiClient& server, MountOptions options)
+      : options_(std::move(options)),
+        link_(server.options, server.urls(), signals().is_cancelled),
+        lease_(link_, options_.lease),
+        context_{.link = link_,
+                 .lease = lease_,
+                 .helpers = helpers_,
+                 .mode = options_.mode,
+                 .directory = options_.directory,
+                 .cache = options_.cache,
+                 .on_end = [this] { has_ended_database_ = true; }},
+        directory_(context_, options_.databases),
+        files_{.context = context_, .directory = directory_, .users = options_.users} {}
+
+  // Returns the exit code.
+  int run() {
+    const Result<void> started = start();
+    int code = EXIT_SUCCESS;
+    if (started) {
+      code = watch();
+    } else if (!signals().is_cancelled) {
+      code = report_failure(started.error().message);
+    }
+    stop();
+    return code;
+  }
+
+ private:
+  MountReport describe() const {
+    constexpr std::size_t kMostPathBytes = 80;
+    const std::string path = options_.directory;
+    MountReport report{
+        .directory = path.substr(path.size() - std::min(path.size(), kMostPathBytes)),
+        .mode = options_.mode == MountMode::shared ? "shared" : "read_only"};
+    if (options_.mode == MountMode::exclusive) report.mode = is_serving_ ? "exclusive" : "standby";
+    for (const MountDirectory::Entry& entry : directory_.entries()) {
+      if (const auto database = entry->database()) database->add_to(report);
+    }
+    return report;
+  }
+
+  Result<void> start() {
+    rlimit open_files = {};
+    ::getrlimit(RLIMIT_NOFILE, &open_files);
+    const rlimit most{.rlim_cur = open_files.rlim_max, .rlim_max = open_files.rlim_max};
+    ::setrlimit(RLIMIT_NOFILE, &most);
+    if (auto reported = lease_.start([this] { return describe(); }); !reported) return reported;
+    const Result<std::vector<MountDirectory::Entry>> entries = find_first_entries();
+    if (!entries) return fail(entries);
+    if (options_.mode == MountMode::exclusive) {
+      if (auto owned = own_all(*entries); !owned) return owned;
+    }
+    signals().cancels = false;
+    if (auto mounted = fuse_.start(files_); !mounted) return mounted;
+    is_serving_ = true;
+    spdlog::info("Mounted on {}", options_.directory.string());
+    if (options_.command.empty() || signals().last != 0 || lease_.is_lost()) return {};
+    return command_.start(options_.command, open_files);
+  }
+
+  // Those that are named must exist, or be created. An exclusive mount needs to know all.
+  Result<std::vector<MountDirectory::Entry>> find_first_entries() {
+    std::vector<std::string> names(options_.databases.begin(), options_.databases.end());
+    if (names.empty() && options_.mode == MountMode::exclusive) {
+      Result<std::vector<std::string>> all = directory_.list_names();
+      if (!all) return fail(all);
+      if (all->empty()) {
+        return fail(ErrorCode::not_found,
+                    "There is no database to own. Name one with --database, which creates it.");
+      }
+      names = std::move(*all);
+    }
+    std::vector<MountDirectory::Entry> entries;
+    for (const std::string& name : names) {
+      Result<MountDirectory::Entry> entry = directory_.find(name);
+      if (!entry && entry.error().code == ErrorCode::not_found &&
+          options_.mode != MountMode::read_only) {
+        entry = directory_.create(name);
+        if (entry) spdlog::info("Created the database {}", name);
+      }
+      if (!entry) return fail(entry.error().code, name + ": " + entry.error().message);
+      entries.push_back(std::move(*entry));
+    }
+    return entries;
+  }
+
+  // All mounts take them in the order of their names, so no two wait for each other. A standby
+  // keeps the named ones in its cache, so that it takes over quickly.
+  Result<void> own_all(const std::vector<MountDirectory::Entry>& entries) {
+    Clock::time_point next_prefetch;
+    bool is_told = false;
+    for (auto next = entries.begin(); next != entries.end();) {
+      if (signals().is_cancelled || lease_.is_lost()) return fail(lease_has_ended());
+      const Result<void> owned = (*next)->try_to_own();
+      if (owned) {
+        ++next;
+        continue;
+      }
+      const Error& error = owned.error();
+      const bool has_owner = error.reason == ErrorReason::database_owned;
+      if (!has_owner && !may_pass(error))
+        return fail(error.code, (*next)->client().name() + ": " + error.message);
+      if (has_owner && !std::exchange(is_told, true))
+        spdlog::info("Standing by. {}", error.message);
+      if (has_owner && Clock::now() > next_prefetch && !options_.databases.empty()) {
+        // A failure that lasts will show when the database is opened.
+        for (const auto& entry : entries) [[maybe_unused]]
+          const auto fetched = entry->prefetch();
+        next_prefetch = Clock::now() + kPrefetchPause;
+      }
+      std::this_thread::sleep_for(kOwnerPause);
+    }
+    return {};
+  }
+
+  static Error lease_has_ended() {
+    return {.code = ErrorCode::node_unavailable,
+            .message =
+                "The lease has ended, because the leader was out of reach. A standby may "
+                "own the databases by now, so this mount stops."};
+  }
+
+  int watch() {
+    for (;; std::this_thread::sleep_for(kWatchPause)) {
+      if (const std::optional<int> code = command_.exit_code()) return *code;
+      if (lease_.is_lost()) return report_failure(lease_has_ended().message);
+      if (has_ended_database_ && options_.mode == MountMode::exclusive)
+        return report_failure("The mount stops, because it has lost one of its databases.");
+      if (fuse_.has_ended()) return command_.is_started() ? EXIT_FAILURE : EXIT_SUCCESS;
+      const int signal = signals().last.exchange(0);
+      if (signal != 0 && !command_.is_started()) return EXIT_SUCCESS;
+      if (signal != 0) command_.pass_on(signal);
+    }
+  }
+
+  void stop() {
+    command_.kill();
+    signals().cancels = true;
+    signals().is_cancelled = false;
+    const std::vector<MountDirectory::Entry> entries = directory_.entries();
+    const Clock::time_point deadline = Clock::now() + kStopTime;
+    for (const MountDirectory::Entry& entry : entries) {
+      if (const auto database = entry->database()) database->stop(deadline);
+    }
+    fuse_.unmount();
+    if (lease_.is_lost()) return;
+    // Each one that is released allows some more time.
+    Clock::time_point latest = Clock::now() + kStopTime;
+    for (const MountDirectory::Entry& entry : entries) {
+      entry->disown(latest);
+      if (Clock::now() >= latest) break;
+      latest = Clock::now() + kStopTime;
+    }
+    lease_.leave();
+  }
+
+  const MountOptions options_;
+  ClusterLink link_;
+  MountLease lease_;
+  HelperPool helpers_;
+  const MountContext context_;
+  MountDirectory directory_;
+  FuseFiles files_;
+  FuseMount fuse_;
+  ChildCommand command_;
+  std::atomic<bool> is_serving_ = false;
+  std::atomic<bool> has_ended_database_ = false;
+};
+
+}  // namespace
+
+void run_mount(ApiClient& server, MountOptions options) {
+  // Threads of libfuse may wait in the kernel for ever, so nothing is destroyed.
+  const auto exit_unless = [](const auto& result) {
+    if (!result) std::_Exit(report_failure(result.error().message));
+  };
+  const Result<std::filesystem::path> directory = FuseMount::prepare(options.directory);
+  exit_unless(directory);
+  const Result<MountCache> cache = MountCache::open(options.cache, *directory);
+  exit_unless(cache);
+  exit_unless(server.send("GET", "/v1/databases?limit=1"));
+  options.directory = *directory;
+  options.cache = cache->path;
+  catch_signals();
+  MountProcess process(server, std::move(options));
+  std::_Exit(process.run());
+}
+
+}  // namespace quorate::mount

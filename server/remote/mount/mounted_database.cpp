@@ -1,0 +1,285 @@
+#include "server/remote/mount/mounted_database.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/util/error_reason.hpp"
+#include "server/remote/mount/wal_gate.hpp"
+
+namespace quorate::mount {
+namespace {
+
+// A read waits for a replica that is older than this, but not for long.
+constexpr Millis kOldReplica{100};
+constexpr Millis kLongestReadWait{250};
+constexpr Millis kLongestCommitWait{5};
+// SQLite holds a mutex while it asks for a lock, which stalls the readers of that process. So only
+// its first attempt waits long enough for an election, and its busy handler does the rest.
+constexpr Millis kFirstLockWait{4'000};
+constexpr Millis kLaterLockWait{20};
+// Longer than SQLite's busy handler sleeps.
+constexpr Millis kWantedTime{250};
+// Nothing signals that the lease has been renewed.
+constexpr Millis kLeaseTick{20};
+
+// A file without a name leaves nothing behind, and no later file of the database can be the same.
+Result<CacheFile> open_unnamed(const std::filesystem::path& path) {
+  Result<CacheFile> file = CacheFile::open(path, Disk::Access::start_over);
+  ::unlink(path.c_str());
+  return file;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<MountedDatabase>> MountedDatabase::create(const MountContext& context,
+                                                                 const PageClient& client,
+                                                                 FetchedFile file) {
+  Result<CacheFile> wal = open_unnamed(context.cache / (client.id() + "-wal"));
+  if (!wal) return fail(wal);
+  Result<CacheFile> shm = open_unnamed(context.cache / (client.id() + "-shm"));
+  if (!shm) return fail(shm);
+  const std::uint64_t epoch = file.epoch();
+  std::shared_ptr<DatabaseState> state(
+      new DatabaseState{.context = context,
+                        .client = client,
+                        .epoch = epoch,
+                        .replica = LocalReplica(file.take(), std::move(*wal)),
+                        // A database that is opened again must not repeat a commit's number.
+                        .sequence = random_number() >> 1U});
+  return std::make_shared<MountedDatabase>(std::move(state), std::move(*shm));
+}
+
+MountedDatabase::MountedDatabase(std::shared_ptr<DatabaseState> state, CacheFile shm)
+    : state_(std::move(state)),
+      worker_(std::make_shared<DatabaseWorker>(state_)),
+      shm_(std::move(shm)) {}
+
+Result<void> MountedDatabase::prepare_opening(bool only_reads) {
+  DatabaseState& state = *state_;
+  Lock lock(state.mutex);
+  wait_until_current(lock);
+  if (state.ended) return fail(*state.ended);
+  if (!only_reads || state.replica.is_checkpointed()) return {};
+  const std::uint64_t bytes = state.replica.wal().size();
+  lock.unlock();
+  // If it fails, the file is as with any WAL database that is in use.
+  [[maybe_unused]] const Result<void> moved =
+      state.context.helpers.run({.database = state.context.directory / state.client.name()}, bytes);
+  return {};
+}
+
+struct stat MountedDatabase::status(Part part) const {
+  const LocalReplica& replica = state_->replica;
+  const CacheFile& of_replica = part == Part::wal ? replica.wal() : replica.database().file();
+  struct stat found = {};
+  ::fstat((part == Part::shm ? shm_ : of_replica).descriptor(), &found);
+  return found;
+}
+
+Result<void> MountedDatabase::noted(Result<void> done) {
+  if (!done) state_->note_failure("a write was refused", done.error());
+  if (state_->is_behind) worker_->wake();
+  return done;
+}
+
+Result<std::string> MountedDatabase::read(Part part, std::uint64_t at, std::size_t size) {
+  const auto read_from = [at, size](const CacheFile& file) -> Result<std::string> {
+    std::string bytes;
+    if (auto done = file.read(at, size, bytes); !done) return fail(done);
+    return bytes;
+  };
+  // An error would reach the application as SIGBUS.
+  if (part == Part::shm) return read_from(shm_);
+  const Lock lock(state_->mutex);
+  if (state_->ended) return fail(*state_->ended);
+  if (part == Part::wal) return read_from(state_->replica.wal());
+  Result<std::string> pages = state_->replica.database().read(at, size);
+  if (!pages) state_->note_failure("cannot read", pages.error());
+  return pages;
+}
+
+Result<void> MountedDatabase::write(Part part, std::uint64_t at, std::string_view bytes) {
+  DatabaseState& state = *state_;
+  if (part == Part::shm) return shm_.write(at, bytes);
+  Lock lock(state.mutex);
+  if (state.ended) return fail(*state.ended);
+  if (part == Part::database) {
+    return noted(state.locks.has_checkpointer() ? state.replica.write_database(at, bytes)
+                                                : not_by_sqlite());
+  }
+  Result<void> done = write_to_wal(state, lock, at, bytes);
+  if (state.is_behind || state.unsettled) worker_->wake();
+  return done;
+}
+
+Result<void> MountedDatabase::resize(Part part, std::uint64_t size) {
+  DatabaseState& state = *state_;
+  const Lock lock(state.mutex);
+  if (state.ended) return fail(*state.ended);
+  const auto present = static_cast<std::uint64_t>(status(part).st_size);
+  if (size == present && (part != Part::wal || size != 0)) return {};
+  if (part == Part::shm && size > present) return shm_.resize(size);
+  if (part == Part::database && state.locks.has_checkpointer())
+    return noted(state.replica.resize_database(size));
+  if (part == Part::wal && state.writer && !state.is_committing)
+    return noted(state.replica.resize_wal(size));
+  return noted(not_by_sqlite());
+}
+
+std::optional<ByteLock> MountedDatabase::find_conflict(Part part, const ByteLock& wanted) const {
+  const Lock lock(state_->mutex);
+  return state_->locks.conflict_with(part, wanted);
+}
+
+Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, Caller caller) {
+  DatabaseState& state = *state_;
+  Lock lock(state.mutex);
+  if (SqliteLocks::is_read_lock(part, wanted) && !caller.is_helper) {
+    wait_until_current(lock);
+    wait_for_commit(lock, wanted.owner);
+  }
+  if (state.ended && wanted.type != LockType::none) return fail(*state.ended);
+  if (SqliteLocks::is_write_lock(part, wanted)) return take_write_lock(lock, wanted, caller);
+  if (SqliteLocks::is_exclusive_lock(part, wanted)) note_exclusive_attempt(wanted.handle);
+  const bool is_set = state.locks.set(part, wanted, caller.thread);
+  if (part == Part::shm) check_writer_is_there(true);
+  return is_set;
+}
+
+void MountedDatabase::wait_until_current(Lock& lock) {
+  DatabaseState& state = *state_;
+  const Clock::time_point now = Clock::now();
+  state.read_at = now;
+  worker_->keep_running();
+  const bool is_owner = state.context.mode == MountMode::exclusive;
+  if (is_owner || state.cluster_lock.is_held(now) || now < state.current_at + kOldReplica) return;
+  if (!state.awaited_since) {
+    state.awaited_since = now;
+    worker_->wake();
+  }
+  state.changed.wait_until(lock, state.awaited_since.value_or(now) + kLongestReadWait,
+                           [&state] { return !state.awaited_since || state.ended; });
+}
+
+// A reader that began now would be stale in a moment, and could no longer become a writer. In the
+// writer's own process, it keeps the writer from unlocking.
+void MountedDatabase::wait_for_commit(Lock& lock, std::uint64_t owner) {
+  const DatabaseState& state = *state_;
+  state_->changed.wait_for(lock, kLongestCommitWait, [&] {
+    return !state.is_committing &&
+           !(state.writer && state.writer->has_committed && state.writer->owner != owner);
+  });
+}
+
+Result<bool> MountedDatabase::take_write_lock(Lock& lock, const ByteLock& wanted, Caller caller) {
+  using Kind = LocalWriter::Kind;
+  DatabaseState& state = *state_;
+  if (state.writer && state.writer->owner == wanted.owner)
+    return state.locks.set(Part::shm, wanted, caller.thread);
+  const bool needs_cluster = !caller.is_helper && state.context.mode != MountMode::read_only &&
+                             !state.locks.is_maintaining(wanted.owner, caller.thread);
+  const bool is_busy = state.writer && state.writer->kind != Kind::helper;
+  if (needs_cluster && !is_busy) wait_until_writable(lock);
+  if (state.ended) return fail(*state.ended);
+  const bool may_write = !caller.is_helper && state.may_write(Clock::now());
+  if (needs_cluster && !may_write && !state.lock_refusal) return false;
+  if (state.is_committing || !state.locks.set(Part::shm, wanted, caller.thread)) return false;
+  state.writer = {.owner = wanted.owner, .kind = may_write ? Kind::granted : Kind::ungranted};
+  if (caller.is_helper) state.writer->kind = Kind::helper;
+  // A lock request can only say "busy", so the transaction's first write gets the error.
+  if (needs_cluster && !may_write) state.writer->refusal = std::exchange(state.lock_refusal, {});
+  if (needs_cluster) state.wanted_until = {};
+  state.replica.begin_writer();
+  return true;
+}
+
+void MountedDatabase::wait_until_writable(Lock& lock) {
+  DatabaseState& state = *state_;
+  Clock::time_point now = Clock::now();
+  if (state.may_write(now)) return;
+  if (now > state.wanted_until) {
+    state.wanted_since = now;
+    state.lock_refusal.reset();
+  }
+  const auto deadline = std::max(state.wanted_since + kFirstLockWait, now + kLaterLockWait);
+  state.wanted_until = now + kWantedTime;
+  worker_->wake();
+  for (; now < deadline && !state.may_write(now) && !state.ended && !state.lock_refusal &&
+         !state.has_granted_writer();
+       now = Clock::now()) {
+    state.wanted_until = now + kWantedTime;
+    state.changed.wait_until(lock, std::min(deadline, now + kLeaseTick));
+  }
+}
+
+void MountedDatabase::note_exclusive_attempt(std::uint64_t handle) {
+  if (++exclusive_attempts_[handle] != 2) return;
+  state_->note_failure(
+      "a connection gets \"database is locked\"",
+      {.code = ErrorCode::not_supported,
+       .message = "It has asked for a journal_mode other than WAL, or for locking_mode=EXCLUSIVE. "
+                  "A mount supports neither. Remove that setting from the application."});
+}
+
+// A writer that has lost its lock without unlocking may not have published its commit. The cluster
+// has it, so it is applied again before anybody else writes.
+void MountedDatabase::check_writer_is_there(bool has_unlocked) {
+  DatabaseState& state = *state_;
+  if (!state.writer || state.locks.has_write_lock(state.writer->owner)) return;
+  const bool has_committed = state.writer->has_committed;
+  if (state.has_granted_writer()) state.cluster_lock.end_transaction(Clock::now(), has_committed);
+  state.writer.reset();
+  if (has_committed && !has_unlocked) {
+    state.doubtful = state.replica.last_pages();
+    state.is_behind = true;
+  }
+  state.changed.notify_all();
+  if (state.is_behind || state.unsettled) worker_->wake();
+}
+
+void MountedDatabase::drop_locks_of_owner(Part part, std::uint64_t owner) {
+  const Lock lock(state_->mutex);
+  state_->locks.of(part).drop_owner(owner);
+  check_writer_is_there(false);
+}
+
+void MountedDatabase::drop_locks_of_handle(Part part, std::uint64_t handle) {
+  const Lock lock(state_->mutex);
+  state_->locks.of(part).drop_handle(handle);
+  exclusive_attempts_.erase(handle);
+  check_writer_is_there(false);
+}
+
+bool MountedDatabase::has_ended() const {
+  const Lock lock(state_->mutex);
+  return state_->ended.has_value();
+}
+
+void MountedDatabase::stop(Clock::time_point deadline) {
+  DatabaseState& state = *state_;
+  Lock lock(state.mutex);
+  state.changed.wait_until(lock, deadline, [&state] { return !state.is_committing; });
+  state.end({.code = ErrorCode::shutting_down,
+             .message = "The mount is stopping.",
+             .reason = ErrorReason::cancelled});
+  state.changed.wait_until(lock, deadline,
+                           [&state] { return state.cluster_lock.id() == 0 && !state.is_stepping; });
+}
+
+void MountedDatabase::add_to(MountReport& report) const {
+  const DatabaseState& state = *state_;
+  // The lease must not wait for a database that is busy with a large commit.
+  const Lock lock(state_->mutex, std::try_to_lock);
+  ++report.databases;
+  if (!lock) return;
+  const Clock::time_point now = Clock::now();
+  if (state.cluster_lock.is_held(now)) {
+    if (report.locks.size() < kMostReportedLocks) report.locks.push_back(state.client.name());
+  } else if (state.context.mode != MountMode::exclusive && state.is_being_read(now)) {
+    const auto lag = now - state.awaited_since.value_or(state.current_at);
+    const auto lag_ms = static_cast<std::uint32_t>(std::chrono::ceil<Millis>(lag).count());
+    report.lag_ms = std::max(report.lag_ms, lag_ms);
+  }
+}
+
+}  // namespace quorate::mount

@@ -1,0 +1,77 @@
+// Serves the three files of one database to applications. Reads are local. SQLite gets its write
+// lock only while this host may write and has all commits.
+//
+// Threads: any. Calls may block for the cluster. Once the database has ended, all fail with the
+// reason for that.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "server/remote/mount/database_worker.hpp"
+#include "server/remote/mount/fetched_file.hpp"
+
+namespace quorate::mount {
+
+struct Caller {
+  pid_t thread = 0;
+  bool is_helper = false;
+};
+
+class MountedDatabase {
+ public:
+  // Errors: those of the cache.
+  static Result<std::shared_ptr<MountedDatabase>> create(const MountContext& context,
+                                                         const PageClient& client,
+                                                         FetchedFile file);
+  MountedDatabase(std::shared_ptr<DatabaseState> state, CacheFile shm);
+
+  // Must come before an application opens the database file. One that only reads may be copying the
+  // file, so the WAL is moved into it first, as far as other connections allow.
+  Result<void> prepare_opening(bool only_reads);
+  // Has the size and the times.
+  struct stat status(Part part) const;
+
+  Result<std::string> read(Part part, std::uint64_t at, std::size_t size);
+  Result<void> write(Part part, std::uint64_t at, std::string_view bytes);
+  Result<void> resize(Part part, std::uint64_t size);
+
+  std::optional<ByteLock> find_conflict(Part part, const ByteLock& wanted) const;
+  // Returns false if the lock is busy.
+  Result<bool> set_lock(Part part, const ByteLock& wanted, Caller caller);
+  // A process has closed a descriptor of the file, or has ended.
+  void drop_locks_of_owner(Part part, std::uint64_t owner);
+  // The last descriptor of an open file is closed.
+  void drop_locks_of_handle(Part part, std::uint64_t handle);
+
+  bool has_ended() const;
+  // Lets a commit finish until the deadline, and then ends the database.
+  void stop(Clock::time_point deadline);
+  void add_to(MountReport& report) const;
+
+ private:
+  using Lock = std::unique_lock<std::mutex>;
+
+  void wait_until_current(Lock& lock);
+  void wait_for_commit(Lock& lock, std::uint64_t owner);
+  Result<bool> take_write_lock(Lock& lock, const ByteLock& wanted, Caller caller);
+  void wait_until_writable(Lock& lock);
+  void note_exclusive_attempt(std::uint64_t handle);
+  void check_writer_is_there(bool has_unlocked);
+  Result<void> noted(Result<void> done);
+
+  const std::shared_ptr<DatabaseState> state_;
+  const std::shared_ptr<DatabaseWorker> worker_;
+  // The kernel's cache has the WAL index. This file only takes what the kernel evicts.
+  const CacheFile shm_;
+  // By open file. Guarded by the state's mutex.
+  std::unordered_map<std::uint64_t, int> exclusive_attempts_;
+};
+
+}  // namespace quorate::mount

@@ -1,0 +1,51 @@
+// The locks that SQLite takes on a database file and its -shm file, and what they mean:
+// https://sqlite.org/walformat.html#locks
+//
+// It acts as if one more connection were always open. So no connection deletes the WAL, resets its
+// index, or leaves WAL mode.
+//
+// Threads: one at a time.
+#pragma once
+
+#include <sys/types.h>
+
+#include <array>
+#include <cstdint>
+#include <optional>
+
+#include "server/remote/mount/byte_locks.hpp"
+
+namespace quorate::mount {
+
+// The three files of a database.
+enum class Part : std::uint8_t { database, wal, shm };
+
+class SqliteLocks {
+ public:
+  static bool is_write_lock(Part part, const ByteLock& wanted);
+  // Whether it begins a read transaction.
+  static bool is_read_lock(Part part, const ByteLock& wanted);
+  // Whether it asks to have the database alone, which is never granted. A connection tries that
+  // once when it closes.
+  static bool is_exclusive_lock(Part part, const ByteLock& wanted);
+
+  std::optional<ByteLock> conflict_with(Part part, const ByteLock& wanted) const;
+  // Returns false if there is a conflict.
+  bool set(Part part, const ByteLock& wanted, pid_t thread);
+  ByteLocks& of(Part part) { return parts_.at(static_cast<std::size_t>(part)); }
+
+  bool has_write_lock(std::uint64_t owner) const;
+  bool has_readers() const;
+  bool has_checkpointer() const;
+  // Whether this thread would take the write lock for a recovery or a checkpoint.
+  bool is_maintaining(std::uint64_t owner, pid_t thread) const;
+
+ private:
+  const ByteLocks& shm() const { return parts_.at(static_cast<std::size_t>(Part::shm)); }
+
+  std::array<ByteLocks, 3> parts_;
+  // The thread that has taken the checkpoint lock last.
+  pid_t checkpointer_ = 0;
+};
+
+}  // namespace quorate::mount
