@@ -30,8 +30,8 @@ info:
 
     **Databases.** A cluster has the database `main`, and those that `PUT /v1/databases/{name}` creates. To use one, put
     `/db/NAME` before the path; for a generated client, end its base URL with that. This holds for all routes tagged
-    Data, Tables, History, libSQL or Backup, and for `/v1/vacuum` and `/v1/cluster/verify`. All other routes are about
-    the cluster, and ignore the prefix; only `/console` refuses it.
+    Data, Tables, History, libSQL, Backup or Pages, and for `/v1/vacuum` and `/v1/cluster/verify`. All other routes are
+    about the cluster, and ignore the prefix; only `/console` refuses it.
     The header `x-namespace: NAME` also names a database, and so does the host `NAME.DOMAIN`
     if the operator has set `database-domain`. A request that names two different databases gets 400, and one that names
     none is for `main`. So is one with only `x-namespace: default`, unless a database has that name.
@@ -158,6 +158,10 @@ tags:
     description: Back up the whole database as a file, and restore it
   - name: Databases
     description: Create, fork, import and delete the databases of a cluster
+  - name: Pages
+    description: Read and write a database's pages, as `quorate mount` does for an application's own SQLite
+  - name: Mounts
+    description: See the running mounts, and renew their leases
   - name: Access
     description: Decide who may use the cluster, and for what
   - name: Cluster
@@ -1627,6 +1631,8 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/MountConflict'
         '412':
           $ref: '#/components/responses/VersionDiffers'
         '413':
@@ -1706,6 +1712,8 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/MountConflict'
         '412':
           $ref: '#/components/responses/VersionDiffers'
         '413':
@@ -1759,6 +1767,8 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/MountConflict'
         '412':
           $ref: '#/components/responses/VersionDiffers'
         '422':
@@ -1867,6 +1877,8 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '412':
+          $ref: '#/components/responses/HistoryOrMount'
         '413':
           $ref: '#/components/responses/TooLarge'
         '415':
@@ -3465,6 +3477,353 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/pages/query:
+    post:
+      tags: [Pages]
+      operationId: postPagesQuery
+      x-permission: all_tables
+      summary: Read pages
+      description: |
+        Returns pages of the database's file, their checksums, and which pages have changed since an earlier response.
+        The read is linearizable, and all of it is as of one index. A query may ask for 4,096 pages; a response holds
+        about 1 MiB of them. `main` gets 501.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseId'
+        - $ref: '#/components/parameters/PagesTimeoutMs'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        description: The query, encoded as in `docs/formats.md`.
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: The pages, encoded as in `docs/formats.md`.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/pages:
+    post:
+      tags: [Pages]
+      operationId: postPages
+      x-permission: database_admin
+      summary: Commit pages
+      description: |
+        Runs one step of a mount's write: it takes or releases the write lock, sends a part of a commit, commits, or
+        settles a commit whose outcome is unknown. A retry of a commit gets its outcome, and a settled commit never
+        happens later. After 503 with the reason `pages_interrupted`, retry from the first part. `main` gets 501.
+
+        After the first commit, the application's own SQLite is responsible for the indexes. Nodes then refuse `REINDEX`,
+        SQL writes to tables with computed indexes, and a history of rows.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseId'
+        - $ref: '#/components/parameters/PagesTimeoutMs'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        description: The step, encoded as in `docs/formats.md`.
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: The outcome, encoded as in `docs/formats.md`.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/MountConflict'
+        '412':
+          $ref: '#/components/responses/HistoryOrMount'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/owner:
+    put:
+      tags: [Pages]
+      operationId: putOwner
+      x-permission: database_admin
+      summary: Make a mount the only writer
+      description: |
+        Makes an exclusive mount the owner of the database. All other writers then get 409 with the reason
+        `database_owned`. So does this request, until the present owner has left or has been silent for its `lease_ms`.
+        `PUT /v1/mounts/{id}` renews the lease. `main` gets 501.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseId'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/OwnerRequest'
+            example: {mount: 5f3a9c0e7b21d846, host: web1, lease_ms: 3000}
+      responses:
+        '204':
+          description: The mount owns the database.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/MountConflict'
+        '412':
+          $ref: '#/components/responses/HistoryOrMount'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+    delete:
+      tags: [Pages]
+      operationId: deleteOwner
+      x-permission: database_admin
+      summary: Release a database from its owner
+      description: |
+        Lets others write again. Without `mount` or `force`, it gets 409 with the reason `database_owned` until the
+        owner's lease has ended. `main` gets 501.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseId'
+        - name: mount
+          in: query
+          description: The id of a mount that gives up the database. If another mount owns it, nothing changes.
+          schema:
+            type: string
+            pattern: '^[0-9A-Fa-f]{16}$'
+        - name: force
+          in: query
+          description: Release the database even if its owner is running. That mount's next write fails.
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '204':
+          description: The database has no owner, or another one than `mount`.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/MountConflict'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/mounts:
+    get:
+      tags: [Mounts]
+      operationId: getMounts
+      x-permission: admin
+      summary: List the mounts
+      description: Returns the mounts that have reported to the present leader within the last minute.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The mounts.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MountList'
+              example:
+                mounts:
+                  - id: 5f3a9c0e7b21d846
+                    user: shop
+                    host: web1
+                    directory: /mnt/quorate
+                    mode: exclusive
+                    databases: 1
+                    lag_ms: 0
+                    locks: [shop]
+                    silent_ms: 120
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/mounts/{id}:
+    put:
+      tags: [Mounts]
+      operationId: putMount
+      x-permission: login
+      summary: Report on a mount
+      description: |
+        Tells the leader that a mount is running, and renews its lease on all databases that it owns. The leader keeps
+        reports in memory only. The id of another user's mount gets 403.
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: The mount's id, which it draws at random when it starts. It has 16 hexadecimal digits, and is not 0.
+          schema:
+            type: string
+            pattern: '^[0-9A-Fa-f]{16}$'
+          example: 5f3a9c0e7b21d846
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/MountRequest'
+            example: {host: web1, directory: /mnt/quorate, mode: exclusive, databases: 1, lag_ms: 0, locks: [shop]}
+      responses:
+        '200':
+          description: The leader has the report.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MountReceipt'
+              example: {is_leader: true}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/users:
     get:
       tags: [Access]
@@ -4358,6 +4717,8 @@ paths:
           $ref: '#/components/responses/Unauthenticated'
         '403':
           $ref: '#/components/responses/NotPermitted'
+        '409':
+          $ref: '#/components/responses/MountConflict'
         '413':
           $ref: '#/components/responses/TooLarge'
         '415':
@@ -4811,6 +5172,14 @@ components:
         type: string
         pattern: '^[A-Za-z0-9_.-]{1,128}$'
       example: shop
+    DatabaseId:
+      name: id
+      in: query
+      description: |
+        The database's `id`. If the name has passed to another database, the request gets 404 with the reason
+        `unknown_database`.
+      schema:
+        type: string
     GrantDatabase:
       name: database
       in: path
@@ -4921,6 +5290,15 @@ components:
         type: integer
         minimum: 1
         maximum: 120000
+    PagesTimeoutMs:
+      name: timeout_ms
+      in: query
+      description: |
+        The time for the whole request, in milliseconds. By default 10,000, unless the operator chose another. The server
+        waits no longer than 120 s for a read, and an hour for a write.
+      schema:
+        type: integer
+        minimum: 1
     AccessToken:
       name: access_token
       in: query
@@ -5168,6 +5546,7 @@ components:
       description: |
         `version_conflict`: an UPDATE or DELETE touched no row, so somebody else changed or removed it. Read it again and
         decide what to do. `row_count_mismatch`: `expect_rows` was not met. The whole transaction was rolled back.
+        `precondition_failed` with the reason `database_owned`: an exclusive mount is the only writer.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -5187,6 +5566,32 @@ components:
             outcome: not_applied
             statement: 0
             request_id: 8e4ed8494c507ba0
+    MountConflict:
+      description: |
+        `precondition_failed`, and nothing was applied. The `reason` is `database_owned` if an exclusive mount is the only
+        writer, or the sender no longer is. For pages, it is `pages_stale` if the database has changed since they were
+        read, and `database_replaced` if it was restored.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+    HistoryOrMount:
+      description: |
+        `precondition_failed`: a database cannot have both a history of rows and a mount that writes. Nothing was changed.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
     HistoryOff:
       description: |
         `history_off`: the table has no history. An admin can switch it on with `PUT /v1/history`.
@@ -5334,7 +5739,7 @@ components:
           schema:
             $ref: '#/components/schemas/Problem'
     UnsupportedMediaType:
-      description: The body must be `application/json`, in UTF-8 and without a Content-Encoding.
+      description: The body must have a type that the operation lists, and no Content-Encoding. JSON must be in UTF-8.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -5397,7 +5802,7 @@ components:
     NotSupported:
       description: |
         The server runs on a database that replicates itself, and `detail` names the tool that does this there
-        (`not_supported`).
+        (`not_supported`). For pages also: the database is `main`, which cannot be mounted.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -6927,6 +7332,121 @@ components:
           minimum: 1
           nullable: true
           description: The size limit; null removes it.
+    OwnerRequest:
+      type: object
+      description: The mount that is to own a database.
+      required: [mount, lease_ms]
+      additionalProperties: false
+      properties:
+        mount:
+          type: string
+          pattern: '^[0-9A-Fa-f]{16}$'
+          description: Its id.
+        host:
+          type: string
+          maxLength: 255
+          description: Its host, which the errors of other writers name.
+        lease_ms:
+          type: integer
+          minimum: 1
+          maximum: 60000
+          description: After this long without a report, it has stopped, and another mount may take the database.
+    MountRequest:
+      type: object
+      description: What a mount reports about itself. Texts have at most 255 bytes, and no control characters.
+      required: [mode]
+      additionalProperties: false
+      properties:
+        host:
+          type: string
+          maxLength: 255
+          description: Its host.
+        directory:
+          type: string
+          maxLength: 255
+          description: Its mount point.
+        mode:
+          type: string
+          enum: [shared, read_only, exclusive, standby]
+          description: How it uses its databases. A `standby` waits to become `exclusive`.
+        databases:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 4294967295
+          description: How many databases it has fetched.
+        lag_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 4294967295
+          description: For how long a database that is being read has waited to be compared with the cluster's.
+        locks:
+          type: array
+          maxItems: 16
+          description: Databases whose write lock it holds.
+          items:
+            type: string
+            pattern: '^[A-Za-z0-9_.-]{1,128}$'
+        leaving:
+          type: boolean
+          description: It has stopped writing for good, so the leader forgets it.
+    MountReceipt:
+      type: object
+      description: The response to a mount's report.
+      required: [is_leader]
+      properties:
+        is_leader:
+          type: boolean
+          description: Whether the server that responds is the leader. If not, it has forwarded the report.
+    MountInfo:
+      type: object
+      description: A mount, as of its last report.
+      required: [id, user, host, directory, mode, databases, lag_ms, locks, silent_ms]
+      properties:
+        id:
+          type: string
+          description: Its id.
+        user:
+          type: string
+          nullable: true
+          description: Its user; null if nobody has to log in.
+        host:
+          type: string
+          description: Its host.
+        directory:
+          type: string
+          description: Its mount point.
+        mode:
+          type: string
+          description: '`shared`, `read_only`, `exclusive` or `standby`.'
+        databases:
+          type: integer
+          format: int64
+          description: How many databases it has fetched.
+        lag_ms:
+          type: integer
+          format: int64
+          description: For how long a database that is being read has waited to be compared with the cluster's.
+        locks:
+          type: array
+          description: Up to 16 databases whose write lock it holds.
+          items:
+            type: string
+        silent_ms:
+          type: integer
+          format: int64
+          description: The time since its last report.
+    MountList:
+      type: object
+      description: The running mounts.
+      required: [mounts]
+      properties:
+        mounts:
+          type: array
+          description: The mounts, by id.
+          items:
+            $ref: '#/components/schemas/MountInfo'
     Users:
       type: object
       description: All users.
@@ -7525,7 +8045,8 @@ components:
             Tells apart errors of one code, for programs. Absent if the code says all that is known. Later releases
             may add values. For SQL: `syntax`, `several_statements`, `no_statement`, `unknown_column`,
             `datatype_mismatch` and `read_only`. For databases: `unknown_database` (404), `database_exists` (409) and
-            `database_full` (413), each explained at `/problems/REASON`.
+            `database_full` (413). For mounts: `database_owned`, `database_replaced` and `pages_stale` (409). These six are
+            explained at `/problems/REASON`. With `pages_interrupted` (503), retry a commit of pages from its first part.
         retryable:
           type: boolean
           description: True when the same request may succeed later.

@@ -63,6 +63,7 @@ def test_a_size_limit_is_set_shown_and_removed(server, quorate):
     ["create", ".."], ["create", "a/b"], ["create", "a-wal"], ["create", ""], ["create", "a", "--at", "7"],
     ["create", "a", "--from", ""], ["create", "a", "--file", ""], ["create", "a", "--from", "main", "--at", ""],
     ["create", "a", "--from", "main", "--file", "x.db"], ["create", "a", "--max-size", "much"], ["limit", "a", ""],
+    ["create", "a", "--for-mount"], ["release"],
 ], ids=" ".join)
 def test_a_wrong_command_line_creates_nothing(quorate, arguments):
     quorate("db", *arguments, status=2)
@@ -73,7 +74,8 @@ def test_taken_and_unknown_names_are_errors(quorate, tmp_path):
     create(quorate, "shop")
     assert "shop" in quorate("db", "create", "shop", status=1)
     for arguments in (["db", "create", "copy", "--from", "none"], ["db", "export", "none", tmp_path / "none.db"],
-                      ["db", "delete", "none", "--yes"], ["sql", "--database", "none", "SELECT 1"]):
+                      ["db", "delete", "none", "--yes"], ["db", "release", "none"],
+                      ["sql", "--database", "none", "SELECT 1"]):
         assert "none" in quorate(*arguments, status=1)
     assert names(quorate) == ["main", "shop"] and not list(tmp_path.glob("none*"))
 
@@ -116,7 +118,7 @@ def test_a_file_that_is_not_the_whole_database_is_not_imported(quorate, tmp_path
     file = tmp_path / "open.db"
     with contextlib.closing(sqlite3.connect(file)) as database:
         database.executescript("PRAGMA journal_mode = WAL;" + ITEMS)
-        assert "open.db-wal is not empty" in quorate("db", "create", "a", "--file", file, status=1)
+        assert f"A program has {file} open" in quorate("db", "create", "a", "--file", file, status=1)
     (tmp_path / "text").write_text("{}")
     (tmp_path / "empty").write_text("")
     for other in ("text", "empty", "missing", "."):

@@ -1,6 +1,7 @@
 """Every route of openapi.yaml, sent by the admin of one database to all others and to the cluster."""
 
 import re
+import zlib
 
 import hrana
 import pytest
@@ -14,9 +15,10 @@ KEY = Key("Ed25519", "key")
 # Everything that belongs to others has this in its name or value.
 SECRET = "secret"
 OTHER, ABSENT = "secret-a", "secret-b"
-OF_DATA = {"Data", "Tables", "History", "libSQL", "Backup"}
+OF_DATA = {"Data", "Tables", "History", "libSQL", "Backup", "Pages"}
 # What a tenant gets from the cluster's routes that need a login, unless it is 403.
-OF_CLUSTER = {("get", "/v1/cluster"): 200, ("get", "/v1/databases"): 200, ("get", "/v1/databases/{name}"): 404}
+OF_CLUSTER = {("get", "/v1/cluster"): 200, ("get", "/v1/databases"): 200, ("get", "/v1/databases/{name}"): 404,
+              ("put", "/v1/mounts/{id}"): 200}
 # A connection is closed if a refusal comes before the whole upload has arrived.
 BY_TIMING = ("Date", "Quorate-Index", "Connection")
 KINDS = ["grant", "limited token of an admin", "claim of an admin"]
@@ -63,7 +65,9 @@ def example_of(operation):
 def attempt(server, who, operation, name, prefix="", **headers):
     """Returns the response as far as it must not depend on `name`, which fills the path's parameters."""
     template, method, description = operation
-    values = {"table": SECRET, "id": "1"}
+    # The id of a mount belongs to the user who reports it first.
+    mount = f"{zlib.crc32(repr(who).encode()):016x}"
+    values = {"table": SECRET, "id": mount if template == "/v1/mounts/{id}" else "1"}
     path = prefix + re.sub(r"\{(\w+)\}", lambda match: values.get(match[1], name), template)
     content_type, body = example_of(description)
     headers = {**who, **content_type, **headers, "X-Request-Id": "same"}

@@ -146,7 +146,8 @@ def test_bad_requests_create_nothing(server: Server) -> None:
         "unsupported_media_type",
     )
     assert server.get("/v1/databases?limit=1000").json() == before
-    for reason in ("unknown_database", "database_exists", "database_full"):
+    for reason in ("unknown_database", "database_exists", "database_full", "database_owned", "database_replaced",
+                   "pages_stale"):
         assert server.get(f"/problems/{reason}").text.startswith(reason + " (HTTP status 4")
 
 

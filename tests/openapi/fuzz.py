@@ -27,7 +27,8 @@ def fuzz(url, examples, seed, *flags):
                "--max-examples", examples, "--seed", seed, "--checks", "all",
                # A request may be well formed and its SQL wrong, its mode too weak, its node gone.
                "--exclude-checks", "positive_data_acceptance", "--continue-on-failure", "--no-color",
-               "--generation-database", "none", "--warnings", "off", "--workers", "1", "--request-timeout", "60", *flags]
+               "--generation-database", "none", "--warnings", "off", "--workers", "1", "--request-timeout", "60",
+               *flags]
     environment = {**os.environ, "SCHEMATHESIS_HOOKS": "hooks", "PYTHONPATH": str(HOOKS)}
     with tempfile.TemporaryDirectory() as folder:
         result = subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
@@ -36,10 +37,12 @@ def fuzz(url, examples, seed, *flags):
 
 
 def run(folder, examples, seed, *flags):
-    """Fuzzes a cluster of its own; returns as `fuzz` does. Fails if a process has died or the nodes' contents differ."""
+    """Fuzzes a cluster of its own; returns as `fuzz` does. Fails if a process has died or the nodes differ."""
     cluster = processes.Cluster(folder, flags=FLAGS)
     try:
         cluster.start()
+        created = cluster.leader().request("PUT", "/v1/databases/mounted", {})  # see hooks.py
+        assert created.status_code == 201, created.text
         result = fuzz(cluster["n1"].url, examples, seed, *flags)
         dead = [node.name for node in cluster if not node.is_running]
         assert not dead, f"{dead} died\n{cluster.log_tails()}"

@@ -1,12 +1,13 @@
-"""What schemathesis sends is steered a little, so that it gets further than to "no such table" and does not end the cluster
-that it tests. Everything that is no valid request goes out as it was generated.
+"""What schemathesis sends is steered a little, so that it gets further than to "no such table" and does not end the
+cluster that it tests. Everything that is no valid request goes out as it was generated.
 
 - SQL: most generated texts are replaced by statements that run. Which one is decided by the text, so a seed replays.
 - Time limits are cut to a second, else a read with a large `min_index` waits for two minutes.
-- Nodes: leadership goes to real nodes, and may. A node that is to join is given a peer port at which nobody listens. Nodes
-  of the cluster are not removed, which is tested in tests/cluster; what is removed has another id.
+- Nodes: leadership goes to real nodes, and may. A node that is to join is given a peer port at which nobody listens.
+  Nodes of the cluster are not removed, which is tested in tests/cluster; what is removed has another id.
 - Nothing waits for changes: a live query gets a statement that is refused, and long polls are cut short.
 - A webhook gets a URL that is refused, so that the server never posts anything.
+- Requests for pages and owners go to the database that fuzz.py creates, because `main` cannot be mounted.
 """
 
 import zlib
@@ -19,6 +20,7 @@ MAX_WAIT_MS = 20
 NO_URL = "nowhere"
 NO_QUERY = "DELETE FROM fuzz"
 CLOSED_PORT = "127.0.0.1:9"
+MOUNTED = "mounted"
 WRITES = [
     "CREATE TABLE IF NOT EXISTS fuzz (id INTEGER PRIMARY KEY, value, version INTEGER DEFAULT 1)",
     "INSERT INTO fuzz (value) VALUES (random()) RETURNING *",
@@ -100,6 +102,8 @@ def before_call(context, case, kwargs):
     if case.query:
         steer(case.query, READS)
     steer_subscribers(case.path, case.query or {}, body)
+    if case.path.startswith(("/v1/pages", "/v1/owner")):
+        case.headers = {**(case.headers or {}), "x-namespace": MOUNTED}
     statements = body.get("statements")
     for statement in statements if isinstance(statements, list) else []:
         if isinstance(statement, dict):

@@ -33,8 +33,8 @@ ERRORS_INTRODUCTION = """\
 An error response is `application/problem+json`, and has one of these codes in `code`. A running server explains each
 at `/problems/{code}`. [Transactions](../transactions.md#outcomes-and-errors) explains `outcome` and when to retry.
 
-Three values of `reason` have a status and a page of their own: `unknown_database` (404), `database_exists` (409) and
-`database_full` (413)."""
+Six values of `reason` have a status and a page of their own: `unknown_database` (404), `database_full` (413), and
+`database_exists`, `database_owned`, `database_replaced` and `pages_stale` (409)."""
 
 METRICS_INTRODUCTION = """\
 `GET /metrics` returns these in the Prometheus text format. A histogram has the usual `_bucket`, `_sum` and `_count`
