@@ -53,6 +53,9 @@ Result<void> PageIntake::take_first_page(std::string& bytes, const PrepareLimits
   if (bytes.compare(0, kFixedBytes, former, 0, kFixedBytes) != 0)
     return malformed_pages("page 1 has another format, page size or number of reserved bytes");
   if (field_at(bytes, kEncodingField) > 1) return malformed_pages("the text is not in UTF-8");
+  // PRAGMA writable_schema does not change the cookie.
+  has_new_schema_ = field_at(bytes, kSchemaCookieField) != field_at(former, kSchemaCookieField) ||
+                    bytes.compare(kHeaderBytes, bytes.size(), former, kHeaderBytes) != 0;
   page_count_ = field_at(bytes, kPageCountField);
   if (page_count_ <= layout.pages ||
       std::uint64_t{page_count_ - layout.pages} * layout.page_bytes <= limits.growth_bytes)
@@ -67,7 +70,7 @@ Result<void> PageIntake::finish(std::uint64_t digest_after) {
   for (PageNumber page = former_count; page > page_count_; --page)
     digest_ -= draft_.sealed_checksum(page);
   if (digest_ != digest_after) return malformed_pages("they do not match their digest");
-  return draft_.has_new_schema() ? check_schema() : Result<void>();
+  return has_new_schema_ ? check_schema() : Result<void>();
 }
 
 // Nodes must be able to open the database, and to tell their own tables from the application's.

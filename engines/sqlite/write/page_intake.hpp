@@ -35,6 +35,7 @@ class PageIntake {
   PageNumber page_count_;
   PageNumber last_page_ = 0;
   PageNumber new_pages_ = 0;
+  bool has_new_schema_ = false;
 };
 
 }  // namespace quorate

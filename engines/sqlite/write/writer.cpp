@@ -64,6 +64,21 @@ void Writer::discard_batch() noexcept {
 void Writer::begin(const PrepareLimits& limits) {
   discard_batch();
   is_open_ = true;
+  try {
+    begin_session(limits);
+  } catch (const SQLite::Exception& exception) {
+    // The pages match their checksums, so no node has a better copy. Only a mount can mend them.
+    if (draft_.sqlite_version() != kApplicationsSqlite ||
+        to_error(exception).code != ErrorCode::corrupt || (session_ && session_->failure()))
+      throw;
+    session_.reset();
+    throw ThrownError({.code = ErrorCode::sql_error,
+                       .message = std::string("A mount has written what SQLite cannot read: ") +
+                                  exception.what()});
+  }
+}
+
+void Writer::begin_session(const PrepareLimits& limits) {
   if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_, history_, activity_);
   const bool is_at_size_limit =
       draft_.layout().is_plain() && limits.write_bytes >= kAmpleWriteBytes;

@@ -49,6 +49,7 @@ class Writer {
   ChangesPart take(std::size_t max_bytes);
   // Discards what the open batch has done, and begins its write transaction.
   void begin(const PrepareLimits& limits);
+  void begin_session(const PrepareLimits& limits);
   Result<BatchOutcome> prepare_pages(const Transaction& step, const PrepareLimits& limits);
   Result<BatchOutcome> run_batch(const Batch& batch, const PrepareLimits& limits);
   // Runs the batch on top of the open one. Returns false if the write transaction must begin again,
