@@ -3,6 +3,8 @@
 // Threads: any. Errors: disk_full, io_error.
 #pragma once
 
+#include <sys/stat.h>
+
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -19,6 +21,8 @@ class CacheFile {
   static Result<CacheFile> open(const std::filesystem::path& path, Disk::Access access) {
     Result<std::unique_ptr<DiskFile>> file = system_disk().open(path, access);
     if (!file) return fail(file);
+    // The directory may be open to others.
+    if (access != Disk::Access::read) ::fchmod((*file)->descriptor(), S_IRUSR | S_IWUSR);
     return CacheFile(path, std::move(*file));
   }
 

@@ -1,9 +1,12 @@
 #include "server/remote/mount/child_command.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -41,12 +44,15 @@ void give_terminal_to(pid_t group) {
   [[maybe_unused]] const sighandler_t ignored = std::signal(SIGTTOU, former);
 }
 
-[[noreturn]] void watch(int pipe, pid_t group) {
+[[noreturn]] void watch(int socket, pid_t group) {
   ::setpgid(0, 0);
-  ::dup2(pipe, STDIN_FILENO);
+  ::dup2(socket, STDIN_FILENO);
   ::close_range(STDOUT_FILENO, ~0U, 0);
-  char nothing = 0;
-  while (::read(STDIN_FILENO, &nothing, 1) < 0 && errno == EINTR) continue;
+  pollfd readable{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+  for (int time_ms = -1;;) {
+    const int ready = ::poll(&readable, 1, time_ms);
+    if (ready == 0 || (ready > 0 && ::read(STDIN_FILENO, &time_ms, sizeof(time_ms)) <= 0)) break;
+  }
   ::kill(-group, SIGKILL);
   ::_exit(0);
 }
@@ -66,7 +72,8 @@ Result<void> ChildCommand::start(std::vector<std::string> words, const rlimit& o
   has_terminal_ = ::tcgetpgrp(STDIN_FILENO) == ::getpgrp();
   std::array<int, 2> failure{};
   std::array<int, 2> life{};
-  if (::pipe2(failure.data(), O_CLOEXEC) != 0 || ::pipe2(life.data(), O_CLOEXEC) != 0)
+  if (::pipe2(failure.data(), O_CLOEXEC) != 0 ||
+      ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, life.data()) != 0)
     return cannot_run(words.front(), errno);
   const pid_t process = ::fork();
   if (process < 0) return cannot_run(words.front(), errno);
@@ -90,6 +97,11 @@ Result<void> ChildCommand::start(std::vector<std::string> words, const rlimit& o
   const bool has_failed = ::read(failure[0], &error, sizeof(error)) == sizeof(error);
   ::close(failure[0]);
   return has_failed ? cannot_run(words.front(), error) : Result<void>();
+}
+
+void ChildCommand::allow_for(std::chrono::milliseconds time) const {
+  const int time_ms = std::max(0, static_cast<int>(time.count()));
+  if (is_started()) ::send(watched_, &time_ms, sizeof(time_ms), MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void ChildCommand::pass_on(int signal) const {

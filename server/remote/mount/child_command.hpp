@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 #include <sys/types.h>
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +22,9 @@ class ChildCommand {
   Result<void> start(std::vector<std::string> words, const rlimit& open_files);
   bool is_started() const { return process_ != 0; }
 
+  // The watcher ends the group unless this is called again in time. So it does if the mount is
+  // paused.
+  void allow_for(std::chrono::milliseconds time) const;
   void pass_on(int signal) const;
   // Returns its exit code as a shell would, once it has ended.
   std::optional<int> exit_code();
@@ -29,7 +33,7 @@ class ChildCommand {
 
  private:
   pid_t process_ = 0;
-  // The watcher waits until this is closed.
+  // The socket to the watcher.
   int watched_ = -1;
   bool has_terminal_ = false;
 };

@@ -21,16 +21,20 @@ bool DatabaseState::may_write(Clock::time_point now) const {
 }
 
 bool DatabaseState::is_being_read(Clock::time_point now) const {
-  return now < read_at + kReadingTime || locks.has_readers();
+  return now < read_at + kReadingTime || locks.is_reading();
 }
 
 PageStepHead DatabaseState::step_head(PageAction action) const {
+  const MountId mount = context.lease.owner().mount;
+  const bool is_owner = context.mode == MountMode::exclusive;
+  const std::uint64_t lock = cluster_lock.id() != 0 ? cluster_lock.id() : random_number() | 1U;
   return {.action = action,
           .epoch = epoch,
-          .mount = context.lease.owner().mount,
-          .is_owner = context.mode == MountMode::exclusive,
-          .lock = cluster_lock.id() != 0 ? cluster_lock.id() : random_number() | 1U,
-          .has_held_lock = cluster_lock.was_granted() || context.mode == MountMode::exclusive};
+          .mount = mount,
+          .is_owner = is_owner,
+          // An owner never waits for a step of its own that has arrived late.
+          .lock = is_owner ? mount : lock,
+          .has_held_lock = is_owner || cluster_lock.was_granted()};
 }
 
 void DatabaseState::note_failure(std::string_view what, const Error& error) {

@@ -9,7 +9,7 @@ namespace quorate::mount {
 namespace {
 
 constexpr Millis kPollPause{10};
-// An owner only looks whether its database has been deleted or restored.
+// An owner only looks whether it has lost its database.
 constexpr Millis kOwnersPollPause{1'000};
 constexpr Millis kLockTick{2};
 constexpr Millis kStepTime{2'000};
@@ -60,7 +60,7 @@ bool DatabaseWorker::do_next(Lock& lock, Clock::time_point now) {
   } else if (state.context.mode == MountMode::shared && tend_cluster_lock(lock, now)) {
     return true;
   } else if (is_poll_due && is_owner) {
-    check_epoch(lock);
+    check_ownership(lock);
   } else if (is_poll_due && !is_writing && !state.cluster_lock.was_granted()) {
     catch_up(lock);
   } else {
@@ -144,13 +144,13 @@ void DatabaseWorker::free_cluster_lock(Lock& lock) {
   [[maybe_unused]] const Result<PageOutcome> freed = send_step(lock, head);
 }
 
-void DatabaseWorker::check_epoch(Lock& lock) {
+// A commit checks the same, and so makes this unnecessary.
+void DatabaseWorker::check_ownership(Lock& lock) {
   polled_at_ = Clock::now();
-  lock.unlock();
-  Result<PageReply> reply = state_->client.query({}, Clock::now());
-  lock.lock();
-  if (reply && reply->epoch != state_->epoch) reply = database_was_replaced();
-  if (!reply && !may_pass(reply.error())) state_->note_failure("cannot read", reply.error());
+  if (polled_at_ < state_->current_at + kOwnersPollPause) return;
+  const Result<PageOutcome> outcome = send_step(lock, state_->step_head(PageAction::lock));
+  if (!outcome && !may_pass(outcome.error())) state_->note_failure("cannot read", outcome.error());
+  if (outcome && !state_->is_committing) free_cluster_lock(lock);
 }
 
 void DatabaseWorker::catch_up(Lock& lock) {

@@ -33,7 +33,7 @@ class DatabaseWorker : public std::enable_shared_from_this<DatabaseWorker> {
   void settle(Lock& lock);
   void take_cluster_lock(Lock& lock);
   void free_cluster_lock(Lock& lock);
-  void check_epoch(Lock& lock);
+  void check_ownership(Lock& lock);
   void catch_up(Lock& lock);
   Result<void> fetch_and_apply(Lock& lock);
   Result<void> apply(Lock& lock, const StagedPages& staged, const PageState& target);

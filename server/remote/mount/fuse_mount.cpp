@@ -68,7 +68,7 @@ Result<std::filesystem::path> FuseMount::prepare(const std::filesystem::path& di
       ::stat(path.c_str(), &own) == 0 && ::stat(path.parent_path().c_str(), &parent) == 0 &&
       own.st_dev != parent.st_dev)
     return cannot_mount(path.string() + " is mounted already.");
-  if (std::filesystem::is_empty(path, error)) return path;
+  if (BareDirectory::is_unused(path, error)) return path;
   return cannot_mount(path.string() + (error ? ": " + error.message() + "."
                                              : " is not empty, and a mount would hide its files."));
 }

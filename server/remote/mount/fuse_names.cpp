@@ -1,5 +1,4 @@
 // The FUSE operations on names and attributes.
-#include <spdlog/spdlog.h>
 #include <sys/statvfs.h>
 
 #include <string>
@@ -112,6 +111,7 @@ int open_entry(fuse_req_t request, MountEntry& entry, Part part, fuse_file_info*
   const MountContext& context = files_of(request).context;
   const bool is_helper = context.helpers.is_helper(fuse_req_ctx(request)->pid);
   const bool only_reads = (static_cast<unsigned>(info->flags) & O_ACCMODE) == O_RDONLY;
+  const bool only_writes = (static_cast<unsigned>(info->flags) & O_ACCMODE) == O_WRONLY;
   const bool is_applications = part == Part::database && !is_helper;
   // SQLite then opens it for reading.
   if (is_applications && !only_reads && context.mode == MountMode::read_only) return EROFS;
@@ -123,10 +123,12 @@ int open_entry(fuse_req_t request, MountEntry& entry, Part part, fuse_file_info*
   }
   if (is_applications ? !(*database)->prepare_opening(only_reads) : (*database)->has_ended())
     return ESTALE;
-  info->fh = reinterpret_cast<std::uintptr_t>(
-      new OpenFile{.database = *database, .part = part, .is_helpers = is_helper});
-  // The kernel must neither split a write to the WAL, nor keep a frame that has been refused.
-  info->direct_io = part == Part::wal ? 1 : 0;
+  info->fh = reinterpret_cast<std::uintptr_t>(new OpenFile{
+      .database = *database, .part = part, .is_helpers = is_helper, .only_writes = only_writes});
+  // The kernel must not keep what has been refused.
+  info->direct_io = part == Part::wal || only_writes ? 1 : 0;
+  // Otherwise, closing it would wait for another connection's commit.
+  info->noflush = part == Part::wal ? 1 : 0;
   info->keep_cache = 1;
   return 0;
 }
@@ -135,11 +137,7 @@ void open_file(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
   if (!admits(request)) return;
   const auto entry = files_of(request).directory.find(inode >> kPartBits);
   if (!entry) return void(fuse_reply_err(request, ESTALE));
-  if ((static_cast<unsigned>(info->flags) & O_TRUNC) != 0) {
-    spdlog::warn("{}: a write was refused: {}", entry->client().name(),
-                 not_by_sqlite().error().message);
-    return void(fuse_reply_err(request, EPERM));
-  }
+  if ((static_cast<unsigned>(info->flags) & O_TRUNC) != 0) return refuse_write(request);
   if (const int error = open_entry(request, *entry, part_of(inode), info); error != 0)
     return void(fuse_reply_err(request, error));
   if (fuse_reply_open(request, info) != 0) delete &behind_handle<OpenFile>(info);

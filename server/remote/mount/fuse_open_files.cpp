@@ -32,6 +32,7 @@ void read_file(fuse_req_t request, fuse_ino_t, std::size_t size, off_t at, fuse_
 void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t size, off_t at,
                 fuse_file_info* info) {
   const auto& file = behind_handle<OpenFile>(info);
+  if (file.only_writes) return refuse_write(request);
   const Result<void> written =
       file.database->write(file.part, static_cast<std::uint64_t>(at), {bytes, size});
   written ? fuse_reply_write(request, size) : fuse_reply_err(request, errno_of(written.error()));
@@ -41,8 +42,7 @@ void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t s
 void set_lock(fuse_req_t request, fuse_ino_t, fuse_file_info* info, struct flock* wanted, int) {
   const auto& file = behind_handle<OpenFile>(info);
   const Result<bool> is_set =
-      file.database->set_lock(file.part, byte_lock_of(*info, *wanted),
-                              {.thread = fuse_req_ctx(request)->pid, .is_helper = file.is_helpers});
+      file.database->set_lock(file.part, byte_lock_of(*info, *wanted), file.is_helpers);
   if (!is_set) return void(fuse_reply_err(request, EIO));
   fuse_reply_err(request, *is_set ? 0 : EAGAIN);
 }

@@ -3,6 +3,7 @@
 
 #define FUSE_USE_VERSION 312
 #include <fuse_lowlevel.h>
+#include <spdlog/spdlog.h>
 
 #include <cerrno>
 #include <memory>
@@ -20,6 +21,8 @@ struct OpenFile {
   std::shared_ptr<MountedDatabase> database;
   Part part = Part::database;
   bool is_helpers = false;
+  // SQLite opens no file like that.
+  bool only_writes = false;
 };
 
 inline FuseFiles& files_of(fuse_req_t request) {
@@ -30,6 +33,11 @@ template <typename Open>
 Open& behind_handle(const fuse_file_info* info) {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel keeps a handle as a number.
   return *reinterpret_cast<Open*>(info->fh);
+}
+
+inline void refuse_write(fuse_req_t request) {
+  spdlog::warn("A write was refused: {}", not_by_sqlite().error().message);
+  fuse_reply_err(request, EPERM);
 }
 
 inline int errno_of(const Error& error) {

@@ -4,7 +4,6 @@
 #include <limits>
 #include <ranges>
 #include <span>
-#include <string>
 
 #include "core/util/error_reason.hpp"
 
@@ -13,6 +12,8 @@ namespace {
 
 // In place of a frame: the database grows by a page that SQLite has not written.
 constexpr std::uint32_t kNoFrame = std::numeric_limits<std::uint32_t>::max();
+// SQLITE_FCNTL_CHUNK_SIZE makes the file longer than the database.
+constexpr std::uint64_t kMostSpareBytes = 1UL << 30U;
 
 std::unexpected<Error> wal_is_lost(const std::string& why) {
   return fail(ErrorCode::corrupt, "The WAL cannot be followed: " + why + ".");
@@ -38,96 +39,113 @@ bool LocalReplica::is_checkpointed() const {
 }
 
 Result<void> LocalReplica::write_database(std::uint64_t at, std::string_view bytes) {
-  const std::uint32_t page_bytes = database_.page_bytes();
-  if (at % page_bytes != 0 || bytes.size() != page_bytes) return not_by_sqlite();
-  const auto page = static_cast<PageNumber>(at / page_bytes + 1);
-  if (!logged_checksums_.contains(common_checksum(page, bytes))) return not_by_sqlite();
+  const auto page = static_cast<PageNumber>(at / layout_.page_bytes + 1);
+  const Checksums& stored = database_.checksums();
+  // That is how SQLite extends a file in advance.
+  if (bytes == std::string_view("\0", 1)) {
+    if (at >= database_.file().size()) return resize_database(at + 1);
+    if (stored.of(page) == database_.empty_checksum(page)) return {};
+  }
+  if (at % layout_.page_bytes != 0 || bytes.size() != layout_.page_bytes ||
+      at / layout_.page_bytes >= kNoFrame ||
+      !logged_checksums_.contains(common_checksum(page, bytes)))
+    return not_by_sqlite();
   return database_.write(page, bytes);
 }
 
 Result<void> LocalReplica::resize_database(std::uint64_t size) {
-  const std::uint64_t pages = size / database_.page_bytes();
-  if (size % database_.page_bytes() != 0 || pages == 0 ||
-      pages > std::uint64_t{database_.checksums().pages()} + checksums_.pages() + chain_.frames)
+  const std::uint64_t needed = (checksums_.pages() + frames_.size()) * layout_.page_bytes;
+  if (size == 0 || size > std::max(database_.file().size(), needed + kMostSpareBytes))
     return not_by_sqlite();
+  const std::uint64_t pages = (size + layout_.page_bytes - 1) / layout_.page_bytes;
   // A checkpoint may cut off only what the WAL has.
-  for (std::uint64_t page = pages + 1; page <= checksums_.pages(); ++page) {
+  for (std::uint64_t page = size / layout_.page_bytes + 1; page <= checksums_.pages(); ++page) {
     if (!logged_pages_.contains(static_cast<PageNumber>(page))) return not_by_sqlite();
   }
   return database_.resize(static_cast<PageNumber>(pages));
 }
 
+Result<std::string> LocalReplica::read_wal(std::uint64_t at, std::size_t size) const {
+  std::string bytes;
+  if (auto read = wal_.read(at, size, bytes); !read) return fail(read);
+  if (size != layout_.page_bytes || at < kWalHeaderBytes || at >= accepted_end()) return bytes;
+  const WalPage& frame = frames_[layout_.frame_at(at)];
+  if (at != layout_.offset_of(frame.frame) + kFrameHeaderBytes ||
+      (bytes.size() == size && common_checksum(frame.page, bytes) == frame.checksum))
+    return bytes;
+  return wal_is_lost("page " + std::to_string(frame.page) + " does not match its checksum");
+}
+
 Result<std::optional<HeldCommit>> LocalReplica::write_wal(std::uint64_t at,
                                                           std::string_view bytes) {
-  const std::uint64_t end = at + bytes.size();
-  if (at < kWalHeaderBytes) {
-    const std::optional<WalChain> header = chain_of_header(bytes);
-    if (at != 0 || !header || header->page_bytes != database_.page_bytes()) return not_by_sqlite();
-    if (auto restarted = restart_wal(); !restarted) return fail(restarted);
-    chain_ = *header;
-  } else if (written_end_ == 0) {
-    if (auto follows = check_first_write(at); !follows) return fail(follows);
-  } else if (at < chain_.end()) {
-    return wal_is_lost("an accepted commit is being overwritten");
-  }
+  if (auto fits = check_wal_write(at, bytes); !fits) return fail(fits);
   if (auto written = wal_.write(at, bytes); !written) return fail(written);
-  // After pages have spilled, the commit ends with a second write of a frame's header.
-  const bool is_rewrite = end < written_end_;
-  written_end_ = std::max(written_end_, end);
-  if (end == kWalHeaderBytes) return std::nullopt;
-  const std::uint64_t last = (end - kWalHeaderBytes - 1) / chain_.frame_bytes();
-  const bool ends_header = end == chain_.offset_of(last) + kFrameHeaderBytes;
-  if (end != chain_.offset_of(last + 1) && !(ends_header && is_rewrite)) return std::nullopt;
-  Result<std::optional<WalTransaction>> transaction = read_transaction(wal_, chain_, last);
+  has_wal_header_ = writer_.has_written = true;
+  const std::uint64_t end = at + bytes.size();
+  if (end <= accepted_end()) return std::nullopt;
+  const std::uint64_t last = layout_.frame_at(end - 1);
+  const std::uint64_t header_end = layout_.offset_of(last) + kFrameHeaderBytes;
+  if (at < header_end && end >= header_end) writer_.frame = last;
+  if (writer_.frame != last || end != layout_.offset_of(last + 1)) return std::nullopt;
+  Result<std::optional<WalTransaction>> transaction =
+      read_transaction(wal_, layout_, frames_.size(), last);
   if (!transaction) return fail(transaction);
   if (!*transaction) return std::nullopt;
-  if ((*transaction)->page_count == 0) return not_by_sqlite();
+  if ((*transaction)->page_count == 0) return wal_is_lost("a commit leaves no page");
   return held_commit_of(std::move(**transaction));
 }
 
-// A writer begins behind the last commit that has been published.
-Result<void> LocalReplica::check_first_write(std::uint64_t at) {
-  if (chain_.page_bytes != 0 && at == chain_.end()) return {};
-  if (!former_ || at != former_->chain.end())
-    return wal_is_lost("a transaction does not follow the last commit");
-  if (auto undone = take_back_last_commit(); !undone) return undone;
-  return commit_was_unpublished();
+Result<void> LocalReplica::check_wal_write(std::uint64_t at, std::string_view bytes) {
+  if (at < kWalHeaderBytes)
+    return at == 0 && is_wal_header(bytes, layout_) ? restart_wal() : not_by_sqlite();
+  if (!writer_.has_written) {
+    // A writer begins behind the last commit that has been published.
+    if (has_wal_header_ && at == accepted_end()) return {};
+    if (!former_ || at != layout_.offset_of(former_->frames))
+      return wal_is_lost("a transaction does not follow the last commit");
+    if (auto undone = take_back_last_commit(); !undone) return undone;
+    return writer_.is_helper ? Result<void>() : commit_was_unpublished();
+  }
+  if (at >= accepted_end()) return {};
+  std::string meaning;
+  if (auto read = wal_.read(at, kFrameMeaningBytes, meaning); !read) return read;
+  const bool mends_checksums = at == layout_.offset_of(layout_.frame_at(at)) &&
+                               bytes.size() == kFrameHeaderBytes && bytes.starts_with(meaning);
+  return mends_checksums ? Result<void>() : wal_is_lost("an accepted commit is being overwritten");
 }
 
 Result<void> LocalReplica::restart_wal() {
   if (!is_checkpointed()) {
-    if (former_) {
-      if (auto undone = take_back_last_commit(); !undone) return undone;
-      if (is_checkpointed()) return commit_was_unpublished();
-    }
-    return wal_is_lost("it restarts although the database file lacks some of its commits");
+    if (auto undone = take_back_last_commit(); !undone) return undone;
+    if (!is_checkpointed())
+      return wal_is_lost("it restarts although the database file lacks some of its commits");
+    if (!writer_.is_helper) return commit_was_unpublished();
   }
-  chain_ = {};
+  has_wal_header_ = false;
+  frames_ = std::vector<WalPage>();
   former_.reset();
   logged_pages_ = std::unordered_set<PageNumber>();
   logged_checksums_ = std::unordered_set<std::uint64_t>();
-  written_end_ = 0;
+  begin_writer(writer_.is_helper);
   return {};
 }
 
 Result<void> LocalReplica::resize_wal(std::uint64_t size) {
   if (size == 0) {
     if (auto restarted = restart_wal(); !restarted) return restarted;
-  } else if (size < chain_.end() || size > wal_.size()) {
+  } else if (size < accepted_end() || size > wal_.size()) {
     return not_by_sqlite();
   }
   return wal_.resize(size);
 }
 
 HeldCommit LocalReplica::held_commit_of(WalTransaction transaction) const {
-  HeldCommit commit{.pages = std::move(transaction.pages),
+  HeldCommit commit{.frames = std::move(transaction.frames),
                     .page_count = transaction.page_count.value_or(checksums_.pages()),
                     .digest_before = checksums_.digest(),
-                    .digest_after = checksums_.digest(),
-                    .end = transaction.end};
+                    .digest_after = checksums_.digest()};
+  commit.pages = last_frames_of(commit.frames, commit.page_count);
   std::vector<WalPage>& pages = commit.pages;
-  for (; !pages.empty() && pages.back().page > commit.page_count; pages.pop_back())
-    commit.cut_off.push_back(pages.back().checksum);
   const std::size_t written = pages.size();
   for (PageNumber page = commit.page_count; page > checksums_.pages(); --page) {
     if (!std::ranges::binary_search(std::span(pages).first(written), page, {}, &WalPage::page))
@@ -145,16 +163,16 @@ Result<NumberedPage> LocalReplica::read_page(const HeldCommit& commit, std::size
   const WalPage& wanted = commit.pages.at(place);
   NumberedPage page{.number = wanted.page, .bytes = {}};
   if (wanted.frame != kNoFrame) {
-    const std::uint64_t at = commit.end.offset_of(wanted.frame) + kFrameHeaderBytes;
-    if (auto read = wal_.read(at, commit.end.page_bytes, page.bytes); !read) return fail(read);
+    const std::uint64_t at = layout_.offset_of(wanted.frame) + kFrameHeaderBytes;
+    if (auto read = wal_.read(at, layout_.page_bytes, page.bytes); !read) return fail(read);
   }
-  page.bytes.resize(commit.end.page_bytes);
+  page.bytes.resize(layout_.page_bytes);
   make_common({}, page.number, page.bytes);
   return page;
 }
 
 void LocalReplica::accept(const HeldCommit& commit) {
-  Former former{.chain = std::exchange(chain_, commit.end), .page_count = checksums_.pages()};
+  Former former{.frames = frames_.size(), .page_count = checksums_.pages()};
   for (PageNumber page = checksums_.pages(); page > commit.page_count; --page)
     former.checksums.emplace_back(page, checksums_.of(page));
   checksums_.truncate(commit.page_count);
@@ -162,9 +180,9 @@ void LocalReplica::accept(const HeldCommit& commit) {
     former.checksums.emplace_back(each.page, checksums_.of(each.page));
     checksums_.set(each.page, each.checksum);
     logged_pages_.insert(each.page);
-    logged_checksums_.insert(each.checksum);
   }
-  logged_checksums_.insert(commit.cut_off.begin(), commit.cut_off.end());
+  for (const WalPage& each : commit.frames) logged_checksums_.insert(each.checksum);
+  frames_.insert(frames_.end(), commit.frames.begin(), commit.frames.end());
   former_ = std::move(former);
 }
 
@@ -177,17 +195,17 @@ std::vector<PageNumber> LocalReplica::last_pages() const {
 // The cluster has it all the same, so it will arrive like another host's.
 Result<void> LocalReplica::take_back_last_commit() {
   if (!former_) return {};
-  if (auto spoiled = spoil_last_frame(chain_); !spoiled) return spoiled;
+  if (auto spoiled = spoil(frames_.back()); !spoiled) return spoiled;
   for (const auto& [page, checksum] : former_->checksums) checksums_.set(page, checksum);
   checksums_.truncate(former_->page_count);
-  chain_ = former_->chain;
+  frames_.resize(former_->frames);
   former_.reset();
   return {};
 }
 
-Result<void> LocalReplica::spoil_last_frame(const WalChain& end) {
+Result<void> LocalReplica::spoil(const WalPage& frame) {
   const Result<void> written =
-      wal_.write(end.offset_of(end.frames - 1), std::string(kFrameHeaderBytes, '\0'));
+      wal_.write(layout_.offset_of(frame.frame), std::string(kFrameHeaderBytes, '\0'));
   return written ? written : wal_is_lost(written.error().message);
 }
 

@@ -1,8 +1,11 @@
 // A database file and its WAL, as an application's SQLite writes them. It finds each commit in the
 // writes to the WAL, and knows which pages SQLite sees once the accepted commits are published.
 //
-// A wrong belief about that would corrupt every node, so it fails closed. A commit must directly
-// follow the last accepted one, and the database file takes only pages of accepted commits.
+// SQLite ends a transaction by appending a frame that is marked as a commit. Once that frame's page
+// is written, all pages are final; only the checksums in the frames' headers may still change.
+//
+// A wrong belief would corrupt every node, so it fails closed. A commit must directly follow the
+// last accepted one, and the database file takes only pages of accepted commits.
 //
 // Threads: one at a time, except for read_page(). Errors: disk_full and io_error of the cache;
 // not_permitted, for a write that SQLite would not make; pages_stale, if the last accepted commit
@@ -11,6 +14,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <unordered_set>
 #include <utility>
@@ -22,16 +26,14 @@
 
 namespace quorate::mount {
 
-// A transaction whose last write has arrived, and that SQLite has not published yet.
+// A transaction whose last page has arrived, and that SQLite has not published yet.
 struct HeldCommit {
-  // Those that exist after it, with each page by which the database grows.
-  std::vector<WalPage> pages;
+  std::vector<WalPage> frames;
+  // Those that exist after it, with each page by which the database grows, in ascending order.
+  std::vector<WalPage> pages = {};
   PageNumber page_count = 0;
   std::uint64_t digest_before = 0;
   std::uint64_t digest_after = 0;
-  WalChain end;
-  // The checksums of its frames beyond the page count, which a checkpoint may copy all the same.
-  std::vector<std::uint64_t> cut_off = {};
 };
 
 std::unexpected<Error> not_by_sqlite();
@@ -40,7 +42,10 @@ class LocalReplica {
  public:
   // The file must have the pages of one entry, and the WAL must be empty.
   LocalReplica(CheckedFile database, CacheFile wal)
-      : database_(std::move(database)), wal_(std::move(wal)), checksums_(database_.checksums()) {}
+      : database_(std::move(database)),
+        wal_(std::move(wal)),
+        layout_{.page_bytes = database_.page_bytes()},
+        checksums_(database_.checksums()) {}
 
   const CheckedFile& database() const { return database_; }
   const CacheFile& wal() const { return wal_; }
@@ -53,8 +58,11 @@ class LocalReplica {
   Result<void> write_database(std::uint64_t at, std::string_view bytes);
   Result<void> resize_database(std::uint64_t size);
 
-  // Must be called whenever SQLite takes its write lock.
-  void begin_writer() { written_end_ = 0; }
+  // Checks a page of an accepted commit.
+  Result<std::string> read_wal(std::uint64_t at, std::size_t size) const;
+  // Must be called whenever SQLite takes its write lock. A helper may continue where a commit was
+  // not published, because its own commit is checked by its digest.
+  void begin_writer(bool is_helper) { writer_ = {.is_helper = is_helper}; }
   // Returns the commit that this write completes, if any. accept() or refuse() must follow.
   Result<std::optional<HeldCommit>> write_wal(std::uint64_t at, std::string_view bytes);
   Result<void> resize_wal(std::uint64_t size);
@@ -63,35 +71,44 @@ class LocalReplica {
   Result<NumberedPage> read_page(const HeldCommit& commit, std::size_t place) const;
   void accept(const HeldCommit& commit);
   // Spoils its last frame. Otherwise, a recovery would bring it back.
-  Result<void> refuse(const HeldCommit& commit) { return spoil_last_frame(commit.end); }
+  Result<void> refuse(const HeldCommit& commit) { return spoil(commit.frames.back()); }
   // Of the last accepted commit.
   std::vector<PageNumber> last_pages() const;
 
  private:
   // What the last accepted commit has replaced.
   struct Former {
-    WalChain chain;
+    std::size_t frames = 0;
     PageNumber page_count = 0;
     std::vector<std::pair<PageNumber, std::uint64_t>> checksums = {};
   };
+  // The connection that has SQLite's write lock.
+  struct Appender {
+    bool is_helper = false;
+    bool has_written = false;
+    // The frame whose header it has written last.
+    std::optional<std::uint64_t> frame = {};
+  };
 
+  std::uint64_t accepted_end() const { return layout_.offset_of(frames_.size()); }
+  Result<void> check_wal_write(std::uint64_t at, std::string_view bytes);
   Result<void> restart_wal();
-  Result<void> check_first_write(std::uint64_t at);
   Result<void> take_back_last_commit();
-  Result<void> spoil_last_frame(const WalChain& end);
+  Result<void> spoil(const WalPage& frame);
   HeldCommit held_commit_of(WalTransaction transaction) const;
 
   CheckedFile database_;
   CacheFile wal_;
+  const WalLayout layout_;
   Checksums checksums_;
-  // Up to the last accepted commit. Its page size is 0 while the WAL has no header.
-  WalChain chain_;
+  bool has_wal_header_ = false;
+  // Those of the accepted commits in the WAL.
+  std::vector<WalPage> frames_;
   std::optional<Former> former_;
-  // The accepted pages in the WAL, and the checksums of all their versions.
+  // The pages that these commits have changed, and the checksums of all their frames.
   std::unordered_set<PageNumber> logged_pages_;
   std::unordered_set<std::uint64_t> logged_checksums_;
-  // How far the present writer has written frames; 0 before its first.
-  std::uint64_t written_end_ = 0;
+  Appender writer_;
 };
 
 }  // namespace quorate::mount

@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 
+#include "server/remote/mount/bare_directory.hpp"
 #include "server/remote/mount/helper_pool.hpp"
 #include "server/remote/mount/mount_lease.hpp"
 
@@ -19,6 +20,7 @@ struct MountContext {
   ClusterLink& link;
   MountLease& lease;
   HelperPool& helpers;
+  const BareDirectory& bare_directory;
   MountMode mode = MountMode::shared;
   // Both are absolute.
   std::filesystem::path directory;

@@ -50,6 +50,7 @@ Result<std::shared_ptr<MountedDatabase>> MountEntry::open() {
   if (auto opened = database()) return opened;
   const std::lock_guard lock(fetching_);
   if (auto opened = database()) return opened;
+  context_.bare_directory.block(client_.name());
   for (const auto deadline = Clock::now() + kPatience; context_.mode == MountMode::exclusive;) {
     const Result<void> owned = try_to_own();
     if (owned) break;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <condition_variable>
+#include <ctime>
 #include <mutex>
 #include <utility>
 
@@ -21,6 +22,14 @@ constexpr Millis kReportTime{1'000};
 constexpr std::chrono::seconds kQuietOutage{2};
 // The lease is not used for this part of its length: clocks drift, and ending a command takes time.
 constexpr int kMarginShare = 16;
+
+// Unlike the steady clock, it also counts while the machine is suspended.
+Millis since_boot() {
+  timespec time{};
+  ::clock_gettime(CLOCK_BOOTTIME, &time);
+  return std::chrono::floor<Millis>(std::chrono::seconds(time.tv_sec) +
+                                    std::chrono::nanoseconds(time.tv_nsec));
+}
 
 std::string host_name() {
   std::array<char, 256> name{};
@@ -57,8 +66,8 @@ LinkRequest MountLease::report(bool is_leaving) const {
 
 Result<void> MountLease::start(std::function<MountReport()> describe) {
   describe_ = std::move(describe);
-  const Clock::time_point sent = Clock::now();
-  if (auto first = link_.send(report(false), sent + kPatience); !first) return fail(first);
+  const Millis sent = since_boot();
+  if (auto first = link_.send(report(false), Clock::now() + kPatience); !first) return fail(first);
   renew(sent);
   thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
   return {};
@@ -77,7 +86,11 @@ bool MountLease::is_lost() {
   return is_lost_;
 }
 
-void MountLease::renew(Clock::time_point sent) {
+Millis MountLease::time_left() const {
+  return is_lost_ ? Millis(0) : valid_until_.load() - since_boot();
+}
+
+void MountLease::renew(Millis sent) {
   if (!is_lost()) valid_until_ = sent + length_ - length_ / kMarginShare;
 }
 
@@ -89,11 +102,12 @@ void MountLease::run(const std::stop_token& stop) {
   bool is_told = false;
   while (!stop.stop_requested() && !is_lost()) {
     const Clock::time_point sent = Clock::now();
+    const Millis sent_since_boot = since_boot();
     const Result<std::string> response = link_.try_once(report(false));
     const bool is_heard = response.has_value();
     if (is_heard) {
       heard = sent;
-      renew(sent);
+      renew(sent_since_boot);
       if (std::exchange(is_told, false)) spdlog::info("The cluster responds again.");
     } else if (Clock::now() > heard + kQuietOutage && !std::exchange(is_told, true)) {
       spdlog::warn("The cluster does not respond: {}", response.error().message);

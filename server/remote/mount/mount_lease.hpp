@@ -26,14 +26,15 @@ class MountLease {
   void leave();
 
   // Whether no other mount can have taken this one for dead, by a margin.
-  bool is_valid() const { return !is_lost_ && Clock::now() < valid_until_.load(); }
+  bool is_valid() const { return time_left() > Millis(0); }
+  Millis time_left() const;
   // From now on, a lease that has ended is not renewed any more.
   void rely_on_it() { is_relied_on_ = true; }
   bool is_lost();
 
  private:
   LinkRequest report(bool is_leaving) const;
-  void renew(Clock::time_point sent);
+  void renew(Millis sent);
   void search_leader(std::size_t attempt);
   void run(const std::stop_token& stop);
 
@@ -41,7 +42,8 @@ class MountLease {
   const Millis length_;
   const PageOwner owner_;
   std::function<MountReport()> describe_;
-  std::atomic<Clock::time_point> valid_until_;
+  // Since the machine has started.
+  std::atomic<Millis> valid_until_;
   std::atomic<bool> is_relied_on_ = false;
   std::atomic<bool> is_lost_ = false;
   std::jthread thread_;

@@ -17,7 +17,7 @@
 namespace quorate::mount {
 namespace {
 
-constexpr Millis kWatchPause{10};
+constexpr Millis kWatchPause{20};
 constexpr std::chrono::seconds kPrefetchPause{1};
 constexpr std::chrono::seconds kStopTime{2};
 
@@ -50,9 +50,11 @@ class MountProcess {
       : options_(std::move(options)),
         link_(server.options, server.urls(), signals().is_cancelled),
         lease_(link_, options_.lease),
+        bare_directory_(options_.directory),
         context_{.link = link_,
                  .lease = lease_,
                  .helpers = helpers_,
+                 .bare_directory = bare_directory_,
                  .mode = options_.mode,
                  .directory = options_.directory,
                  .cache = options_.cache,
@@ -127,6 +129,7 @@ class MountProcess {
         if (entry) spdlog::info("Created the database {}", name);
       }
       if (!entry) return fail(entry.error().code, name + ": " + entry.error().message);
+      bare_directory_.block(name);
       entries.push_back(std::move(*entry));
     }
     return entries;
@@ -170,8 +173,10 @@ class MountProcess {
 
   int watch() {
     for (;; std::this_thread::sleep_for(kWatchPause)) {
-      if (const std::optional<int> code = command_.exit_code()) return *code;
       if (lease_.is_lost()) return report_failure(lease_has_ended().message);
+      if (const std::optional<int> code = command_.exit_code()) return *code;
+      if (options_.mode == MountMode::exclusive)
+        command_.allow_for(lease_.time_left() + kWatchPause);
       if (has_ended_database_ && options_.mode == MountMode::exclusive)
         return report_failure("The mount stops, because it has lost one of its databases.");
       if (fuse_.has_ended()) return command_.is_started() ? EXIT_FAILURE : EXIT_SUCCESS;
@@ -206,6 +211,7 @@ class MountProcess {
   ClusterLink link_;
   MountLease lease_;
   HelperPool helpers_;
+  const BareDirectory bare_directory_;
   const MountContext context_;
   MountDirectory directory_;
   FuseFiles files_;

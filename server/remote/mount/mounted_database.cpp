@@ -17,6 +17,7 @@ constexpr Millis kLongestCommitWait{5};
 // its first attempt waits long enough for an election, and its busy handler does the rest.
 constexpr Millis kFirstLockWait{4'000};
 constexpr Millis kLaterLockWait{20};
+constexpr Millis kCheckpointLockWait{200};
 // Longer than SQLite's busy handler sleeps.
 constexpr Millis kWantedTime{250};
 // Nothing signals that the lease has been renewed.
@@ -83,19 +84,18 @@ Result<void> MountedDatabase::noted(Result<void> done) {
 }
 
 Result<std::string> MountedDatabase::read(Part part, std::uint64_t at, std::size_t size) {
-  const auto read_from = [at, size](const CacheFile& file) -> Result<std::string> {
-    std::string bytes;
-    if (auto done = file.read(at, size, bytes); !done) return fail(done);
-    return bytes;
-  };
   // An error would reach the application as SIGBUS.
-  if (part == Part::shm) return read_from(shm_);
+  if (std::string bytes; part == Part::shm) {
+    if (auto done = shm_.read(at, size, bytes); !done) return fail(done);
+    return bytes;
+  }
   const Lock lock(state_->mutex);
   if (state_->ended) return fail(*state_->ended);
-  if (part == Part::wal) return read_from(state_->replica.wal());
-  Result<std::string> pages = state_->replica.database().read(at, size);
-  if (!pages) state_->note_failure("cannot read", pages.error());
-  return pages;
+  const LocalReplica& replica = state_->replica;
+  Result<std::string> bytes =
+      part == Part::wal ? replica.read_wal(at, size) : replica.database().read(at, size);
+  if (!bytes) state_->note_failure("cannot read", bytes.error());
+  return bytes;
 }
 
 Result<void> MountedDatabase::write(Part part, std::uint64_t at, std::string_view bytes) {
@@ -104,8 +104,11 @@ Result<void> MountedDatabase::write(Part part, std::uint64_t at, std::string_vie
   Lock lock(state.mutex);
   if (state.ended) return fail(*state.ended);
   if (part == Part::database) {
-    return noted(state.locks.has_checkpointer() ? state.replica.write_database(at, bytes)
-                                                : not_by_sqlite());
+    Result<void> done =
+        state.locks.is_checkpointing() ? state.replica.write_database(at, bytes) : not_by_sqlite();
+    // The kernel's cache has taken the bytes already, and connections may have read them.
+    if (!done && done.error().code == ErrorCode::not_permitted) state.end(done.error());
+    return noted(std::move(done));
   }
   Result<void> done = write_to_wal(state, lock, at, bytes);
   if (state.is_behind || state.unsettled) worker_->wake();
@@ -119,7 +122,7 @@ Result<void> MountedDatabase::resize(Part part, std::uint64_t size) {
   const auto present = static_cast<std::uint64_t>(status(part).st_size);
   if (size == present && (part != Part::wal || size != 0)) return {};
   if (part == Part::shm && size > present) return shm_.resize(size);
-  if (part == Part::database && state.locks.has_checkpointer())
+  if (part == Part::database && state.locks.is_checkpointing())
     return noted(state.replica.resize_database(size));
   if (part == Part::wal && state.writer && !state.is_committing)
     return noted(state.replica.resize_wal(size));
@@ -131,17 +134,17 @@ std::optional<ByteLock> MountedDatabase::find_conflict(Part part, const ByteLock
   return state_->locks.conflict_with(part, wanted);
 }
 
-Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, Caller caller) {
+Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, bool is_helper) {
   DatabaseState& state = *state_;
   Lock lock(state.mutex);
-  if (SqliteLocks::is_read_lock(part, wanted) && !caller.is_helper) {
+  if (SqliteLocks::is_read_lock(part, wanted) && !is_helper) {
     wait_until_current(lock);
     wait_for_commit(lock, wanted.owner);
   }
   if (state.ended && wanted.type != LockType::none) return fail(*state.ended);
-  if (SqliteLocks::is_write_lock(part, wanted)) return take_write_lock(lock, wanted, caller);
-  if (SqliteLocks::is_exclusive_lock(part, wanted)) note_exclusive_attempt(wanted.handle);
-  const bool is_set = state.locks.set(part, wanted, caller.thread);
+  if (SqliteLocks::is_write_lock(part, wanted)) return take_write_lock(lock, wanted, is_helper);
+  if (refused_settings_.note_lock(part, wanted, state.locks)) log_refused_setting();
+  const bool is_set = state.locks.set(part, wanted);
   if (part == Part::shm) check_writer_is_there(true);
   return is_set;
 }
@@ -171,29 +174,32 @@ void MountedDatabase::wait_for_commit(Lock& lock, std::uint64_t owner) {
   });
 }
 
-Result<bool> MountedDatabase::take_write_lock(Lock& lock, const ByteLock& wanted, Caller caller) {
+Result<bool> MountedDatabase::take_write_lock(Lock& lock, const ByteLock& wanted, bool is_helper) {
   using Kind = LocalWriter::Kind;
   DatabaseState& state = *state_;
   if (state.writer && state.writer->owner == wanted.owner)
-    return state.locks.set(Part::shm, wanted, caller.thread);
-  const bool needs_cluster = !caller.is_helper && state.context.mode != MountMode::read_only &&
-                             !state.locks.is_maintaining(wanted.owner, caller.thread);
+    return state.locks.set(Part::shm, wanted);
+  const bool needs_cluster = !is_helper && state.context.mode != MountMode::read_only &&
+                             state.locks.is_reading(wanted.owner);
   const bool is_busy = state.writer && state.writer->kind != Kind::helper;
-  if (needs_cluster && !is_busy) wait_until_writable(lock);
+  // The read lock may be another connection's, and a checkpoint must not wait for the cluster.
+  const bool may_be_checkpoint = state.locks.is_checkpointing(wanted.owner);
+  if (needs_cluster && !is_busy)
+    wait_until_writable(lock, may_be_checkpoint ? kCheckpointLockWait : kFirstLockWait);
   if (state.ended) return fail(*state.ended);
-  const bool may_write = !caller.is_helper && state.may_write(Clock::now());
+  const bool may_write = !is_helper && state.may_write(Clock::now());
   if (needs_cluster && !may_write && !state.lock_refusal) return false;
-  if (state.is_committing || !state.locks.set(Part::shm, wanted, caller.thread)) return false;
+  if (state.is_committing || !state.locks.set(Part::shm, wanted)) return false;
   state.writer = {.owner = wanted.owner, .kind = may_write ? Kind::granted : Kind::ungranted};
-  if (caller.is_helper) state.writer->kind = Kind::helper;
+  if (is_helper) state.writer->kind = Kind::helper;
   // A lock request can only say "busy", so the transaction's first write gets the error.
   if (needs_cluster && !may_write) state.writer->refusal = std::exchange(state.lock_refusal, {});
   if (needs_cluster) state.wanted_until = {};
-  state.replica.begin_writer();
+  state.replica.begin_writer(is_helper);
   return true;
 }
 
-void MountedDatabase::wait_until_writable(Lock& lock) {
+void MountedDatabase::wait_until_writable(Lock& lock, Millis first_wait) {
   DatabaseState& state = *state_;
   Clock::time_point now = Clock::now();
   if (state.may_write(now)) return;
@@ -201,7 +207,7 @@ void MountedDatabase::wait_until_writable(Lock& lock) {
     state.wanted_since = now;
     state.lock_refusal.reset();
   }
-  const auto deadline = std::max(state.wanted_since + kFirstLockWait, now + kLaterLockWait);
+  const auto deadline = std::max(state.wanted_since + first_wait, now + kLaterLockWait);
   state.wanted_until = now + kWantedTime;
   worker_->wake();
   for (; now < deadline && !state.may_write(now) && !state.ended && !state.lock_refusal &&
@@ -212,8 +218,7 @@ void MountedDatabase::wait_until_writable(Lock& lock) {
   }
 }
 
-void MountedDatabase::note_exclusive_attempt(std::uint64_t handle) {
-  if (++exclusive_attempts_[handle] != 2) return;
+void MountedDatabase::log_refused_setting() {
   state_->note_failure(
       "a connection gets \"database is locked\"",
       {.code = ErrorCode::not_supported,
@@ -228,8 +233,9 @@ void MountedDatabase::check_writer_is_there(bool has_unlocked) {
   if (!state.writer || state.locks.has_write_lock(state.writer->owner)) return;
   const bool has_committed = state.writer->has_committed;
   if (state.has_granted_writer()) state.cluster_lock.end_transaction(Clock::now(), has_committed);
+  const bool may_have_failed = !has_unlocked || state.writer->refusal;
   state.writer.reset();
-  if (has_committed && !has_unlocked) {
+  if (has_committed && may_have_failed) {
     state.doubtful = state.replica.last_pages();
     state.is_behind = true;
   }
@@ -246,7 +252,7 @@ void MountedDatabase::drop_locks_of_owner(Part part, std::uint64_t owner) {
 void MountedDatabase::drop_locks_of_handle(Part part, std::uint64_t handle) {
   const Lock lock(state_->mutex);
   state_->locks.of(part).drop_handle(handle);
-  exclusive_attempts_.erase(handle);
+  if (refused_settings_.note_closed(handle)) log_refused_setting();
   check_writer_is_there(false);
 }
 

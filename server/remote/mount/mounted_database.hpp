@@ -12,17 +12,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "server/remote/mount/database_worker.hpp"
 #include "server/remote/mount/fetched_file.hpp"
+#include "server/remote/mount/refused_settings.hpp"
 
 namespace quorate::mount {
-
-struct Caller {
-  pid_t thread = 0;
-  bool is_helper = false;
-};
 
 class MountedDatabase {
  public:
@@ -44,7 +39,7 @@ class MountedDatabase {
 
   std::optional<ByteLock> find_conflict(Part part, const ByteLock& wanted) const;
   // Returns false if the lock is busy.
-  Result<bool> set_lock(Part part, const ByteLock& wanted, Caller caller);
+  Result<bool> set_lock(Part part, const ByteLock& wanted, bool is_helper);
   // A process has closed a descriptor of the file, or has ended.
   void drop_locks_of_owner(Part part, std::uint64_t owner);
   // The last descriptor of an open file is closed.
@@ -60,9 +55,9 @@ class MountedDatabase {
 
   void wait_until_current(Lock& lock);
   void wait_for_commit(Lock& lock, std::uint64_t owner);
-  Result<bool> take_write_lock(Lock& lock, const ByteLock& wanted, Caller caller);
-  void wait_until_writable(Lock& lock);
-  void note_exclusive_attempt(std::uint64_t handle);
+  Result<bool> take_write_lock(Lock& lock, const ByteLock& wanted, bool is_helper);
+  void wait_until_writable(Lock& lock, Millis first_wait);
+  void log_refused_setting();
   void check_writer_is_there(bool has_unlocked);
   Result<void> noted(Result<void> done);
 
@@ -70,8 +65,8 @@ class MountedDatabase {
   const std::shared_ptr<DatabaseWorker> worker_;
   // The kernel's cache has the WAL index. This file only takes what the kernel evicts.
   const CacheFile shm_;
-  // By open file. Guarded by the state's mutex.
-  std::unordered_map<std::uint64_t, int> exclusive_attempts_;
+  // Guarded by the state's mutex.
+  RefusedSettings refused_settings_;
 };
 
 }  // namespace quorate::mount

@@ -10,8 +10,9 @@ constexpr std::uint64_t kFirstReadByte = 123;
 constexpr std::uint64_t kLastReadByte = 127;
 // Each connection has a read lock here. One that finds none resets the WAL's index.
 constexpr std::uint64_t kOpenByte = 128;
-// In the database file.
-constexpr std::uint64_t kFirstSharedByte = 0x4000'0002;
+// In the database file. A write lock on the pending byte would keep new connections out.
+constexpr std::uint64_t kPendingByte = 0x4000'0000;
+constexpr std::uint64_t kFirstSharedByte = kPendingByte + 2;
 constexpr std::uint64_t kLastSharedByte = kFirstSharedByte + 509;
 
 }  // namespace
@@ -27,7 +28,7 @@ bool SqliteLocks::is_read_lock(Part part, const ByteLock& wanted) {
 
 bool SqliteLocks::is_exclusive_lock(Part part, const ByteLock& wanted) {
   return part == Part::database && wanted.type == LockType::write &&
-         wanted.overlaps(kFirstSharedByte, kLastSharedByte);
+         (wanted.covers(kPendingByte) || wanted.overlaps(kFirstSharedByte, kLastSharedByte));
 }
 
 std::optional<ByteLock> SqliteLocks::conflict_with(Part part, const ByteLock& wanted) const {
@@ -38,29 +39,24 @@ std::optional<ByteLock> SqliteLocks::conflict_with(Part part, const ByteLock& wa
   return parts_.at(static_cast<std::size_t>(part)).conflict_with(wanted);
 }
 
-bool SqliteLocks::set(Part part, const ByteLock& wanted, pid_t thread) {
-  if (conflict_with(part, wanted)) return false;
-  if (part == Part::shm && wanted.type == LockType::write && wanted.covers(kCheckpointByte))
-    checkpointer_ = thread;
-  return of(part).set(wanted);
+bool SqliteLocks::set(Part part, const ByteLock& wanted) {
+  return !conflict_with(part, wanted) && of(part).set(wanted);
 }
 
 bool SqliteLocks::has_write_lock(std::uint64_t owner) const {
   return shm().is_locked(kWriteByte, kWriteByte, owner);
 }
 
-bool SqliteLocks::has_readers() const {
-  return shm().is_locked(kFirstReadByte, kLastReadByte);
+bool SqliteLocks::is_reading(std::optional<std::uint64_t> owner) const {
+  return shm().is_locked(kFirstReadByte, kLastReadByte, owner);
 }
 
-bool SqliteLocks::has_checkpointer() const {
-  return shm().is_locked(kCheckpointByte, kCheckpointByte);
+bool SqliteLocks::is_checkpointing(std::optional<std::uint64_t> owner) const {
+  return shm().is_locked(kCheckpointByte, kCheckpointByte, owner);
 }
 
-// A transaction always reads before it writes.
-bool SqliteLocks::is_maintaining(std::uint64_t owner, pid_t thread) const {
-  return !shm().is_locked(kFirstReadByte, kLastReadByte, owner) ||
-         (thread == checkpointer_ && shm().is_locked(kCheckpointByte, kCheckpointByte, owner));
+bool SqliteLocks::has_wal_connection() const {
+  return shm().is_locked(kOpenByte, kOpenByte);
 }
 
 }  // namespace quorate::mount

@@ -7,8 +7,6 @@
 // Threads: one at a time.
 #pragma once
 
-#include <sys/types.h>
-
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -31,21 +29,20 @@ class SqliteLocks {
 
   std::optional<ByteLock> conflict_with(Part part, const ByteLock& wanted) const;
   // Returns false if there is a conflict.
-  bool set(Part part, const ByteLock& wanted, pid_t thread);
+  bool set(Part part, const ByteLock& wanted);
   ByteLocks& of(Part part) { return parts_.at(static_cast<std::size_t>(part)); }
 
   bool has_write_lock(std::uint64_t owner) const;
-  bool has_readers() const;
-  bool has_checkpointer() const;
-  // Whether this thread would take the write lock for a recovery or a checkpoint.
-  bool is_maintaining(std::uint64_t owner, pid_t thread) const;
+  // These two are about one owner, or without one about anybody. A recovery and a checkpoint take
+  // the write lock without a read lock, and a transaction never does.
+  bool is_reading(std::optional<std::uint64_t> owner = {}) const;
+  bool is_checkpointing(std::optional<std::uint64_t> owner = {}) const;
+  bool has_wal_connection() const;
 
  private:
   const ByteLocks& shm() const { return parts_.at(static_cast<std::size_t>(Part::shm)); }
 
   std::array<ByteLocks, 3> parts_;
-  // The thread that has taken the checkpoint lock last.
-  pid_t checkpointer_ = 0;
 };
 
 }  // namespace quorate::mount

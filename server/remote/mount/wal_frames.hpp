@@ -1,4 +1,7 @@
 // Reads the transactions in a WAL: https://sqlite.org/fileformat.html#the_write_ahead_log
+//
+// The frames' own checksums are ignored, as SQLite ignores them except in a recovery. Older
+// versions publish commits with wrong ones, after a ROLLBACK TO in a large transaction.
 #pragma once
 
 #include <cstdint>
@@ -13,22 +16,21 @@ namespace quorate::mount {
 
 inline constexpr std::size_t kWalHeaderBytes = 32;
 inline constexpr std::size_t kFrameHeaderBytes = 24;
+// A frame's header begins with the number of its page, and the size that marks a commit.
+inline constexpr std::size_t kFrameMeaningBytes = 8;
 
-// The end of some valid frames, from which the next frame's checksum continues.
-struct WalChain {
+// Frames count from 0.
+struct WalLayout {
   std::uint32_t page_bytes = 0;
-  bool is_big_endian = false;
-  std::uint64_t salt = 0;
-  std::uint32_t first_sum = 0;
-  std::uint32_t second_sum = 0;
-  std::uint32_t frames = 0;
 
   std::uint64_t frame_bytes() const { return kFrameHeaderBytes + page_bytes; }
-  // Frames count from 0.
   std::uint64_t offset_of(std::uint64_t frame) const {
     return kWalHeaderBytes + frame * frame_bytes();
   }
-  std::uint64_t end() const { return offset_of(frames); }
+  // Precondition: the offset is behind the WAL's header.
+  std::uint64_t frame_at(std::uint64_t offset) const {
+    return (offset - kWalHeaderBytes) / frame_bytes();
+  }
 };
 
 struct WalPage {
@@ -39,22 +41,24 @@ struct WalPage {
 };
 
 struct WalTransaction {
-  // The last frame of each page, in ascending order of pages.
-  std::vector<WalPage> pages;
+  // In the order of the WAL.
+  std::vector<WalPage> frames;
   // From page 1, if that is among them. The size in a commit frame can be too large.
   std::optional<PageNumber> page_count;
-  WalChain end;
 };
 
 // Returns the checksum of a page as all nodes have it.
 std::uint64_t common_checksum(PageNumber page, std::string_view bytes);
 
-// Returns nullopt unless the bytes begin with a valid header.
-std::optional<WalChain> chain_of_header(std::string_view bytes);
+bool is_wal_header(std::string_view bytes, const WalLayout& layout);
 
-// Returns the frames from the end of the chain up to `last`, if that one is marked as a commit and
-// all their checksums hold. The mark alone proves nothing. Error: io_error.
-Result<std::optional<WalTransaction>> read_transaction(const CacheFile& wal, const WalChain& chain,
+// Returns the frames from `first` to `last`, or nullopt unless that one is marked as a commit.
+// Errors: io_error; corrupt, if a frame is missing.
+Result<std::optional<WalTransaction>> read_transaction(const CacheFile& wal,
+                                                       const WalLayout& layout, std::uint64_t first,
                                                        std::uint64_t last);
+
+// Returns the last frame of each page up to `page_count`, in ascending order of pages.
+std::vector<WalPage> last_frames_of(std::vector<WalPage> frames, PageNumber page_count);
 
 }  // namespace quorate::mount

@@ -31,7 +31,7 @@ Result<void> send_commit(DatabaseState& state, std::unique_lock<std::mutex>& loc
   head.digest_after = commit.digest_after;
   const CommitPages pages{
       .count = commit.pages.size(),
-      .page_bytes = commit.end.page_bytes,
+      .page_bytes = state.replica.database().page_bytes(),
       .read = [&](std::size_t place) { return state.replica.read_page(commit, place); }};
   lock.unlock();
   Result<void> done = state.client.commit(head, pages);

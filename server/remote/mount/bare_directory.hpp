@@ -1,0 +1,42 @@
+// The directory beneath a mount. While nothing is mounted, SQLite would create an empty local
+// database there, and the application would write to that. So each database that is used gets a
+// link there that leads nowhere, which makes opening it fail.
+//
+// Threads: any.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <system_error>
+
+#include "core/storage/file.hpp"
+
+namespace quorate::mount {
+
+class BareDirectory {
+ public:
+  // Precondition: nothing is mounted on it yet.
+  explicit BareDirectory(const std::filesystem::path& path) : file_(path, O_RDONLY | O_DIRECTORY) {}
+
+  // Whether it has nothing but such links.
+  static bool is_unused(const std::filesystem::path& path, std::error_code& error) {
+    for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
+      std::error_code no_link;
+      if (std::filesystem::read_symlink(entry, no_link) != kNowhere) return false;
+    }
+    return !error;
+  }
+
+  // If this fails, the directory is not writable anyway, or has the link.
+  void block(const std::string& name) const {
+    [[maybe_unused]] const int failed = ::symlinkat(kNowhere, file_.descriptor(), name.c_str());
+  }
+
+ private:
+  // No database can have a name with spaces.
+  static constexpr const char* kNowhere = "quorate is not mounted/database";
+
+  const File file_;
+};
+
+}  // namespace quorate::mount
