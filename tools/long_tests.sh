@@ -32,6 +32,12 @@ command_chaos_interactive() {
   exec /usr/bin/python3 tests/cluster/interactive.py "$@"
 }
 
+command_chaos_mount() {
+  install_packages "${TEST_PACKAGES[@]}"
+  build release quorate sqlite_shared
+  exec /usr/bin/python3 tests/mount/chaos_run.py "$@"
+}
+
 command_soak() {
   install_packages "${TEST_PACKAGES[@]}"
   build release quorate

@@ -6,12 +6,12 @@ source tools/releases.sh
 readonly LAST_RELEASE=de06dacc  # .ci/run names it too
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
 readonly USUAL_GROUPS=(unit contract sim tools api)
-readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster released chaos packages)
+readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster mount released chaos packages)
 readonly TEST_GROUPS=("${USUAL_GROUPS[@]}" "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
-readonly PATIENT_GROUPS=(cluster api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
+readonly PATIENT_GROUPS=(cluster mount api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
 # Each worker takes whole files; more of them would slow down the servers that they watch.
-declare -rA WORKERS=([api]=2 [cluster]=3 [released]=3)
+declare -rA WORKERS=([api]=2 [cluster]=3 [mount]=2 [released]=3)
 readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
 readonly GROUP_TIMEOUT_S=2700
 readonly SANITIZER_SIM_SEEDS=200  # the sanitizers make each seed about ten times slower
@@ -112,6 +112,7 @@ prepare() {
     [[ " ${TEST_GROUPS[*]} image " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
     if [[ $preset == release && $group != image ]] && has_python_tests "$group"; then targets+=(quorate); fi
+    if [[ $group == mount ]]; then targets+=(sqlite_shared); fi
   done
   if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"; fi
   for group in "$@"; do install_for_group "$group"; done

@@ -1,0 +1,170 @@
+"""Mounts as processes, on a cluster of processes. A dead mount hangs whoever has it open, so only other processes
+open its files, and each wait for them has a limit."""
+
+import json
+import os
+import pathlib
+import select
+import signal
+import subprocess
+import sys
+
+import requests
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
+
+from processes import BINARY, PATIENCE_S, Cluster, wait_until  # noqa: F401  (found only now, and passed on)
+
+CONNECTION = pathlib.Path(__file__).with_name("connection.py")
+# Makes a program use the SQLite that Quorate is built with, instead of the system's.
+WITH_OWN_SQLITE = ["env", f"LD_LIBRARY_PATH={BINARY.parent / 'sqlite'}"]
+LEASH = ["setpriv", "--pdeathsig", "KILL"]
+
+
+def urls_of(cluster):
+    return ",".join(node.url for node in cluster)
+
+
+def environment(**more):
+    return {**{name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}, **more}
+
+
+def quorate(cluster, *words, check=True, **variables):
+    done = subprocess.run([BINARY, *map(str, words)], env=environment(QUORATE_URL=urls_of(cluster), **variables),
+                          capture_output=True, text=True, timeout=PATIENCE_S, stdin=subprocess.DEVNULL)
+    assert not check or done.returncode == 0, done.stderr
+    return done
+
+
+def post(cluster, database, path, body=None, **options):
+    return requests.post(f"{cluster.leader().url}/db/{database}{path}", json=body, timeout=PATIENCE_S, **options)
+
+
+def rows(cluster, database, sql):
+    response = post(cluster, database, "/v1/query", {"sql": sql})
+    assert response.status_code == 200, response.text
+    return response.json()["rows"]
+
+
+def write(cluster, database, *statements):
+    return post(cluster, database, "/v1/transactions", {"statements": [{"sql": sql} for sql in statements]})
+
+
+def check_equal(cluster, database):
+    report = post(cluster, database, "/v1/cluster/verify", {"timeout_ms": 60_000}).json()
+    assert report.get("equal") and not any("not_compared" in node for node in report["nodes"]), report
+
+
+def children_of(pid):
+    found = []
+    for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+        try:
+            found += map(int, children.read_text().split())
+        except OSError:  # that thread has ended
+            continue
+    return found
+
+
+def is_alive(pid):
+    try:
+        return pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(") ", 1)[1][0] not in "ZX"
+    except OSError:
+        return False
+
+
+class Mount:
+    def __init__(self, urls, folder, name, *flags, cache=None, prefix=(), **variables):
+        self.path = pathlib.Path(folder) / name
+        self.cache = cache or pathlib.Path(folder) / f"{name}.cache"
+        self.log_path = pathlib.Path(folder) / f"{name}.log"
+        self.command = [*prefix, *LEASH, BINARY, "mount", self.path, "--url", urls, "--cache", self.cache, *flags]
+        self.variables = variables
+        self.process = None
+
+    def __truediv__(self, name):
+        return self.path / name
+
+    def start(self, waits=True):
+        with open(self.log_path, "ab") as log:
+            self.process = subprocess.Popen(list(map(str, self.command)), stdin=subprocess.DEVNULL, stdout=log,
+                                            stderr=log, env=environment(**self.variables))
+        if waits:
+            wait_until(lambda: self.is_mounted() or not self.is_running(), PATIENCE_S)
+            assert self.is_mounted(), self.log()
+        return self
+
+    def is_running(self):
+        return self.process is not None and self.process.poll() is None
+
+    def is_mounted(self):
+        return f" {self.path} " in pathlib.Path("/proc/self/mountinfo").read_text()
+
+    def log(self):
+        return self.log_path.read_text(errors="replace")
+
+    def wait_log(self, text):
+        assert wait_until(lambda: text in self.log(), PATIENCE_S), self.log()
+
+    def helpers(self):
+        def is_helper(pid):
+            try:
+                return b"mount-helper" in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()
+            except OSError:
+                return False
+        return [pid for pid in children_of(self.process.pid) if is_helper(pid)]
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait(PATIENCE_S)
+        assert wait_until(lambda: not self.is_mounted(), PATIENCE_S), "the directory stays mounted"
+
+    def stop(self):
+        self.process.terminate()
+        return self.process.wait(PATIENCE_S)
+
+    def close(self):
+        if self.is_running():
+            self.process.send_signal(signal.SIGKILL)
+            self.process.wait(PATIENCE_S)
+        if not wait_until(lambda: not self.is_mounted(), 2):
+            subprocess.run(["umount", "-f", "-l", self.path], check=False, timeout=PATIENCE_S)
+
+
+class SqliteError(Exception):
+    """Its text is the name of SQLite's result code, and the message."""
+
+
+class Connection:
+    """A connection of Python's sqlite3, in a process of its own."""
+
+    def __init__(self, path, timeout_s=30, prefix=()):
+        self.process = subprocess.Popen([*prefix, *LEASH, sys.executable, "-c", CONNECTION.read_text(), path,
+                                         str(timeout_s)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def send(self, sql):
+        print(json.dumps(sql), file=self.process.stdin, flush=True)
+
+    def has_result(self, within_s=0):
+        return bool(select.select([self.process.stdout], [], [], within_s)[0])
+
+    def result(self):
+        assert self.has_result(PATIENCE_S), "the statement hangs"
+        result = json.loads(self.process.stdout.readline())
+        if isinstance(result, str):
+            raise SqliteError(result)
+        return result
+
+    def run(self, *statements):
+        """Returns the rows of the last one."""
+        result = None
+        for sql in statements:
+            self.send(sql)
+            result = self.result()
+        return result
+
+    def value(self, sql):
+        return self.run(sql)[0][0]
+
+    def close(self):
+        self.process.kill()
+        self.process.communicate(timeout=PATIENCE_S)

@@ -1,0 +1,104 @@
+"""Ways in which SQLite writes its files that a mount could mistake."""
+
+import os
+import subprocess
+import sys
+
+import pytest
+from mounts import PATIENCE_S, WITH_OWN_SQLITE, SqliteError, rows
+
+ROWS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) "
+both_versions = pytest.mark.parametrize("version", [[], WITH_OWN_SQLITE], ids=["system", "own"])
+
+# One thread checkpoints while another one writes.
+THREADS = """
+import sqlite3, sys, threading
+def connect():
+    return sqlite3.connect(sys.argv[1], isolation_level=None, timeout=60)
+def checkpoint():
+    database = connect()
+    while True:
+        database.execute("PRAGMA wal_checkpoint")
+writer = connect()
+writer.execute("CREATE TABLE t (a)")
+threading.Thread(target=checkpoint, daemon=True).start()
+for _ in range(150):
+    writer.execute("INSERT INTO t VALUES (zeroblob(30000))")
+    threading.Event().wait(0.01)
+"""
+
+
+@both_versions
+def test_a_commit_after_a_large_rollback_to_reaches_the_cluster(cluster, name, mount, connect, version):
+    """Older versions leave wrong checksums in its frames."""
+    application = connect(mount() / name, prefix=version)
+    application.run("CREATE TABLE k (v)", "CREATE TABLE big (id INTEGER PRIMARY KEY, b)", "BEGIN",
+                    "INSERT INTO k VALUES (1)", "SAVEPOINT a",
+                    ROWS.format(2000) + "INSERT INTO big SELECT i, zeroblob(3000) FROM n",
+                    "UPDATE big SET b = randomblob(3000) WHERE id > 100", "ROLLBACK TO a", "COMMIT")
+    assert rows(cluster, name, "SELECT v FROM k") == [[1]]
+    application.run("INSERT INTO k VALUES (2)")
+    assert rows(cluster, name, "SELECT v FROM k") == [[1], [2]]
+
+
+@both_versions
+def test_a_frame_that_was_rolled_back_is_no_commit(cluster, name, mount, connect, version):
+    """The commit's header lands before an old copy of its own page."""
+    application = connect(mount() / name, prefix=version)
+    application.run("CREATE TABLE t (id INTEGER PRIMARY KEY, n, b)",
+                    ROWS.format(1000) + "INSERT INTO t SELECT i, 5, zeroblob(3000) FROM n",
+                    "UPDATE t SET n = 7 WHERE id = 500", "SAVEPOINT a", "UPDATE t SET n = 6", "ROLLBACK TO a",
+                    "UPDATE t SET n = 6 WHERE id = 1", "RELEASE a")
+    assert rows(cluster, name, "SELECT id, n FROM t WHERE n <> 5") == [[1, 6], [500, 7]]
+
+
+@both_versions
+def test_pages_that_spill_and_change_again_are_committed_as_they_end(cluster, name, mount, connect, version):
+    connect(mount() / name, prefix=version).run(
+        "CREATE TABLE t (n, b)", "PRAGMA cache_size = 10", "BEGIN",
+        ROWS.format(600) + "INSERT INTO t SELECT 1, zeroblob(3000) FROM n", "UPDATE t SET n = 2", "COMMIT")
+    assert rows(cluster, name, "SELECT n, count(*) FROM t GROUP BY n") == [[2, 600]]
+
+
+@pytest.mark.skipif(os.getuid() != 0, reason="it takes root to make a namespace")
+def test_a_writer_beside_a_checkpoint_is_no_checkpoint(cluster, name, mount):
+    """A mount in another container cannot tell the application's threads apart."""
+    host = mount(prefix=["unshare", "--pid", "--fork", "--kill-child"])
+    done = subprocess.run([sys.executable, "-c", THREADS, host / name], capture_output=True, timeout=PATIENCE_S)
+    assert done.returncode == 0, done.stderr
+    assert rows(cluster, name, "SELECT count(*) FROM t") == [[150]]
+
+
+def test_a_file_may_grow_in_chunks(name, mount):
+    host = mount()
+    done = subprocess.run(["sqlite3", host / name, ".filectrl chunk_size 1048576", "CREATE TABLE t (a)",
+                           "INSERT INTO t VALUES (zeroblob(100000))", "PRAGMA wal_checkpoint(TRUNCATE)",
+                           "PRAGMA integrity_check"], capture_output=True, text=True, timeout=PATIENCE_S)
+    assert (done.stdout.split()[-2:], done.stderr) == (["0|0|0", "ok"], "")
+    assert "refused" not in host.log()
+
+
+def test_a_refused_exclusive_lock_keeps_nobody_out(name, mount, connect):
+    host = mount()
+    with pytest.raises(SqliteError, match="SQLITE_BUSY"):
+        connect(host / name, 0).run("CREATE TABLE t (a)", "PRAGMA locking_mode = EXCLUSIVE", "INSERT INTO t VALUES (1)")
+    assert connect(host / name, 0).run("SELECT a FROM t") == []
+
+
+def test_a_stray_write_that_the_kernel_has_cached_ends_the_open_connections(cluster, name, mount, connect):
+    host = mount()
+    application = connect(host / name, 0)
+    application.run("CREATE TABLE t (a)", "PRAGMA wal_checkpoint", "PRAGMA user_version = 1", "BEGIN IMMEDIATE",
+                    "INSERT INTO t VALUES (1)")
+    stray = "import os, sys; os.pwrite(os.open(sys.argv[1], os.O_RDWR), bytes(4096), 4096)"
+    assert subprocess.run([sys.executable, "-c", stray, host / name], timeout=PATIENCE_S).returncode != 0
+    with pytest.raises(SqliteError, match="SQLITE_IOERR"):
+        application.run("COMMIT")
+    assert connect(host / name).run("INSERT INTO t VALUES (2)", "SELECT a FROM t") == [[2]]
+    assert rows(cluster, name, "SELECT a FROM t") == [[2]]
+
+
+def test_the_cache_is_private(name, mount, connect):
+    host = mount()
+    connect(host / name).run("CREATE TABLE t (a)")
+    assert [file.stat().st_mode & 0o077 for file in host.cache.glob("*.db")] == [0]
