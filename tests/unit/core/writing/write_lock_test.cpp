@@ -2,6 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include "core/pages/page_step.hpp"
+#include "core/writing/former_holder.hpp"
+
 namespace quorate {
 namespace {
 
@@ -25,6 +28,33 @@ Digest run_step_at(WriteLock& lock, const Transaction& step, Digest progress, st
   for (const Repetition& answered : answers_of(step, results_for(step)))
     progress = progress_after(progress, answered);
   return progress;
+}
+
+Transaction commit_of_pages(PageStepHead head) {
+  head.action = PageAction::commit;
+  head.lock = 7;
+  Transaction commit = page_command(encode(PageStep{.head = head}));
+  commit.lock = LockStep::opening(head.lock);
+  return commit;
+}
+
+TEST_CASE("a mount keeps the lock after a commit only if it asks to, and the commit succeeds") {
+  WriteLock lock{CoreLimits{}};
+  const Transaction keeping = commit_of_pages({.keeps_lock = true});
+  lock.note(keeping, results_for(keeping), 0);
+  CHECK(lock.is_holder(keeping));
+  CHECK(lock.held_until_us() == 3 * kTurnSecond);
+  lock.note(commit_of_pages({}), results_for(keeping), 0);
+  CHECK_FALSE(lock.is_held());
+  lock.note(keeping, fail(ErrorCode::precondition_failed, "stale"), 0);
+  CHECK_FALSE(lock.is_held());
+}
+
+TEST_CASE("a new leader waits only for a mount that has had the lock") {
+  const FormerHolder former{CoreLimits{}};
+  CHECK(former.may_have_sent(commit_of_pages({.has_held_lock = true})));
+  CHECK_FALSE(former.may_have_sent(commit_of_pages({})));
+  CHECK_FALSE(former.may_have_sent(step_of(7, "ann")));
 }
 
 TEST_CASE("only the holder's next step continues a turn") {

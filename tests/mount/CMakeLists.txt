@@ -1,0 +1,5 @@
+add_executable(mount_tests byte_locks_test.cpp page_fetch_test.cpp replica_trial.cpp replica_trial_test.cpp)
+target_link_libraries(mount_tests PRIVATE engine_main quorate_server SQLiteCpp SQLite::SQLite3)
+target_compile_options(mount_tests PRIVATE ${QUICK_TO_COMPILE})
+compile_by_directory(mount_tests)
+add_test(NAME mount_tests COMMAND mount_tests)
