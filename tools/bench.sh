@@ -27,6 +27,12 @@ command_bench() {
       build release quorate
       exec /usr/bin/python3 -m tests.bench.bucket "${@:2}"
       ;;
+    mount)
+      install_packages "${TEST_PACKAGES[@]}"
+      install_for_group mount
+      build release quorate
+      QUORATE_BENCH_POSTGRES=$(postgres_programs) exec /usr/bin/python3 -m tests.bench.mount "${@:2}"
+      ;;
     pgbench)
       install_postgres
       build release quorate quorate-bench

@@ -134,6 +134,10 @@ install_for_group() {
   case $1 in
     contract) install_postgres ;;
     chaos) install_patroni ;;
+    mount)
+      install_postgres
+      install_packages python3-psycopg2
+      ;;
     image)
       install_packages buildah debootstrap
       install_s3_server
