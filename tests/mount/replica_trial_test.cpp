@@ -73,7 +73,9 @@ std::string run_trial(unsigned seed, Control control, Tally& tally) {
     const int code = database.tryExec(sql);
     database.tryExec("ROLLBACK");
     if (code != SQLITE_OK && code != SQLITE_IOERR) return sql + ": " + sqlite3_errstr(code);
-    if (random() % 5 == 0) spoil_wal_index(connections[0]);
+    // A mount allows fewer recoveries. With an empty WAL, SQLite may go on to trust an old cache.
+    if (random() % 5 == 0 && std::filesystem::file_size(with_suffix(trial.path(), "-wal")) != 0)
+      spoil_wal_index(connections[0]);
     // Another writer may come before the helper.
     if (trial.has_unpublished_commit && random() % 2 == 0) continue;
     if (trial.has_unpublished_commit && control != Control::trust_failed_writers)

@@ -7,7 +7,7 @@ import sqlite3
 import subprocess
 
 import pytest
-from mounts import PATIENCE_S, SqliteError, check_equal, quorate, rows, wait_until, write
+from mounts import BINARY, PATIENCE_S, SqliteError, check_equal, quorate, rows, urls_of, wait_until, write
 
 ROWS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) "
 AS_NOBODY = ["setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups"]
@@ -80,6 +80,7 @@ def test_creating_a_file_creates_a_database(cluster, mount, connect):
     assert "new.sqlite3" in listed and "main" not in listed
     for bad in ("main", "a b", "lone-wal", "new.sqlite3-journal"):
         assert shell(f"touch '{host / bad}'").returncode != 0, bad
+    assert shell(f"cp {__file__} {host / 'copied.db'}").returncode != 0
     assert shell(f"ls {host.path}").stdout.split() == listed
 
 
@@ -178,6 +179,33 @@ def test_other_users_are_admitted_only_by_name(name, mount, connect):
         with pytest.raises(SqliteError, match="SQLITE_CANTOPEN"):
             connect(mount(*flags) / name, prefix=AS_NOBODY).run("SELECT 1 FROM sqlite_schema")
     assert connect(mount("--allow-user", "nobody") / name, prefix=AS_NOBODY).run("CREATE TABLE t (a)") == []
+
+
+@pytest.mark.usefixtures("open_to_all")
+def test_a_user_mounts_without_root(cluster, name, tmp_path):
+    """A machine without udev keeps /dev/fuse for root, so the test has the usual device in a namespace of its own."""
+    home = tmp_path / "home"
+    home.mkdir()
+    shutil.chown(home, "nobody")
+    program = shutil.copy(BINARY, tmp_path)
+    devices = "mount -t tmpfs tmpfs /dev && mknod -m 666 /dev/fuse c 10 229 && mknod -m 666 /dev/null c 1 3"
+    done = subprocess.run(
+        ["unshare", "--mount", "sh", "-c", devices + ' && exec "$@"', "sh", *AS_NOBODY, program, "mount", home / "m",
+         "--url", urls_of(cluster), "--", "sqlite3", home / "m" / name, "CREATE TABLE t AS SELECT 7 AS a"],
+        env={"HOME": str(home), "PATH": os.defpath}, capture_output=True, text=True, timeout=PATIENCE_S)
+    assert done.returncode == 0, done.stderr
+    assert rows(cluster, name, "SELECT a FROM t") == [[7]]
+
+
+def test_a_wal_that_is_only_read_is_moved_into_the_file(name, mount, connect):
+    host = mount()
+    application = connect(host / name)
+    application.run("CREATE TABLE t (a)", "PRAGMA cache_size = 10",
+                    ROWS.format(600) + "INSERT INTO t SELECT zeroblob(3000) FROM n")
+    [cached] = host.cache.glob("*.db")
+    assert cached.stat().st_size == 4096
+    assert wait_until(lambda: application.value("SELECT count(*) FROM t") == 600 and cached.stat().st_size > 600 * 4096,
+                      PATIENCE_S)
 
 
 def test_a_directory_with_files_or_a_mount_is_refused(cluster, mount, tmp_path):

@@ -98,6 +98,20 @@ def test_a_stray_write_that_the_kernel_has_cached_ends_the_open_connections(clus
     assert rows(cluster, name, "SELECT a FROM t") == [[2]]
 
 
+def test_a_damaged_wal_index_is_not_rebuilt_under_open_connections(cluster, name, mount, connect):
+    """The new index would equal the one at which the idle connection has filled its cache."""
+    host = mount()
+    idle = connect(host / name, 0)
+    assert idle.run("SELECT name FROM sqlite_schema") == []
+    connect(host / name).run("CREATE TABLE t (a)", "PRAGMA wal_checkpoint(TRUNCATE)")
+    tear = "import mmap, os, sys; mmap.mmap(os.open(sys.argv[1], os.O_RDWR), 4096)[:4] = bytes(4)"
+    subprocess.run([sys.executable, "-c", tear, host / f"{name}-shm"], timeout=PATIENCE_S, check=True)
+    idle.send("CREATE TABLE other (b)")
+    host.wait_log("its index is damaged")
+    assert connect(host / name).run("SELECT name FROM sqlite_schema") == [["t"]]
+    assert rows(cluster, name, "SELECT name FROM sqlite_schema") == [["t"]]
+
+
 def test_the_cache_is_private(name, mount, connect):
     host = mount()
     connect(host / name).run("CREATE TABLE t (a)")

@@ -213,8 +213,9 @@ int run_db_release(DatabaseFlags& flags) {
       flags.server.send("DELETE", flags.is_forced ? "/v1/owner?force=true" : "/v1/owner");
   if (!released) {
     const bool is_owned = released.error().reason == ErrorReason::database_owned;
-    return report_failure(in_terms_of_commands(released.error()) +
-                          (is_owned ? " Stop that mount, or add --force." : ""));
+    return report_failure(
+        in_terms_of_commands(released.error()) +
+        (is_owned ? " Stop that mount and let its lease run out, or add --force." : ""));
   }
   std::cout << "no mount owns " << flags.name << "\n";
   return EXIT_SUCCESS;

@@ -1,6 +1,6 @@
 // The directory beneath a mount. While nothing is mounted, SQLite would create an empty local
 // database there, and the application would write to that. So each database that is used gets a
-// link there that leads nowhere, which makes opening it fail.
+// link to itself there, which makes opening it fail. PHP would remember any other target.
 //
 // Threads: any.
 #pragma once
@@ -22,20 +22,17 @@ class BareDirectory {
   static bool is_unused(const std::filesystem::path& path, std::error_code& error) {
     for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
       std::error_code no_link;
-      if (std::filesystem::read_symlink(entry, no_link) != kNowhere) return false;
+      if (std::filesystem::read_symlink(entry, no_link) != entry.path().filename()) return false;
     }
     return !error;
   }
 
   // If this fails, the directory is not writable anyway, or has the link.
   void block(const std::string& name) const {
-    [[maybe_unused]] const int failed = ::symlinkat(kNowhere, file_.descriptor(), name.c_str());
+    [[maybe_unused]] const int failed = ::symlinkat(name.c_str(), file_.descriptor(), name.c_str());
   }
 
  private:
-  // No database can have a name with spaces.
-  static constexpr const char* kNowhere = "quorate is not mounted/database";
-
   const File file_;
 };
 

@@ -22,12 +22,12 @@ class CacheFile {
     Result<std::unique_ptr<DiskFile>> file = system_disk().open(path, access);
     if (!file) return fail(file);
     // The directory may be open to others.
-    if (access != Disk::Access::read) ::fchmod((*file)->descriptor(), S_IRUSR | S_IWUSR);
+    if (access != Disk::Access::read) ::chmod(path.c_str(), S_IRUSR | S_IWUSR);
     return CacheFile(path, std::move(*file));
   }
 
   const std::filesystem::path& path() const { return path_; }
-  int descriptor() const { return file_->descriptor(); }
+  int descriptor() const { return descriptor_; }
   std::uint64_t size() const { return file_->size().value_or(0); }
 
   // Reads fewer bytes only at the end of the file.
@@ -44,10 +44,11 @@ class CacheFile {
 
  private:
   CacheFile(std::filesystem::path path, std::unique_ptr<DiskFile> file)
-      : path_(std::move(path)), file_(std::move(file)) {}
+      : path_(std::move(path)), file_(std::move(file)), descriptor_(file_->descriptor()) {}
 
   std::filesystem::path path_;
   std::unique_ptr<DiskFile> file_;
+  int descriptor_;
 };
 
 }  // namespace quorate::mount

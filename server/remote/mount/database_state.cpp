@@ -24,6 +24,18 @@ bool DatabaseState::is_being_read(Clock::time_point now) const {
   return now < read_at + kReadingTime || locks.is_reading();
 }
 
+void DatabaseState::checkpoint(std::unique_lock<std::mutex>& lock) {
+  if (!replica.is_checkpointed()) {
+    const std::uint64_t bytes = replica.wal().size();
+    lock.unlock();
+    // If it fails, the files are as with any WAL database that is in use.
+    [[maybe_unused]] const Result<void> moved =
+        context.helpers.run({.database = context.directory / client.name()}, bytes);
+    lock.lock();
+  }
+  wal_reads = 0;
+}
+
 PageStepHead DatabaseState::step_head(PageAction action) const {
   const MountId mount = context.lease.owner().mount;
   const bool is_owner = context.mode == MountMode::exclusive;

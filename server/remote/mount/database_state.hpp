@@ -42,6 +42,9 @@ struct DatabaseState {
   bool has_granted_writer() const { return writer && writer->kind == LocalWriter::Kind::granted; }
   // Whether applications read, and the replica should therefore follow the cluster.
   bool is_being_read(Clock::time_point now) const;
+  // Has a helper move the WAL into the database file, as far as other connections allow. Unlocks
+  // meanwhile.
+  void checkpoint(std::unique_lock<std::mutex>& lock);
   // Returns the fields that all steps share.
   PageStepHead step_head(PageAction action) const;
   // Logs the error unless it has just done so, and draws its consequences.
@@ -89,6 +92,9 @@ struct DatabaseState {
   Clock::time_point read_at = {};
   // The first read that has found the replica old, if it still is.
   std::optional<Clock::time_point> awaited_since = {};
+
+  // Since the last commit. The kernel does not cache them.
+  std::size_t wal_reads = 0;
 
   std::string logged = {};
   Clock::time_point logged_at = {};

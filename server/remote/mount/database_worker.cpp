@@ -53,19 +53,17 @@ bool DatabaseWorker::do_next(Lock& lock, Clock::time_point now) {
   const bool is_poll_due =
       state.is_being_read(now) && (now > polled_at_ + poll_pause() || state.awaited_since);
   const bool is_owner = state.context.mode == MountMode::exclusive;
-  if (!is_writing && state.unsettled) {
-    settle(lock);
-  } else if (!is_writing && state.is_behind) {
-    catch_up(lock);
-  } else if (state.context.mode == MountMode::shared && tend_cluster_lock(lock, now)) {
+  if (!is_writing && (state.unsettled || state.is_behind)) {
+    state.unsettled ? settle(lock) : catch_up(lock);
     return true;
-  } else if (is_poll_due && is_owner) {
-    check_ownership(lock);
-  } else if (is_poll_due && !is_writing && !state.cluster_lock.was_granted()) {
-    catch_up(lock);
-  } else {
-    return false;
   }
+  if (state.context.mode == MountMode::shared && tend_cluster_lock(lock, now)) return true;
+  if (state.wal_reads >= kWalReadsBeforeCheckpoint && state.cluster_lock.id() == 0) {
+    state.checkpoint(lock);
+    return true;
+  }
+  if (!is_poll_due || (!is_owner && (is_writing || state.cluster_lock.was_granted()))) return false;
+  is_owner ? check_ownership(lock) : catch_up(lock);
   return true;
 }
 

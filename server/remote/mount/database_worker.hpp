@@ -15,6 +15,9 @@ namespace quorate::mount {
 
 class DatabaseWorker : public std::enable_shared_from_this<DatabaseWorker> {
  public:
+  // Reads from the database file are faster, because the kernel caches them.
+  static constexpr std::size_t kWalReadsBeforeCheckpoint = 1'000;
+
   explicit DatabaseWorker(std::shared_ptr<DatabaseState> state) : state_(std::move(state)) {}
 
   // Both require the state's mutex. Only wake() makes a running thread look at once.

@@ -10,8 +10,6 @@
 
 #include "server/remote/mount/mount_directory.hpp"
 
-struct fuse_lowlevel_ops;
-
 namespace quorate::mount {
 
 // The user data of the session.
@@ -24,9 +22,5 @@ struct FuseFiles {
 
 // Returns the inode of one file of the entry with this number.
 std::uint64_t inode_of(std::uint64_t entry, Part part);
-
-// Each sets some of the operations: those on names, and those on open files.
-void add_name_operations(fuse_lowlevel_ops& operations);
-void add_file_operations(fuse_lowlevel_ops& operations);
 
 }  // namespace quorate::mount

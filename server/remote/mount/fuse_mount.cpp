@@ -49,17 +49,19 @@ void choose_capabilities(void*, fuse_conn_info* kernel) {
 
 Result<std::filesystem::path> FuseMount::prepare(const std::filesystem::path& directory) {
   if (!File("/dev/fuse", O_RDWR).is_open()) {
-    return cannot_mount("/dev/fuse cannot be opened (" + std::generic_category().message(errno) +
-                        "). Load the kernel's module `fuse`. A container needs that device, and "
-                        "the capability SYS_ADMIN.");
+    const int error = errno;
+    return cannot_mount("/dev/fuse cannot be opened (" + std::generic_category().message(error) +
+                        (error == EACCES
+                             ? "). Its mode must let this user read and write it, as 0666 does."
+                             : "). Load the kernel's module `fuse`. A container needs that device, "
+                               "and the capability SYS_ADMIN."));
   }
   if (!run_fusermount("--version", ""))
     return cannot_mount("fusermount3 is missing. Install the package fuse3.");
   if (!File(directory, O_RDONLY).is_open() && errno == ENOTCONN) run_fusermount("-uzq", directory);
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  const std::filesystem::path path =
-      error ? directory : std::filesystem::canonical(directory, error);
+  std::filesystem::path path = error ? directory : std::filesystem::canonical(directory, error);
   if (error) return cannot_mount(directory.string() + ": " + error.message() + ".");
   struct stat own = {};
   struct stat parent = {};

@@ -7,7 +7,7 @@
 
 #include "server/remote/mount/fuse_files.hpp"
 
-struct fuse_session;
+struct fuse_session;  // NOLINT(readability-identifier-naming)
 
 namespace quorate::mount {
 

@@ -1,6 +1,7 @@
 // The FUSE operations on names and attributes.
 #include <sys/statvfs.h>
 
+#include <ctime>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -59,6 +60,7 @@ fuse_entry_param describe(const FuseFiles& files, const MountEntry& entry, Part 
     described.attr_timeout = kForeverSeconds;
   } else if (part == Part::database) {
     described.attr.st_size = static_cast<off_t>(entry.listed_bytes());
+    described.attr.st_mtime = described.attr.st_ctime = std::time(nullptr);
   }
   described.attr = with_owner(files, described.attr, S_IFREG | DEFFILEMODE);
   described.attr.st_ino = described.ino = inode_of(entry.number(), part);
@@ -145,6 +147,9 @@ void open_file(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
 
 void create_file(fuse_req_t request, fuse_ino_t, const char* name, mode_t, fuse_file_info* info) {
   if (!admits(request)) return;
+  // That is how `cp` and `mv` begin, which would leave an empty database behind.
+  if ((static_cast<unsigned>(info->flags) & (O_ACCMODE | O_EXCL)) == (O_WRONLY | O_EXCL))
+    return refuse_write(request);
   const auto entry = files_of(request).directory.create(name);
   if (!entry) return reply_failure(request, name, entry.error());
   if (const int error = open_entry(request, **entry, Part::database, info); error != 0)
@@ -187,8 +192,7 @@ void read_directory(fuse_req_t request, fuse_ino_t, std::size_t size, off_t offs
 }
 
 void refuse_change_of(fuse_req_t request, const char* name) {
-  spdlog::warn(
-      "{}: a mount has only databases, and cannot remove or rename them. Use `quorate db`.", name);
+  spdlog::warn("{}: a mount has only databases. Delete or copy them with `quorate db`.", name);
   fuse_reply_err(request, EPERM);
 }
 

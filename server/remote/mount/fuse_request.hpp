@@ -25,6 +25,10 @@ struct OpenFile {
   bool only_writes = false;
 };
 
+// Each sets some of the operations: those on names, and those on open files.
+void add_name_operations(fuse_lowlevel_ops& operations);
+void add_file_operations(fuse_lowlevel_ops& operations);
+
 inline FuseFiles& files_of(fuse_req_t request) {
   return *static_cast<FuseFiles*>(fuse_req_userdata(request));
 }

@@ -38,6 +38,10 @@ bool LocalReplica::is_checkpointed() const {
   });
 }
 
+Result<void> LocalReplica::check_recovery() const {
+  return has_had_commit_ ? wal_is_lost("its index is damaged") : Result<void>();
+}
+
 Result<void> LocalReplica::write_database(std::uint64_t at, std::string_view bytes) {
   const auto page = static_cast<PageNumber>(at / layout_.page_bytes + 1);
   const Checksums& stored = database_.checksums();
@@ -184,6 +188,7 @@ void LocalReplica::accept(const HeldCommit& commit) {
   for (const WalPage& each : commit.frames) logged_checksums_.insert(each.checksum);
   frames_.insert(frames_.end(), commit.frames.begin(), commit.frames.end());
   former_ = std::move(former);
+  has_had_commit_ = true;
 }
 
 std::vector<PageNumber> LocalReplica::last_pages() const {

@@ -54,6 +54,10 @@ class LocalReplica {
   // Whether the database file has all of that by itself.
   bool is_checkpointed() const;
 
+  // Must be called when SQLite rebuilds the WAL index. After a commit, that is not safe: it drops
+  // commits with wrong checksums, and may repeat an index by which a connection trusts its cache.
+  Result<void> check_recovery() const;
+
   // For a checkpoint.
   Result<void> write_database(std::uint64_t at, std::string_view bytes);
   Result<void> resize_database(std::uint64_t size);
@@ -102,6 +106,7 @@ class LocalReplica {
   const WalLayout layout_;
   Checksums checksums_;
   bool has_wal_header_ = false;
+  bool has_had_commit_ = false;
   // Those of the accepted commits in the WAL.
   std::vector<WalPage> frames_;
   std::optional<Former> former_;

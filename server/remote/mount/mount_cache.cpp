@@ -39,7 +39,7 @@ Result<MountCache> MountCache::open(const fs::path& given, const fs::path& mount
   }
   Result<std::shared_ptr<void>> lock = system_disk().lock_directory(path);
   if (!lock) {
-    lock.error().message += " Each mount needs a --cache of its own.";
+    lock.error().message += ". Each mount needs a --cache of its own.";
     return fail(lock);
   }
   for (const std::string& name : system_disk().list(path).value_or(std::vector<std::string>())) {

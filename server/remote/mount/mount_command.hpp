@@ -3,9 +3,7 @@
 
 #include <functional>
 
-namespace CLI {
-class App;
-}
+#include "server/remote/client/client_command.hpp"
 
 namespace quorate {
 

@@ -43,7 +43,7 @@ MountDirectory::Entry MountDirectory::add(const ListedDatabase& listed) {
 
 Result<MountDirectory::Entry> MountDirectory::find(const std::string& name, bool trusts_memory) {
   if (!shows(name)) return fail(ErrorCode::not_found, "The mount does not show " + name + ".");
-  const Entry entry = known(name);
+  Entry entry = known(name);
   const std::shared_ptr<MountedDatabase> database = entry ? entry->database() : nullptr;
   // An exclusive mount is about to stop once a database has ended.
   const bool has_ended = database && database->has_ended() && context_.mode != MountMode::exclusive;

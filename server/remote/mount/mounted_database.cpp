@@ -60,12 +60,7 @@ Result<void> MountedDatabase::prepare_opening(bool only_reads) {
   Lock lock(state.mutex);
   wait_until_current(lock);
   if (state.ended) return fail(*state.ended);
-  if (!only_reads || state.replica.is_checkpointed()) return {};
-  const std::uint64_t bytes = state.replica.wal().size();
-  lock.unlock();
-  // If it fails, the file is as with any WAL database that is in use.
-  [[maybe_unused]] const Result<void> moved =
-      state.context.helpers.run({.database = state.context.directory / state.client.name()}, bytes);
+  if (only_reads) state.checkpoint(lock);
   return {};
 }
 
@@ -91,6 +86,10 @@ Result<std::string> MountedDatabase::read(Part part, std::uint64_t at, std::size
   }
   const Lock lock(state_->mutex);
   if (state_->ended) return fail(*state_->ended);
+  // A checkpoint reads each frame once, and so does a transaction that has spilled.
+  if (part == Part::wal && !state_->writer && !state_->locks.is_checkpointing() &&
+      ++state_->wal_reads == DatabaseWorker::kWalReadsBeforeCheckpoint)
+    worker_->wake();
   const LocalReplica& replica = state_->replica;
   Result<std::string> bytes =
       part == Part::wal ? replica.read_wal(at, size) : replica.database().read(at, size);
@@ -140,6 +139,9 @@ Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, bool i
   if (SqliteLocks::is_read_lock(part, wanted) && !is_helper) {
     wait_until_current(lock);
     wait_for_commit(lock, wanted.owner);
+  }
+  if (SqliteLocks::is_recovery_lock(part, wanted)) {
+    if (auto safe = state.replica.check_recovery(); !safe) state.end(safe.error());
   }
   if (state.ended && wanted.type != LockType::none) return fail(*state.ended);
   if (SqliteLocks::is_write_lock(part, wanted)) return take_write_lock(lock, wanted, is_helper);

@@ -6,6 +6,7 @@ namespace {
 // In the -shm file.
 constexpr std::uint64_t kWriteByte = 120;
 constexpr std::uint64_t kCheckpointByte = 121;
+constexpr std::uint64_t kRecoveryByte = 122;
 constexpr std::uint64_t kFirstReadByte = 123;
 constexpr std::uint64_t kLastReadByte = 127;
 // Each connection has a read lock here. One that finds none resets the WAL's index.
@@ -19,6 +20,10 @@ constexpr std::uint64_t kLastSharedByte = kFirstSharedByte + 509;
 
 bool SqliteLocks::is_write_lock(Part part, const ByteLock& wanted) {
   return part == Part::shm && wanted.type == LockType::write && wanted.covers(kWriteByte);
+}
+
+bool SqliteLocks::is_recovery_lock(Part part, const ByteLock& wanted) {
+  return part == Part::shm && wanted.type == LockType::write && wanted.covers(kRecoveryByte);
 }
 
 bool SqliteLocks::is_read_lock(Part part, const ByteLock& wanted) {

@@ -73,6 +73,7 @@ Result<void> write_as(DatabaseState& state, std::unique_lock<std::mutex>& lock,
     return spoiled ? done : spoiled;
   }
   state.replica.accept(commit);
+  state.wal_reads = 0;
   if (state.writer) {
     state.writer->has_committed = true;
   } else {

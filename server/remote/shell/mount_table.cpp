@@ -16,12 +16,14 @@ std::string draw_mounts(ApiClient& server, std::size_t width) {
       return TextCell{.text = std::to_string(mount.value(name, std::int64_t{0})) + unit,
                       .is_number = true};
     };
+    // A running mount reports more than twice a second.
+    const bool is_silent = mount.value("silent_ms", std::int64_t{0}) > 2'000;
     std::string locks;
     for (const JsonTree& name : mount.value("locks", JsonTree::array()))
       locks += (locks.empty() ? "" : ", ") + name.get<std::string>();
     table.rows.push_back(
         {{.text = on_one_line(mount.value("host", "") + ":" + mount.value("directory", ""))},
-         {.text = on_one_line(mount.value("mode", ""))},
+         {.text = on_one_line(mount.value("mode", "")) + (is_silent ? ", silent" : "")},
          number("databases", ""),
          number("lag_ms", " ms"),
          number("silent_ms", " ms ago"),
