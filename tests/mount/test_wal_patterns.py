@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 import pytest
-from mounts import PATIENCE_S, WITH_OWN_SQLITE, SqliteError, rows
+from mounts import PATIENCE_S, WITH_OWN_SQLITE, SqliteError, quorate, rows
 
 ROWS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) "
 both_versions = pytest.mark.parametrize("version", [[], WITH_OWN_SQLITE], ids=["system", "own"])
@@ -64,9 +64,64 @@ def test_pages_that_spill_and_change_again_are_committed_as_they_end(cluster, na
 def test_a_writer_beside_a_checkpoint_is_no_checkpoint(cluster, name, mount):
     """A mount in another container cannot tell the application's threads apart."""
     host = mount(prefix=["unshare", "--pid", "--fork", "--kill-child"])
-    done = subprocess.run([sys.executable, "-c", THREADS, host / name], capture_output=True, timeout=PATIENCE_S)
-    assert done.returncode == 0, done.stderr
+    python(THREADS, host / name)
     assert rows(cluster, name, "SELECT count(*) FROM t") == [[150]]
+
+
+def python(script, *arguments):
+    done = subprocess.run([sys.executable, "-c", script, *arguments], capture_output=True, text=True,
+                          timeout=PATIENCE_S)
+    assert done.returncode == 0, done.stderr
+    return done.stdout.split()
+
+
+def test_the_wal_does_not_restart_during_a_checkpoint(name, mount, connect):
+    """Older versions of SQLite would then hide the new frames from readers."""
+    host = mount()
+    application = connect(host / name)
+    application.run("CREATE TABLE t (a)", "PRAGMA wal_checkpoint")
+    checkpoint = "import fcntl, sys; fcntl.lockf(f := open(sys.argv[1], 'r+'), fcntl.LOCK_EX, 1, 121); print(); input()"
+    with subprocess.Popen([sys.executable, "-uc", checkpoint, host / f"{name}-shm"], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE) as checkpointer:
+        checkpointer.stdout.readline()
+        application.run("INSERT INTO t VALUES (1)")
+        checkpointer.communicate(b"\n", timeout=PATIENCE_S)
+    assert application.run("PRAGMA wal_checkpoint") == [[0, 3, 3]]
+    assert application.run("INSERT INTO t VALUES (2)", "PRAGMA wal_checkpoint") == [[0, 1, 1]]
+
+
+def test_frames_that_pad_a_commit_are_no_further_commits(cluster, mount, connect, tmp_path):
+    connect(tmp_path / "small.db").run("PRAGMA page_size = 512", "CREATE TABLE t (a)")
+    quorate(cluster, "db", "create", "small.db", "--file", tmp_path / "small.db")
+    padding = """
+import sqlite3, sys
+database = sqlite3.connect(f"file:{sys.argv[1]}?psow=0", uri=True, isolation_level=None)
+database.executescript("PRAGMA synchronous = FULL; INSERT INTO t VALUES (1); INSERT INTO t VALUES (2)")
+print(database.execute("PRAGMA wal_checkpoint").fetchone()[1])
+"""
+    host, before = mount(), cluster.leader().status()["commit_index"]
+    [frames] = python(padding, host / "small.db")
+    assert int(frames) > 10 and cluster.leader().status()["commit_index"] - before < 8
+    assert rows(cluster, "small.db", "SELECT a FROM t") == [[1], [2]]
+
+
+def test_a_process_that_has_lost_its_locks_cannot_commit_under_anothers(cluster, name, mount):
+    careless = """
+import sqlite3, subprocess, sys
+database = sqlite3.connect(sys.argv[1], isolation_level=None)
+database.executescript("CREATE TABLE t (a); PRAGMA wal_checkpoint(TRUNCATE); BEGIN; INSERT INTO t VALUES ('careless')")
+open(sys.argv[1] + "-shm").close()
+other = subprocess.Popen(["sqlite3", sys.argv[1]], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+print("INSERT INTO t VALUES ('other'); PRAGMA wal_checkpoint; BEGIN IMMEDIATE; SELECT 1;", file=other.stdin, flush=True)
+other.stdout.readline(), other.stdout.readline()
+try:
+    database.execute("COMMIT")
+except sqlite3.OperationalError as error:
+    print(error.sqlite_errorname)
+other.communicate()
+"""
+    assert python(careless, mount() / name) == ["SQLITE_IOERR_WRITE"]
+    assert rows(cluster, name, "SELECT a FROM t") == [["other"]]
 
 
 def test_a_file_may_grow_in_chunks(name, mount):

@@ -42,4 +42,10 @@ bool ByteLocks::is_locked(std::uint64_t first, std::uint64_t last,
   });
 }
 
+bool ByteLocks::has_write_lock_on(std::uint64_t first, std::uint64_t last) const {
+  return std::ranges::any_of(locks_, [&](const ByteLock& held) {
+    return held.type == LockType::write && held.covers(first) && held.covers(last);
+  });
+}
+
 }  // namespace quorate::mount

@@ -37,6 +37,8 @@ class ByteLocks {
   // Whether any of these bytes is locked: by this owner, or without one by anybody.
   bool is_locked(std::uint64_t first, std::uint64_t last,
                  std::optional<std::uint64_t> owner = {}) const;
+  // Whether one write lock has all of these bytes.
+  bool has_write_lock_on(std::uint64_t first, std::uint64_t last) const;
 
  private:
   std::vector<ByteLock> locks_;

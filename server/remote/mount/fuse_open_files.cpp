@@ -33,8 +33,8 @@ void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t s
                 fuse_file_info* info) {
   const auto& file = behind_handle<OpenFile>(info);
   if (file.only_writes) return refuse_write(request);
-  const Result<void> written =
-      file.database->write(file.part, static_cast<std::uint64_t>(at), {bytes, size});
+  const Result<void> written = file.database->write(file.part, info->lock_owner,
+                                                    static_cast<std::uint64_t>(at), {bytes, size});
   written ? fuse_reply_write(request, size) : fuse_reply_err(request, errno_of(written.error()));
 }
 

@@ -200,7 +200,7 @@ std::vector<PageNumber> LocalReplica::last_pages() const {
 // The cluster has it all the same, so it will arrive like another host's.
 Result<void> LocalReplica::take_back_last_commit() {
   if (!former_) return {};
-  if (auto spoiled = spoil(frames_.back()); !spoiled) return spoiled;
+  if (auto spoiled = spoil(frames_.at(former_->frames)); !spoiled) return spoiled;
   for (const auto& [page, checksum] : former_->checksums) checksums_.set(page, checksum);
   checksums_.truncate(former_->page_count);
   frames_.resize(former_->frames);

@@ -74,6 +74,10 @@ class LocalReplica {
   // Returns a page of a held commit, as all nodes have it.
   Result<NumberedPage> read_page(const HeldCommit& commit, std::size_t place) const;
   void accept(const HeldCommit& commit);
+  // Adds a repetition of the last commit's last frame, with which SQLite fills a sector.
+  void accept_padding(const HeldCommit& commit) {
+    frames_.insert(frames_.end(), commit.frames.begin(), commit.frames.end());
+  }
   // Spoils its last frame. Otherwise, a recovery would bring it back.
   Result<void> refuse(const HeldCommit& commit) { return spoil(commit.frames.back()); }
   // Of the last accepted commit.

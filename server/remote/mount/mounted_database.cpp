@@ -97,7 +97,8 @@ Result<std::string> MountedDatabase::read(Part part, std::uint64_t at, std::size
   return bytes;
 }
 
-Result<void> MountedDatabase::write(Part part, std::uint64_t at, std::string_view bytes) {
+Result<void> MountedDatabase::write(Part part, std::uint64_t process, std::uint64_t at,
+                                    std::string_view bytes) {
   DatabaseState& state = *state_;
   if (part == Part::shm) return shm_.write(at, bytes);
   Lock lock(state.mutex);
@@ -109,7 +110,7 @@ Result<void> MountedDatabase::write(Part part, std::uint64_t at, std::string_vie
     if (!done && done.error().code == ErrorCode::not_permitted) state.end(done.error());
     return noted(std::move(done));
   }
-  Result<void> done = write_to_wal(state, lock, at, bytes);
+  Result<void> done = write_to_wal(state, lock, process, at, bytes);
   if (state.is_behind || state.unsettled) worker_->wake();
   return done;
 }

@@ -34,7 +34,8 @@ class MountedDatabase {
   struct stat status(Part part) const;
 
   Result<std::string> read(Part part, std::uint64_t at, std::size_t size);
-  Result<void> write(Part part, std::uint64_t at, std::string_view bytes);
+  // `process` is the owner of its locks. It is known only for the WAL.
+  Result<void> write(Part part, std::uint64_t process, std::uint64_t at, std::string_view bytes);
   Result<void> resize(Part part, std::uint64_t size);
 
   std::optional<ByteLock> find_conflict(Part part, const ByteLock& wanted) const;

@@ -45,7 +45,24 @@ std::optional<ByteLock> SqliteLocks::conflict_with(Part part, const ByteLock& wa
 }
 
 bool SqliteLocks::set(Part part, const ByteLock& wanted) {
+  if (part == Part::shm && races_with_restart(wanted)) return false;
   return !conflict_with(part, wanted) && of(part).set(wanted);
+}
+
+// If a writer restarts the WAL during a checkpoint, older versions of SQLite take its new frames
+// for checkpointed, and read the pages before them. So the two exclude each other. A writer that is
+// refused appends instead. Unlike a checkpoint that restarts the WAL, it has the first read lock.
+bool SqliteLocks::races_with_restart(const ByteLock& wanted) const {
+  if (wanted.type != LockType::write) return false;
+  if (wanted.covers(kCheckpointByte))
+    return shm().has_write_lock_on(kFirstReadByte + 1, kLastReadByte);
+  return wanted.covers(kFirstReadByte + 1) && wanted.covers(kLastReadByte) && is_checkpointing() &&
+         (!is_checkpointing(wanted.owner) ||
+          shm().is_locked(kFirstReadByte, kFirstReadByte, wanted.owner));
+}
+
+bool SqliteLocks::is_process(std::uint64_t owner) const {
+  return parts_.front().is_locked(kFirstSharedByte, kLastSharedByte, owner);
 }
 
 bool SqliteLocks::has_write_lock(std::uint64_t owner) const {

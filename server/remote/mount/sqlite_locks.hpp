@@ -39,8 +39,11 @@ class SqliteLocks {
   bool is_reading(std::optional<std::uint64_t> owner = {}) const;
   bool is_checkpointing(std::optional<std::uint64_t> owner = {}) const;
   bool has_wal_connection() const;
+  // Returns false for an open file with OFD locks, which owns locks on only one of the files.
+  bool is_process(std::uint64_t owner) const;
 
  private:
+  bool races_with_restart(const ByteLock& wanted) const;
   const ByteLocks& shm() const { return parts_.at(static_cast<std::size_t>(Part::shm)); }
 
   std::array<ByteLocks, 3> parts_;

@@ -66,6 +66,10 @@ Result<void> write_as(DatabaseState& state, std::unique_lock<std::mutex>& lock,
   if (!held) return fail(held);
   if (!*held) return {};
   const HeldCommit& commit = **held;
+  if (state.writer && state.writer->has_committed && commit.digest_after == commit.digest_before) {
+    state.replica.accept_padding(commit);
+    return {};
+  }
   const Result<void> done = kind == LocalWriter::Kind::helper ? check_helpers_commit(state, commit)
                                                               : send_commit(state, lock, commit);
   if (!done) {
@@ -86,8 +90,10 @@ Result<void> write_as(DatabaseState& state, std::unique_lock<std::mutex>& lock,
 }  // namespace
 
 Result<void> write_to_wal(DatabaseState& state, std::unique_lock<std::mutex>& lock,
-                          std::uint64_t at, std::string_view bytes) {
-  if (!state.writer || state.is_committing) {
+                          std::uint64_t process, std::uint64_t at, std::string_view bytes) {
+  // A process that closes any descriptor of the -shm file loses its locks, and does not know it.
+  if (!state.writer || state.is_committing ||
+      (state.writer->owner != process && state.locks.is_process(state.writer->owner))) {
     const auto refused = not_by_sqlite();
     state.note_failure("a write was refused", refused.error());
     return refused;

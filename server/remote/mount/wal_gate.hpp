@@ -14,7 +14,8 @@
 
 namespace quorate::mount {
 
+// `process` is the owner that the locks of the writing process have.
 Result<void> write_to_wal(DatabaseState& state, std::unique_lock<std::mutex>& lock,
-                          std::uint64_t at, std::string_view bytes);
+                          std::uint64_t process, std::uint64_t at, std::string_view bytes);
 
 }  // namespace quorate::mount
