@@ -249,12 +249,12 @@ inline std::vector<MessageBody> sample_replies() {
                                    .receipt = receipt,
                                    .refusal = sample_error()}},
       CallReply{.id = 8, .answer = KnownAccounts{.accounts = "a"}},
+      CallReply{.id = 10,
+                .answer = MountList{.mounts = {{.id = 1, .silent_ms = 2}}, .others_silent_ms = 3}},
       CallReply{
           .id = 9,
           .answer =
               DatabasePage{.databases = {sample_database()}, .has_more = true, .main_bytes = 6}},
-      CallReply{.id = 10,
-                .answer = MountList{.mounts = {{.id = 1, .silent_ms = 2}}, .others_silent_ms = 3}},
   };
 }
 
