@@ -198,7 +198,10 @@ TEST_CASE("plain: a database is forked from main and back, by way of a base for 
     expect_ok((*to)->accept(base));
     expect_ok((*to)->make_snapshot_of(base, test_meta("n1"), {}, ContentFormat::pages));
     expect_ok((*to)->restore(base));
-    CHECK(to->content() == first.content());
+    // A plain database notes each restore for its mounts.
+    ContentDigest content = to->content();
+    CHECK(content.tables.erase("_cluster_history") == (to == &plain ? 1 : 0));
+    CHECK(content == first.content());
   }
   CHECK(number_from_outside(plain.file(), "SELECT count(*) FROM sqlite_schema") == 1);
   const Result<void> applied = plain->apply(sealed_changes(*first, "DELETE FROM t").front());
