@@ -1,6 +1,7 @@
 """Headless Chromium, driven by its DevTools protocol over a pipe, so that nothing but the browser has to be installed."""
 
 import base64
+import contextlib
 import json
 import os
 import select
@@ -28,6 +29,10 @@ globalThis.find = (name, kind = "*") => {
   return all.find((element) => label(element) === name) ?? all.find((element) => label(element)?.startsWith(name));
 };
 """
+
+
+class PageLeftError(Exception):
+    """Another page was loaded while a script ran."""
 
 
 class Browser:
@@ -74,6 +79,8 @@ class Browser:
         while number not in self.answers:
             self.receive(deadline - time.monotonic())
         answer = self.answers.pop(number)
+        if "error" in answer and answer["error"]["message"] == "Inspected target navigated or closed":
+            raise PageLeftError(method)
         assert "error" not in answer, (method, answer["error"])
         return answer["result"]
 
@@ -154,8 +161,9 @@ class Page:
         """Until the expression is true."""
         deadline = time.monotonic() + TIMEOUT_S
         while time.monotonic() < deadline:
-            if self.evaluate(f"(() => {{ try {{ return Boolean({condition}) }} catch {{ return false }} }})()"):
-                return
+            with contextlib.suppress(PageLeftError):
+                if self.evaluate(f"(() => {{ try {{ return Boolean({condition}) }} catch {{ return false }} }})()"):
+                    return
             time.sleep(0.02)
         raise AssertionError(f"not in time: {condition}\n{self.text()[-2000:]}")
 

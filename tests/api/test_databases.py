@@ -100,7 +100,11 @@ def test_a_database_is_created_described_and_deleted(server: Server) -> None:
     assert server.get(created.headers["Location"]).json() == created.json()
     tenant = Tenant(server, "Life_1.x-y")
     tenant.must_write(TABLE, "INSERT INTO t VALUES (1, 'a')")
-    assert server.get("/v1/databases/Life_1.x-y").json()["bytes"] >= 8192
+    # The leader may respond before it applies the write.
+    deadline = time.monotonic() + PATIENCE_S
+    while server.get("/v1/databases/Life_1.x-y").json()["bytes"] < 8192:
+        assert time.monotonic() < deadline
+        time.sleep(0.01)
     assert_taken(server.put("/v1/databases/Life_1.x-y", {}))
     assert_unknown(Tenant(server, "life_1.x-y").query("SELECT 1"))
     delete(server, tenant.name)
