@@ -17,6 +17,8 @@ COMMAND_TIMEOUT_S = 20
 FIRST_PORT, LAST_PORT = 20_000, 32_000  # below the ports that the kernel gives to outgoing connections
 MAX_PORT_ATTEMPTS = 1000
 NAMESPACE_PORTS = (8080, 9090)
+# The headers of IP and TCP, with all their options but no data, take at most 80 bytes.
+PACKETS_WITH_DATA = ("-m", "length", "--length", "81:65535")
 
 
 def run(*command, check=True):
@@ -84,7 +86,7 @@ class NamespaceNetwork:
         self.names = list(names)
         self.bridge = f"qc{os.getpid()}b"
         self._network = free_subnet()
-        self._cuts = set()   # (source, target): packets from source do not arrive at target
+        self._cuts = set()   # (source, target, *match): packets from source do not arrive at target
         self._slow = set()
         self.has_netem = True
         try:
@@ -127,11 +129,15 @@ class NamespaceNetwork:
 
     # --- Disturbing it ---
 
-    def cut_one_way(self, source, target):
-        """From now on nothing that `source` sends arrives at `target`."""
-        if (source, target) not in self._cuts:
-            self._cuts.add((source, target))
-            self._drop_rule("-A", source, target)
+    def cut_one_way(self, source, target, *match):
+        """From now on nothing that `source` sends arrives at `target`; or, with a match of iptables, none of that."""
+        if (source, target, *match) not in self._cuts:
+            self._cuts.add((source, target, *match))
+            self._drop_rule("-A", source, target, *match)
+
+    def lose_responses(self, server, client):
+        """The client still connects, and requests of any size arrive."""
+        self.cut_one_way(server, client, *PACKETS_WITH_DATA)
 
     def cut(self, one, other):
         self.cut_one_way(one, other)
@@ -146,12 +152,13 @@ class NamespaceNetwork:
 
     def mend(self):
         """Takes back every cut."""
-        for source, target in sorted(self._cuts):
-            self._drop_rule("-D", source, target)
+        for cut in sorted(self._cuts):
+            self._drop_rule("-D", *cut)
         self._cuts.clear()
 
-    def _drop_rule(self, action, source, target):
-        run(*self.command_prefix(target), "iptables", "-w", action, "INPUT", "-s", self.address(source), "-j", "DROP")
+    def _drop_rule(self, action, source, target, *match):
+        run(*self.command_prefix(target), "iptables", "-w", action, "INPUT", "-s", self.address(source), *match,
+            "-j", "DROP")
 
     def slow(self, name, delay_ms, rate_kbit, loss_percent):
         """Makes all that `name` sends late, slow and lossy. Without the kernel's netem, the delay comes from the queue

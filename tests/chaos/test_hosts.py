@@ -133,6 +133,38 @@ def test_cuts(network):
     assert arrives(network, "n1", "n3") and arrives(network, "n3", "n2")
 
 
+SERVE = """
+import socket
+listener = socket.create_server(("0.0.0.0", 7000))
+print("bound", flush=True)
+connection, _ = listener.accept()
+request = connection.makefile("rb").readline()
+connection.sendall(b"HTTP/1.1 204 No Content\\r\\nContent-Length: 0\\r\\n\\r\\n")
+print(len(request))
+"""
+ASK = """
+import select, socket, sys
+connection = socket.create_connection((sys.argv[1], 7000))
+connection.sendall(b"x" * 999_999 + b"\\n")
+print("answered" if select.select([connection], [], [], 2)[0] else "nothing")
+"""
+
+
+@needs_namespaces
+@pytest.mark.parametrize("is_lost", [False, True])
+def test_a_large_request_arrives_while_responses_are_lost(network, is_lost):
+    network.lose_responses("n1", "n2" if is_lost else "n3")
+    server = subprocess.Popen([*network.command_prefix("n1"), sys.executable, "-c", SERVE], stdout=subprocess.PIPE,
+                              text=True)
+    try:
+        assert server.stdout.readline() == "bound\n"
+        answer = run(*network.command_prefix("n2"), sys.executable, "-c", ASK, network.address("n1"))
+        assert server.communicate(timeout=WAIT_S)[0] == "1000000\n"
+        assert answer == ("nothing\n" if is_lost else "answered\n")
+    finally:
+        server.kill()
+
+
 @needs_namespaces
 def test_the_driver_reaches_a_node_that_is_cut_off(network, tmp_path):
     host = Host("n2", network, Folder(tmp_path / "data" / "n2"), tmp_path)
