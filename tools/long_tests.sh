@@ -33,7 +33,7 @@ command_chaos_interactive() {
 }
 
 command_chaos_mount() {
-  install_packages "${TEST_PACKAGES[@]}"
+  install_packages "${TEST_PACKAGES[@]}" "${CHAOS_PACKAGES[@]}"
   build release quorate sqlite_shared
   exec /usr/bin/python3 tests/mount/chaos_run.py "$@"
 }

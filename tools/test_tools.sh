@@ -136,7 +136,7 @@ install_for_group() {
     chaos) install_patroni ;;
     mount)
       install_postgres
-      install_packages python3-psycopg2
+      install_packages "${CHAOS_PACKAGES[@]}" python3-psycopg2
       ;;
     image)
       install_packages buildah debootstrap

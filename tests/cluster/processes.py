@@ -134,10 +134,10 @@ class Witness(Node):
 class Cluster:
     """Nodes n1, n2, ... in `folder`. Close it in any case: that ends all processes."""
 
-    def __init__(self, folder, size=3, flags=()):
+    def __init__(self, folder, size=3, flags=(), network=None):
         self.folder = pathlib.Path(folder)
         self.flags = list(flags)
-        self.network = LeashedNetwork([])
+        self.network = network or LeashedNetwork([])
         self.nodes = {}
         for number in range(1, size + 1):
             self.add(f"n{number}")

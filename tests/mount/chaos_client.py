@@ -3,12 +3,13 @@
 Each transfer adds a row to the ledger with the balances that it has read, so that a checker can replay it. The journal
 gets a line before and after each transfer, and one for each read."""
 
-import os
 import random
 import sqlite3
 import sys
 import time
 import zlib
+
+from chaos_journal import Journal
 
 ACCOUNTS = 24
 ROWS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) "
@@ -42,11 +43,12 @@ def transfer(database, rng, name, journal):
 
 
 def read(database, journal):
+    began_ns = time.monotonic_ns()
     database.execute("BEGIN")
     [(last,)] = database.execute("SELECT coalesce(max(n), 0) FROM ledger").fetchall()
     balances = [balance for (balance,) in database.execute("SELECT balance FROM account ORDER BY id")]
     database.execute("COMMIT")
-    journal("read", last, fingerprint(balances))
+    journal("read", last, fingerprint(balances), began_ns)
 
 
 def disturb(database, rng):
@@ -76,11 +78,7 @@ def connect(path, rng):
 def main():
     path, seed = sys.argv[1:3]
     rng = random.Random(seed)
-    file = os.open(sys.argv[3], os.O_WRONLY | os.O_APPEND | os.O_CREAT)
-
-    def journal(*words):
-        os.write(file, " ".join(map(str, words)).encode() + b"\n")
-
+    journal = Journal(sys.argv[3]).note
     journal("version", sqlite3.sqlite_version)
     database = None
     for number in range(sys.maxsize):

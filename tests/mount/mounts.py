@@ -11,9 +11,11 @@ import sys
 
 import requests
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(TESTS / "cluster"), str(TESTS)]
 
-from processes import BINARY, PATIENCE_S, Cluster, wait_until  # noqa: F401  (found only now, and passed on)
+from chaos.networks import NamespaceNetwork  # noqa: E402, F401
+from processes import BINARY, PATIENCE_S, Cluster, wait_until  # noqa: E402, F401  (found only now, and passed on)
 
 CONNECTION = pathlib.Path(__file__).with_name("connection.py")
 # Makes a program use the SQLite that Quorate is built with, instead of the system's.
