@@ -4938,6 +4938,7 @@ paths:
         In Prometheus' text format: requests by route, method and class of status with their durations, connections, bytes
         sent, transactions by what became of them, and of each data node of this process its term, indexes, lag, log and
         queue. `quorate_node_lag_entries` and `quorate_transactions_total{result="no_leader"}` are worth an alert.
+        The leader's process adds the mounts. Only an admin of the cluster gets their names, and those of their databases.
       responses:
         '200':
           description: One sample on each line, with HELP and TYPE.

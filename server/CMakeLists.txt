@@ -64,6 +64,7 @@ add_library(quorate_server STATIC
   api/admin/handle_health.cpp
   api/admin/handle_metrics.cpp
   api/admin/handle_vacuum.cpp
+  api/admin/mount_metrics.cpp
   api/admin/pending_base.cpp
   api/active_transactions.cpp
   api/database_activities.cpp

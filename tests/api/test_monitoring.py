@@ -112,7 +112,9 @@ def prometheus(cluster, tmp_path_factory):
 
 
 def make_traffic(cluster):
-    """Some of everything that the dashboard shows."""
+    """Some of everything that the dashboard and the guide show."""
+    report = {"mode": "shared", "locks": ["app.db"]}
+    assert cluster["n1"].request("PUT", "/v1/mounts/0000000000000001", report).status_code == 200
     for node in cluster:
         node.must_write("INSERT INTO account (balance) VALUES (100)")
         node.rows("SELECT count(*) FROM account")
@@ -205,7 +207,8 @@ def test_all_metrics_exist(cluster, prometheus):
         # This cluster has no certificates; test_tls.py looks for their metric.
         known = set(prometheus.get("label/__name__/values")) | {"ALERTS", "quorate_certificate_expiry_timestamp_seconds"}
         return {name for name in named if name not in known and name + "_bucket" not in known}
-    wait_for(lambda: "quorate_statement_runs_total" in prometheus.get("label/__name__/values"))
+    late = {"quorate_statement_runs_total", "quorate_mount_write_locks"}
+    wait_for(lambda: make_traffic(cluster) or late <= set(prometheus.get("label/__name__/values")))
     assert len(named) > 20 and not missing()
 
 

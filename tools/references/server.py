@@ -16,7 +16,7 @@ from tools.references.command_line import TIMEOUT_S, GenerationError, environmen
 
 POLL_S = 0.05
 # These appear some time after the start: with a leader, the first statement, and the first backup.
-LATE_METRICS = {"quorate_cluster_node_up", "quorate_statement_runs_total", "quorate_backup_index"}
+LATE_METRICS = {"quorate_cluster_node_up", "quorate_statement_runs_total", "quorate_backup_index", "quorate_mounts"}
 
 
 @dataclass(frozen=True)
@@ -106,9 +106,11 @@ def parse_metrics(text: str) -> list[Metric]:
 def read_metrics(client: Client) -> list[Metric]:
     """Keeps the server busy until one scrape has a sample of every metric, so that timing cannot change the result."""
     write = json.dumps({"statements": [{"sql": "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY)"}]})
+    report = json.dumps({"mode": "shared", "locks": ["app.db"]})
     deadline = time.monotonic() + TIMEOUT_S
     while True:
-        # It may fail until there is a leader.
+        # These may fail until there is a leader.
+        client.request("PUT", "/v1/mounts/0000000000000001", report)
         _, outcome = client.request("POST", "/v1/transactions", write)
         metrics = parse_metrics(client.get("/metrics"))
         sampled = {metric.name for metric in metrics if metric.labels is not None}

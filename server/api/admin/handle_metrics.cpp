@@ -16,6 +16,8 @@
 #include "core/telemetry/statement_times.hpp"
 #include "core/util/version.hpp"
 #include "server/api/admin/admin_handlers.hpp"
+#include "server/api/admin/metric_label.hpp"
+#include "server/api/admin/mount_metrics.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/health/health.hpp"
 #include "server/history/feeds/feed_services.hpp"
@@ -237,15 +239,6 @@ void append_backup(std::string& out, const BackupKeeper& keeper) {
                static_cast<double>(backup->complete_ms) / 1e3);
 }
 
-std::string label_text(std::string_view text) {
-  std::string label;
-  for (const char c : text) {
-    if (c == '"' || c == '\\') label += '\\';
-    c == '\n' ? label += "\\n" : label += c;
-  }
-  return label;
-}
-
 void append_certificates(std::string& out, const std::set<std::string>& files) {
   if (files.empty()) return;
   constexpr std::string_view kName = "quorate_certificate_expiry_timestamp_seconds";
@@ -310,6 +303,11 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
   const ServedDatabase& main = services.main;
   append_subscribers(out, main.feeds ? &main.feeds->hub.pool() : nullptr);
   append_webhooks(out, main.webhooks ? main.webhooks->counts() : WebhookCounts());
+  // Only the leader's process has these. If it cannot read, they would wait in vain too.
+  if (std::ranges::any_of(counts.nodes, &NodeCounts::leads) && health.can_read.is_ok()) {
+    const bool is_admin = !request.context.rights;
+    out += co_await mount_metrics(services, is_admin);
+  }
   append_statements(out, main.activity.statements, request.context.rights);
   append_certificates(out, services.certificates);
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);
