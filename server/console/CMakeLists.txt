@@ -3,7 +3,8 @@ set(SOURCES index.html console.css tables.css app.js api.js values.js ui.js over
             tables.js schema.js filters.js row_grid.js cell_editor.js row_editor.js fields.js field_values.js
             structure.js new_table.js csv_import.js csv_upload.js sql.js sql_editor.js sql_language.js plan.js
             backup_state.js history.css history.js history_settings.js changes.js transaction.js undo.js
-            row_versions.js live.js watch.js stream_slots.js chosen_database.js databases.js database_roles.js)
+            row_versions.js live.js watch.js stream_slots.js chosen_database.js databases.js database_roles.js
+            mounts.js)
 list(TRANSFORM SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${SOURCES})
 

@@ -3,6 +3,7 @@ import { useEffect, useState } from "./preact_hooks.js";
 import { get, request, send } from "./api.js";
 import { BackupState } from "./backup_state.js";
 import { database } from "./chosen_database.js";
+import { Mounts } from "./mounts.js";
 import { FormDialog, html, Loading, Note, plural, ProblemBox } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -200,6 +201,7 @@ export function Overview({ session }) {
       <p class="quiet">PostgreSQL replicates itself. Manage its servers, users and backups with its own tools.</p>`}
     ${!session.isAdmin && html`<p class="quiet">You can see the nodes. Only an admin can change them.</p>`}
     ${report && html`<${VerifyReport} report=${report} />`}
+    ${canChange && html`<${Mounts} />`}
     ${change && html`
       <${ChangeDialog} change=${change} cluster=${cluster} onReport=${setReport} onClose=${() => setChange(null)} />`}`;
 }

@@ -1,0 +1,89 @@
+// The mounts, their lag and their write locks, from GET /v1/mounts.
+import { useEffect, useState } from "./preact_hooks.js";
+import { get } from "./api.js";
+import { html } from "./ui.js";
+
+const REFRESH_MS = 2_000;
+// A running mount reports more than twice a second.
+const SILENT_MS = 2_000;
+const MOST_ROWS = 200;
+
+/**
+ * @typedef {{ id: string, user: string | null, host: string, directory: string, mode: string, databases: number,
+ *             lag_ms: number, locks: string[], silent_ms: number }} Mount
+ */
+
+/** @param {Mount} mount */
+const placeOf = (mount) => `${mount.host}:${mount.directory}`;
+
+/** @param {number} time_ms */
+const timeText = (time_ms) => (time_ms < 1000 ? `${time_ms} ms` : `${Math.round(time_ms / 1000)} s`);
+
+// It polls by itself, because its request waits for a leader, and the nodes must be seen without one.
+function useMounts() {
+  const [mounts, setMounts] = useState(/** @type {Mount[]} */ ([]));
+  const [isStale, setStale] = useState(false);
+  useEffect(() => {
+    const abort = new AbortController();
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    let timer;
+    const refresh = async () => {
+      if (!document.hidden) {
+        const overdue = setTimeout(() => setStale(true), REFRESH_MS);
+        const listed = await get("/v1/mounts", abort.signal).catch(() => null);
+        clearTimeout(overdue);
+        setStale(!listed);
+        if (listed) setMounts(listed.mounts);
+      }
+      if (!abort.signal.aborted) timer = setTimeout(refresh, REFRESH_MS);
+    };
+    refresh();
+    return () => {
+      abort.abort();
+      clearTimeout(timer);
+    };
+  }, []);
+  return { mounts, isStale };
+}
+
+/** @param {{ mount: Mount }} props */
+function MountRow({ mount }) {
+  const isSilent = mount.silent_ms > SILENT_MS;
+  // The leader takes a lock back unless it is renewed.
+  const locks = isSilent ? [] : mount.locks;
+  return html`
+    <tr>
+      <th scope="row">${placeOf(mount)}</th>
+      <td>${mount.mode.replaceAll("_", "-")}</td>
+      <td class=${`state ${isSilent ? "is-bad" : "is-good"}`}>
+        ${isSilent ? `silent for ${timeText(mount.silent_ms)}` : "running"}</td>
+      <td>${mount.user}</td>
+      <td class="is-number">${mount.databases.toLocaleString("en")}</td>
+      <td class="is-number">${isSilent ? "unknown" : mount.lag_ms === 0 ? "none" : timeText(mount.lag_ms)}</td>
+      <td>${locks.join(", ") || html`<span class="quiet">none</span>`}</td>
+    </tr>`;
+}
+
+export function Mounts() {
+  const { mounts, isStale } = useMounts();
+  if (mounts.length === 0) return null;
+  /** @type {Mount[]} */
+  const sorted = [...mounts].sort((one, other) => placeOf(one).localeCompare(placeOf(other), "en", { numeric: true }));
+  return html`
+    <h2>Mounts</h2>
+    ${isStale && html`<p class="quiet" role="status">The leader does not respond, so this list is out of date.</p>`}
+    <div class="scroll mounts" role="region" aria-label="Mounts" tabindex="0">
+      <table>
+        <thead>
+          <tr>
+            ${["Mount", "Mode", "State", "User"].map((title) => html`<th scope="col">${title}</th>`)}
+            ${["Databases", "Lag"].map((title) => html`<th scope="col" class="is-number">${title}</th>`)}
+            <th scope="col">Write locks</th>
+          </tr>
+        </thead>
+        <tbody>${sorted.slice(0, MOST_ROWS).map((mount) => html`<${MountRow} key=${mount.id} mount=${mount} />`)}</tbody>
+      </table>
+    </div>
+    ${mounts.length > MOST_ROWS && html`
+      <p class="quiet">These are the first ${MOST_ROWS} of ${mounts.length}. <code>quorate status</code> lists all.</p>`}`;
+}
