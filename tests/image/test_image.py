@@ -98,6 +98,11 @@ def test_it_has_the_server_that_was_just_built(container):
     assert buildah("run", container.name, "--", "sh", "-c", "sha256sum </usr/bin/quorate") == packaged
 
 
+def test_it_has_the_programs_of_a_mount_and_its_probe(container):
+    for program in ("fusermount3", "mountpoint", "setpriv"):
+        assert program in buildah("run", container.name, "--", program, "--version")
+
+
 def test_it_runs_the_tour_and_keeps_the_rows_in_its_volume(container, tmp_path):
     container.serve()
     container.run("health")

@@ -18,17 +18,17 @@ USER = 10001  # of the image
 COMMAND_TIMEOUT_S = 30
 # Binds what a container sees into the directory that becomes its root. All of it ends with the process.
 ENTER = """set -e
-mount --make-rprivate /
+mount --make-private "$(findmnt --noheadings --first-only --output TARGET --target "$1")"
 cd "$1"
 shift
-mount --rbind /usr usr
-mount --rbind /dev dev
+mount --rbind --make-rprivate /usr usr
+mount --rbind --make-rprivate /dev dev
 mount -t proc proc proc
-mount --bind "$1" opt/quorate
+mount --bind --make-private "$1" opt/quorate
 shift
 while [ "$1" != -- ]; do
-  mount --bind "$1" ".$2"
-  shift 2
+  mount --rbind "--make-r$3" "$1" ".$2"
+  shift 3
 done
 shift
 exec chroot "$@"
@@ -49,10 +49,13 @@ def image():
 
 
 class Container:
-    """`mounts` names the directory for each path. `names` are those by which the network knows it."""
+    """`mounts` names the directory or file for each path, and `propagation` the paths that are "shared" or "slave".
+    `names` are those by which the network knows it. The containers of a `pod` have one address."""
 
-    def __init__(self, names, command, environment, mounts, user=USER):
+    def __init__(self, names, command, environment, mounts, user=USER, propagation=None, pod=None):
         self.name = names[0]
+        self.host = pod or self.name
+        self.propagation = propagation or {}
         self.names = names
         self.command = command
         self.environment = {**image()["environment"], **environment, "PATH": "/opt:/usr/sbin:/usr/bin"}
@@ -65,8 +68,12 @@ class Container:
         self.network = network
         self.root = folder / self.name
         self.log_path = folder / f"{self.name}.log"
-        for path in ("usr", "dev", "proc", "opt", "etc", "tmp", *(mount.strip("/") for mount in self.mounts)):
+        for path in ("usr", "dev", "proc", "opt", "etc", "tmp"):
             (self.root / path).mkdir(parents=True)
+        for path, source in self.mounts.items():
+            target = self.root / path.strip("/")
+            target.parent.mkdir(parents=True, exist_ok=True)
+            target.mkdir() if source.is_dir() else target.touch()
         for path in ("bin", "lib", "lib64", "sbin"):
             (self.root / path).symlink_to(f"usr/{path}")
         (self.root / "opt/quorate").touch()
@@ -75,10 +82,13 @@ class Container:
         (self.root / "etc/group").write_text(f"root:x:0:\nquorate:x:{USER}:\n", encoding="utf-8")
 
     def _enter(self, command, environment):
-        mounts = [str(part) for path, source in self.mounts.items() for part in (source, path)]
+        mounts = [str(part) for path, source in self.mounts.items()
+                  for part in (source, path, self.propagation.get(path, "private"))]
         variables = [f"{name}={value}" for name, value in {**self.environment, **environment}.items()]
-        return [*self.network.command_prefix(self.name),
-                "unshare", "--mount", "sh", "-c", ENTER, "sh", str(self.root), str(BINARY), *mounts, "--",
+        # `ip netns exec` would keep mounts from propagating out of the container.
+        return ["nsenter", f"--net=/run/netns/{self.network.namespace(self.host)}",
+                "unshare", "--mount", "--propagation", "unchanged",
+                "sh", "-c", ENTER, "sh", str(self.root), str(BINARY), *mounts, "--",
                 f"--userspec={self.user}:{self.user}", ".", "/usr/bin/env", "-i", *variables,
                 "setpriv", "--pdeathsig", "KILL", "--no-new-privs", *command]
 
@@ -112,8 +122,8 @@ class Containers:
 
     def __init__(self, folder, containers):
         self.all = {container.name: container for container in containers}
-        self.network = NamespaceNetwork(list(self.all))
-        hosts = "".join(f"{self.network.address(each.name)} {' '.join(each.names)}\n" for each in containers)
+        self.network = NamespaceNetwork(list(dict.fromkeys(each.host for each in containers)))
+        hosts = "".join(f"{self.network.address(each.host)} {' '.join(each.names)}\n" for each in containers)
         for container in containers:
             container.prepare(folder, self.network, hosts)
 

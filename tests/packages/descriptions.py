@@ -16,13 +16,13 @@ def compose(name, folder):
         path.mkdir(parents=True)
     containers = {}
     for service, settings in description["services"].items():
-        assert settings["image"] == "quorate"
+        assert settings.get("image") == "quorate" or settings["build"]["dockerfile_inline"].startswith("FROM quorate\n")
         command = settings.get("command", [] if "entrypoint" in settings else image()["command"])
         command = [*settings.get("entrypoint", image()["entrypoint"]), *command]
         mounts = {}
         for entry in settings["volumes"]:
-            volume, path = entry.split(":")
-            mounts[path] = volumes[volume]
+            volume, path = entry.removesuffix(":ro").split(":")
+            mounts[path] = ROOT / "deploy" / volume if volume.startswith("./") else volumes[volume]
         containers[service] = Container(
             [service], [part.replace("$$", "$") for part in command], settings.get("environment", {}), mounts,
             user={"root": 0, None: USER}[settings.get("user")])
@@ -55,6 +55,47 @@ def kubernetes(folder, secret):
         containers[name] = Container([name, f"{name}.{stateful_set['serviceName']}"],
                                      [*image()["entrypoint"], *image()["command"]], environment, mounts)
     return containers
+
+
+def mount_pods(folder, sources):
+    """The pods of deploy/kubernetes-mount.yaml, each as its sidecar, the sidecar's startup probe and its application.
+    `sources` has a directory for each Secret and ConfigMap."""
+    deployment = yaml.safe_load((ROOT / "deploy/kubernetes-mount.yaml").read_text(encoding="utf-8"))["spec"]
+    pod = deployment["template"]["spec"]
+    (sidecar,), (application,) = pod["initContainers"], pod["containers"]
+    assert sidecar["image"] == "quorate" and sidecar["restartPolicy"] == "Always"
+    pods = []
+    for number in range(deployment["replicas"]):
+        name = f"app-{number}"
+        volumes = {}
+        for volume in pod["volumes"]:
+            if "emptyDir" in volume:
+                volumes[volume["name"]] = folder / "volumes" / name / volume["name"]
+                volumes[volume["name"]].mkdir(parents=True)
+                volumes[volume["name"]].chmod(0o777)
+            else:
+                source = volume["secret"]["secretName"] if "secret" in volume else volume["configMap"]["name"]
+                volumes[volume["name"]] = sources / source
+        pods.append((pod_container(name, sidecar, volumes, sources), sidecar["startupProbe"]["exec"]["command"],
+                     pod_container(name, application, volumes, sources)))
+    return pods
+
+
+def pod_container(pod, settings, volumes, sources):
+    def value(variable):
+        if "value" in variable:
+            return variable["value"]
+        reference = variable["valueFrom"]["secretKeyRef"]
+        return (sources / reference["name"] / reference["key"]).read_text(encoding="utf-8")
+
+    modes = {"Bidirectional": "shared", "HostToContainer": "slave", None: "private"}
+    propagation = {mount["mountPath"]: modes[mount.get("mountPropagation")] for mount in settings["volumeMounts"]}
+    assert "shared" not in propagation.values() or settings["securityContext"]["privileged"]
+    return Container([f"{pod}-{settings['name']}"],
+                     [*settings.get("command", image()["entrypoint"]), *settings.get("args", [])],
+                     {variable["name"]: value(variable) for variable in settings.get("env", [])},
+                     {mount["mountPath"]: volumes[mount["name"]] for mount in settings["volumeMounts"]},
+                     user=settings["securityContext"]["runAsUser"], propagation=propagation, pod=pod)
 
 
 def give_to_group(folder):

@@ -14,7 +14,7 @@ boot() {
   mount -t tmpfs tmpfs run
   mount -t tmpfs tmpfs dev
   local device
-  for device in null zero full random urandom tty; do
+  for device in null zero full random urandom tty fuse; do
     touch "dev/$device"
     mount --bind "/dev/$device" "dev/$device"
   done
@@ -48,7 +48,7 @@ rm "$system.log"
 cp "$package" "$system/quorate.deb"
 chroot "$system" apt-get -qq update
 DEBIAN_FRONTEND=noninteractive chroot "$system" \
-  apt-get -qq install -y --no-install-recommends systemd-sysv /quorate.deb >/dev/null 2>&1
+  apt-get -qq install -y --no-install-recommends systemd-sysv sqlite3 /quorate.deb >/dev/null 2>&1
 
 unshare --mount --pid --fork --uts --ipc --net --kill-child "$0" boot "$system" 2>/dev/null &
 init=$!
@@ -85,6 +85,46 @@ inside bash -c "kill -9 $killed"
 within 15 inside bash -c "systemctl show -p MainPID --value quorate | grep -vx '0\|$killed' && quorate health"
 inside quorate sql "SELECT id FROM t" | grep -q 4711
 
+echo "- an application starts after its mount, and restarts with it"
+cat >"$system/etc/systemd/system/app.service" <<'UNIT'
+[Service]
+User=www-data
+ExecStartPre=/usr/bin/sqlite3 /mnt/app/app.db "CREATE TABLE IF NOT EXISTS starts (n); INSERT INTO starts VALUES (1)"
+ExecStart=/bin/sleep infinity
+UNIT
+# As the guide ties it to the mount.
+sed -n '/^\[Unit\]/,/^WantedBy/p' "$(dirname "$0")/../../docs/mount-deploy.md" >>"$system/etc/systemd/system/app.service"
+echo 'MOUNT_OPTIONS=--database app.db --allow-user www-data' >"$system/etc/quorate/mount-app.env"
+has_starts() { inside quorate sql --database app.db "SELECT 'starts=' || count(*) FROM starts" | grep "starts=$1"; }
+inside systemctl enable --quiet app
+inside systemctl enable --quiet --now quorate-mount@app
+within 10 has_starts 1
+inside systemctl kill --signal KILL quorate-mount@app
+within 20 has_starts 2
+inside systemctl stop quorate-mount@app
+[[ $(inside systemctl is-active app) == inactive && $(inside systemctl is-active quorate-mount@app) == inactive ]]
+if inside findmnt /mnt/app; then exit 1; fi
+
+echo "- a mount that cannot start is tried again"
+echo 'QUORATE_URL=http://127.0.0.1:1' >"$system/etc/quorate/mount-lost.env"
+inside systemctl start --no-block quorate-mount@lost
+within 90 inside bash -c 'systemctl show -p NRestarts --value quorate-mount@lost | grep -vx 0'
+inside systemctl stop quorate-mount@lost
+
+echo "- a standby's unit waits until the owner's is stopped"
+for name in owner standby; do
+  echo 'MOUNT_OPTIONS=--exclusive --database app.db --allow-user www-data -- runuser -u www-data -- sleep infinity' \
+    >"$system/etc/quorate/mount-$name.env"
+done
+inside systemctl start quorate-mount@owner
+inside systemctl start --no-block quorate-mount@standby
+within 10 inside bash -c "journalctl -u quorate-mount@standby | grep 'Standing by'"
+[[ $(inside systemctl is-active quorate-mount@standby) == activating ]]
+inside systemctl stop quorate-mount@owner
+[[ $(inside systemctl is-active quorate-mount@owner) == inactive ]]
+within 10 inside systemctl is-active quorate-mount@standby
+inside systemctl stop quorate-mount@standby
+
 echo "- a mistake in the configuration stops it for good"
 inside bash -c 'echo "nothing = 1" >> /etc/quorate/quorate.toml'
 inside systemctl restart quorate
@@ -101,7 +141,10 @@ inside systemctl stop quorate-witness
 
 echo "- removed, it leaves the data"
 inside systemctl start quorate
+within 10 inside quorate health
+inside systemctl start quorate-mount@app
 inside apt-get -qq purge -y quorate >/dev/null 2>&1
 [[ $(inside systemctl is-active quorate) == inactive && -f $system/var/lib/quorate/n1/data.db ]]
 [[ ! -e $system/etc/quorate/quorate.toml && ! -L $system/etc/systemd/system/multi-user.target.wants/quorate.service ]]
+[[ $(inside systemctl is-active quorate-mount@app) == inactive && ! -e $system/var/cache/quorate ]]
 echo "the package works"

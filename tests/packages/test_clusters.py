@@ -1,38 +1,15 @@
 """The clusters that deploy/*.yaml and docs/deploy.md describe: they form, and survive the loss of the leader."""
 
 import json
-import os
-import re
-import subprocess
 
 import pytest
 
-from containers import BINARY, ROOT, Containers, image
+from containers import image
+from deployments import PATIENCE_S, cluster_secret, printed_token, stop
 from descriptions import compose, kubernetes
 from chaos.hosts import wait_until
 
-PATIENCE_S = 60
-STOP_S = 40
 VOTERS = 3
-
-
-@pytest.fixture
-def start(tmp_path):
-    """start(containers) starts them, in a network of their own."""
-    started = []
-
-    def begin(containers):
-        started.append(Containers(tmp_path, list(containers.values())))
-        for container in containers.values():
-            container.start()
-            if container.name == "certificates":
-                assert container.process.wait(PATIENCE_S) == 0, container.log()
-        return containers
-
-    tmp_path.chmod(0o755)
-    yield begin
-    for each in started:
-        each.close()
 
 
 def check_survival(nodes, token, url, **environment):
@@ -61,26 +38,6 @@ def check_survival(nodes, token, url, **environment):
     assert "4711" in lost.run("quorate", "sql", "SELECT id FROM t", **environment)
 
 
-def stop(containers):
-    running = [container for container in containers.values() if container.process.poll() is None]
-    for container in running:
-        container.process.terminate()
-    for container in running:
-        assert container.process.wait(STOP_S) == 0, container.log()
-
-
-def logs(containers):
-    return "".join(container.log() for container in containers.values())
-
-
-def printed_token(containers):
-    """A new cluster prints its admin's token once, on the node that made it."""
-    token = r"^new cluster: .*\n(quorate_\S+)$"
-    found = wait_until(lambda: re.search(token, logs(containers), re.MULTILINE), PATIENCE_S)
-    assert found, logs(containers)
-    return found[1]
-
-
 @pytest.mark.parametrize("name", ["compose.yaml", "compose-witness.yaml"])
 def test_docker_compose(start, tmp_path, name):
     described = compose(name, tmp_path)
@@ -93,20 +50,7 @@ def test_docker_compose(start, tmp_path, name):
 
 
 def test_kubernetes(start, tmp_path):
-    guide = (ROOT / "docs/deploy.md").read_text(encoding="utf-8")
-    blocks = re.findall(r"^```sh\n(.*?)^```\n", guide, re.DOTALL | re.MULTILINE)
-    (commands,) = [block for block in blocks if "kubectl create" in block]
-    tools = tmp_path / "tools"
-    tools.mkdir()
-    (tools / "quorate").symlink_to(BINARY)
-    (tools / "kubectl").write_text("#!/bin/sh\n[ $1 != create ] || cp -r ${5#--from-file=} secret\n", encoding="utf-8")
-    (tools / "kubectl").chmod(0o755)
-    subprocess.run(["bash", "-euo", "pipefail", "-c", commands], cwd=tmp_path, check=True,
-                   env={**os.environ, "PATH": f"{tools}:{os.environ['PATH']}"})
-    secret = tmp_path / "secret"
-    assert not (secret / "ca.key").exists()
-    for path in secret.iterdir():
-        path.chmod(0o440)
+    secret = cluster_secret(tmp_path)
     pods = start(kubernetes(tmp_path, secret))
     check_survival(pods, (secret / "admin-token").read_text(encoding="utf-8").strip(),
                    ",".join(f"https://{name}.quorate-nodes:8080" for name in pods), QUORATE_CA="/secret/ca.crt")

@@ -5,14 +5,17 @@ import subprocess
 
 import pytest
 
-from containers import BINARY
+from containers import BINARY, ROOT
 
 FILES = BINARY.parent / "deploy"  # as CMake wrote them
 
 
-@pytest.mark.parametrize("unit", ["quorate", "quorate-witness"])
-def test_systemd_understands_the_units(tmp_path, unit):
-    text = (FILES / f"{unit}.service").read_text(encoding="utf-8")
+@pytest.mark.parametrize("unit, source", [("quorate", FILES / "quorate.service"),
+                                          ("quorate-witness", FILES / "quorate-witness.service"),
+                                          ("quorate-mount@app", ROOT / "deploy/debian/quorate-mount@.service")],
+                         ids=["server", "witness", "mount"])
+def test_systemd_understands_the_units(tmp_path, unit, source):
+    text = source.read_text(encoding="utf-8")
     assert "ExecStart=/usr/bin/quorate " in text
     path = tmp_path / f"{unit}.service"
     path.write_text(text.replace("/usr/bin/quorate", str(BINARY)), encoding="utf-8")

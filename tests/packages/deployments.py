@@ -1,0 +1,77 @@
+"""Does what the guides tell an operator to do around the containers."""
+
+import os
+import re
+import subprocess
+
+from containers import BINARY, ROOT
+from chaos.hosts import wait_until
+
+PATIENCE_S = 60
+STOP_S = 40
+# Keeps the files of each Secret and ConfigMap in a directory of its name.
+KUBECTL = """#!/bin/bash
+[[ $1 == create ]] || exit 0
+[[ $2 == secret ]] && shift
+mkdir -p "sources/$3"
+for option in "${@:4}"; do
+  file=${option#--from-file=}
+  if [[ -d $file ]]; then
+    cp "$file"/* "sources/$3"
+  elif [[ $file == *=* ]]; then
+    cp "${file#*=}" "sources/$3/${file%=*}"
+  else
+    cp "$file" "sources/$3"
+  fi
+done
+chmod 644 "sources/$3"/*
+"""
+
+
+def commands_in(guide, words):
+    """The one block of shell commands in docs/GUIDE that has these words."""
+    text = (ROOT / "docs" / guide).read_text(encoding="utf-8")
+    (commands,) = [block for block in re.findall(r"^```sh\n(.*?)^```\n", text, re.DOTALL | re.MULTILINE)
+                   if words in block]
+    return commands
+
+
+def follow_kubectl(guide, folder):
+    """Runs the guide's commands for Kubernetes in `folder`. Returns the directory of the Secrets and ConfigMaps."""
+    tools = folder / "tools"
+    if not tools.exists():
+        tools.mkdir()
+        (tools / "quorate").symlink_to(BINARY)
+        (tools / "kubectl").write_text(KUBECTL, encoding="utf-8")
+        (tools / "kubectl").chmod(0o755)
+    subprocess.run(["bash", "-euo", "pipefail", "-c", commands_in(guide, "kubectl create")], cwd=folder, check=True,
+                   env={**os.environ, "PATH": f"{tools}:{os.environ['PATH']}"})
+    return folder / "sources"
+
+
+def cluster_secret(folder):
+    secret = follow_kubectl("deploy.md", folder) / "quorate"
+    assert not (secret / "ca.key").exists()
+    for path in secret.iterdir():
+        path.chmod(0o440)
+    return secret
+
+
+def stop(containers):
+    running = [container for container in containers.values() if container.process.poll() is None]
+    for container in running:
+        container.process.terminate()
+    for container in running:
+        assert container.process.wait(STOP_S) == 0, container.log()
+
+
+def logs(containers):
+    return "".join(container.log() for container in containers.values())
+
+
+def printed_token(containers):
+    """A new cluster prints its admin's token once, on the node that made it."""
+    token = r"^new cluster: .*\n(quorate_\S+)$"
+    found = wait_until(lambda: re.search(token, logs(containers), re.MULTILINE), PATIENCE_S)
+    assert found, logs(containers)
+    return found[1]
