@@ -27,7 +27,9 @@ command_run() {
 }
 
 command_demo() {
+  install_packages python3 fuse3
   build release quorate
+  /usr/bin/python3 tools/mount_demo.py build/release/quorate
   exec build/release/quorate demo "$@"
 }
 
