@@ -90,6 +90,11 @@ Result<void> settle_indexes(SQLite::Database& database) {
               "Its indexes do not fit its tables, and cannot be rebuilt: " + problem + ".");
 }
 
+// Changes nothing but the fields of the header that SQLite sets with each write.
+void rewrite_first_page(SQLite::Database& database) {
+  database.exec("PRAGMA user_version = " + database.execAndGet("PRAGMA user_version").getString());
+}
+
 // Its collations, functions and modules may be unknown here, and its indexes stay as they are.
 Result<void> accept_applications(const std::filesystem::path& file) {
   {
@@ -101,8 +106,8 @@ Result<void> accept_applications(const std::filesystem::path& file) {
     }
     drop_own_tables(database);
     // It records the size in the header, which very old versions of SQLite leave out.
-    const std::string version = database.execAndGet("PRAGMA user_version").getString();
-    database.exec("PRAGMA user_version = " + version + "; PRAGMA journal_mode = WAL");
+    rewrite_first_page(database);
+    database.exec("PRAGMA journal_mode = WAL");
   }
   return mark_as_applications(file);
 }
@@ -122,8 +127,7 @@ Result<void> take_in_journal(const std::filesystem::path& file) {
   const Result<void> done = guarded([&file]() -> Result<void> {
     SQLite::Database database = open_own_database(file, true);
     const std::string mode = database.execAndGet("PRAGMA journal_mode = DELETE").getString();
-    database.exec("PRAGMA user_version = " +
-                  database.execAndGet("PRAGMA user_version").getString());
+    rewrite_first_page(database);
     return mode == "delete" ? Result<void>() : fail(ErrorCode::io_error, "It stays in WAL mode.");
   });
   if (done) return {};
@@ -139,10 +143,7 @@ Result<void> accept_database(const std::filesystem::path& file, bool is_plain) {
   SQLite::Database& database = connection.database();
   is_plain ? drop_own_tables(database) : create_own_table(database);
   // Writing page 1 records that this version of SQLite has checked the indexes.
-  if (is_plain) {
-    const std::string version = database.execAndGet("PRAGMA user_version").getString();
-    database.exec("PRAGMA user_version = " + version);
-  }
+  if (is_plain) rewrite_first_page(database);
   return WriteAheadLog(database, footprint_of(is_plain).wal).empty();
 }
 
