@@ -31,8 +31,6 @@ Result<void> mark_as_applications(const std::filesystem::path& file) {
 }
 
 Result<void> leave_write_ahead_log(const std::filesystem::path& file) {
-  constexpr std::size_t kJournalModeField = 18;
-  constexpr std::uint32_t kRollbackJournal = 0x0101;
   return write_header_field(file, kJournalModeField, 2, kRollbackJournal);
 }
 

@@ -33,8 +33,7 @@ PageLayout layout_of(std::string_view first_page, PageNumber own_page) {
 }
 
 void clear_local_fields(std::string& first_page) {
-  constexpr std::uint16_t kWriteAheadLog = 0x0202;
-  set_field(first_page, 18, 2, kWriteAheadLog);
+  set_field(first_page, kJournalModeField, 2, kWriteAheadLog);
   set_field(first_page, 24, 4, 0);
   set_field(first_page, 92, 8, 0);
 }

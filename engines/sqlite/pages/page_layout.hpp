@@ -30,12 +30,17 @@ struct PageLayout {
 };
 
 // Offsets of fields in page 1.
+inline constexpr std::size_t kJournalModeField = 18;
 inline constexpr std::size_t kPageCountField = 28;
 inline constexpr std::size_t kSchemaCookieField = 40;
 inline constexpr std::size_t kHeaderStampField = 72;
 inline constexpr std::size_t kSqliteVersionField = 96;
 inline constexpr std::size_t kHeaderStampBytes = 20;
 inline constexpr std::size_t kHeaderBytes = 100;
+
+// Values of the two bytes of kJournalModeField.
+inline constexpr std::uint16_t kRollbackJournal = 0x0101;
+inline constexpr std::uint16_t kWriteAheadLog = 0x0202;
 
 // In place of a version of SQLite: an application's own has computed the indexes, through a mount.
 // Nothing may rebuild them. A file has it in kSqliteVersionField.
