@@ -39,18 +39,18 @@ Result<TransactionResult> MountWrites::run(const Transaction& command,
     return fail(ErrorCode::not_permitted, "Only an admin of the database may write its pages.");
   Result<PageStep> step = page_step_in(command);
   if (!step) return fail(step);
-  if (is_continuation(command) != is_open()) return fail(transaction_not_open());
-  if (!open_) open_.emplace(PageIntake(draft_));
+  if (is_continuation(command) != open_.has_value()) return fail(transaction_not_open());
+  Open& open = open_ ? *open_ : open_.emplace(PageIntake(draft_));
   const PageStepHead& head = step->head;
   PageOutcome outcome{.digest = draft_.digest(), .owner = owner_};
   Result<void> done;
   if (head.action == PageAction::own) {
-    done = change_owner(head, command);
+    done = change_owner(open, head, command);
   } else if (head.action != PageAction::settle) {
     done = check_sender(head);
   }
   if (done && (head.action == PageAction::part || head.action == PageAction::commit))
-    done = take_pages(*step, limits);
+    done = take_pages(open, *step, limits);
   if (!done) return fail(done);
   if (head.action == PageAction::commit) {
     outcome.is_committed = true;
@@ -82,35 +82,36 @@ Result<void> MountWrites::check_sender(const PageStepHead& head) const {
   return check_no_history();
 }
 
-Result<void> MountWrites::take_pages(PageStep& step, const PrepareLimits& limits) {
+Result<void> MountWrites::take_pages(Open& open, PageStep& step, const PrepareLimits& limits) {
   if (step.head.digest_before != draft_.digest()) {
     return fail(ErrorCode::precondition_failed, ErrorReason::pages_stale,
                 "The database has changed since the transaction has read it.");
   }
-  if (!open_) return fail(transaction_not_open());
-  open_->marks = true;
-  if (auto added = open_->pages.add(std::move(step.pages), limits); !added) return added;
+  open.marks = true;
+  if (auto added = open.pages.add(std::move(step.pages), limits); !added) return added;
   if (step.head.action == PageAction::part) return {};
-  return open_->pages.finish(step.head.digest_after);
+  return open.pages.finish(step.head.digest_after);
 }
 
-Result<void> MountWrites::change_owner(const PageStepHead& head, const Transaction& command) {
+Result<void> MountWrites::change_owner(Open& open, const PageStepHead& head,
+                                       const Transaction& command) {
   const PageOwner& wanted = head.new_owner;
-  if (owner_.mount != head.mount || owner_.mount == wanted.mount || !open_) return {};
+  if (owner_.mount != head.mount || owner_.mount == wanted.mount) return {};
   if (auto none = check_no_history(); !none) return none;
   const std::string note = encode(wanted);
   history_.begin_transaction();
   history_.set_note(kOwnerNote,
                     wanted.mount == 0 ? std::nullopt : std::optional<std::string_view>(note));
   history_.keep_transaction(command.id, command.user, {});
-  open_->marks = true;
-  open_->new_owner = wanted;
+  open.marks = true;
+  open.new_owner = wanted;
   return {};
 }
 
-std::uint32_t MountWrites::seal() {
-  const bool marks = open_ && open_->marks;
-  if (open_ && open_->new_owner) owner_ = std::move(*open_->new_owner);
+std::optional<std::uint32_t> MountWrites::seal() {
+  if (!open_) return std::nullopt;
+  const bool marks = open_->marks;
+  if (open_->new_owner) owner_ = std::move(*open_->new_owner);
   open_.reset();
   return marks ? kApplicationsSqlite : draft_.sqlite_version();
 }

@@ -20,11 +20,9 @@ class MountWrites {
   // Runs a step in the open batch, which must have nothing but earlier parts of the same commit.
   // After a failure, that must be discarded.
   Result<TransactionResult> run(const Transaction& command, const PrepareLimits& limits);
-  // Whether the open batch has such steps.
-  bool is_open() const { return open_.has_value(); }
   void discard() { open_.reset(); }
-  // Ends the open batch, and returns the SQLite version that it is to be sealed with.
-  std::uint32_t seal();
+  // If the open batch has such steps, ends it and returns the SQLite version to seal it with.
+  std::optional<std::uint32_t> seal();
 
   // Error: database_owned, unless the transaction may run although it is not a mount's.
   Result<void> admit(const Transaction& transaction) const;
@@ -38,8 +36,8 @@ class MountWrites {
   };
 
   Result<void> check_sender(const PageStepHead& head) const;
-  Result<void> take_pages(PageStep& step, const PrepareLimits& limits);
-  Result<void> change_owner(const PageStepHead& head, const Transaction& command);
+  Result<void> take_pages(Open& open, PageStep& step, const PrepareLimits& limits);
+  Result<void> change_owner(Open& open, const PageStepHead& head, const Transaction& command);
   Result<void> check_no_history() const;
 
   Draft& draft_;

@@ -231,8 +231,8 @@ Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
     return fail(ErrorCode::internal, "changes() needs an open batch.");
   return attempt([&]() -> Result<ChangesPart> {
     if (draft_.is_sealing()) return take(max_bytes);
-    if (mounts_.is_open()) {
-      draft_.begin_sealing(0, mounts_.seal(), {});
+    if (const std::optional<std::uint32_t> sqlite_version = mounts_.seal()) {
+      draft_.begin_sealing(0, *sqlite_version, {});
       is_open_ = false;
       return take(max_bytes);
     }
