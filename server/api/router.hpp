@@ -49,6 +49,8 @@ enum class RouteBody {
   ndjson
 };
 
+enum class RouteAudit { if_administrative, never };
+
 struct Route {
   // A GET route also handles HEAD.
   HttpMethod method;
@@ -58,6 +60,8 @@ struct Route {
   // What body the route accepts.
   RouteBody body;
   Permission needs;
+  // With `never`, the audit log leaves out its requests even though only admins may send them.
+  RouteAudit audit = RouteAudit::if_administrative;
 };
 
 // Whether the route is served for each database.

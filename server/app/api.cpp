@@ -442,8 +442,7 @@ void Api::audit(const HttpRequest& request, const HttpResponse& response) const 
       request.route != nullptr &&
       (is_of_admins(request.route->needs) || request.route->path.starts_with("/v1/users/")) &&
       request.method != HttpMethod::get && request.method != HttpMethod::head;
-  // A mount's commits are writes like any other.
-  if (changes_cluster && request.route->path != "/v1/pages")
+  if (changes_cluster && request.route->audit != RouteAudit::never)
     services_.process.authenticator.note_change(request, response);
 }
 

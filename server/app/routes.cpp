@@ -102,7 +102,9 @@ std::span<const Route> api_routes() {
        Permission::admin},
       {HttpMethod::post, "/v1/pages/query", post_pages_query, RouteBody::bytes,
        Permission::all_tables},
-      {HttpMethod::post, "/v1/pages", post_pages, RouteBody::bytes, Permission::database_admin},
+      // A mount's commits are writes like any other.
+      {HttpMethod::post, "/v1/pages", post_pages, RouteBody::bytes, Permission::database_admin,
+       RouteAudit::never},
       {HttpMethod::put, "/v1/owner", put_owner, RouteBody::json, Permission::database_admin},
       {HttpMethod::del, "/v1/owner", delete_owner, RouteBody::none, Permission::database_admin},
       {HttpMethod::get, "/v1/mounts", get_mounts, RouteBody::none, Permission::admin},
