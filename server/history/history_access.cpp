@@ -37,6 +37,13 @@ boost::asio::awaitable<Result<HistoryPage>> read_history(const DatabaseAccess& a
   co_return history_page_in(std::move(response->result));
 }
 
+boost::asio::awaitable<Result<HistoryPage>> read_notes(const DatabaseAccess& access,
+                                                       const HttpRequest& request,
+                                                       Deadline deadline) {
+  return read_history(access, {.wants_notes = true},
+                      {.deadline = deadline, .context = request.context});
+}
+
 boost::asio::awaitable<bool> has_log_reached(const DatabaseAccess& access, const HistoryPage& page,
                                              std::uint64_t index) {
   if (index <= page.through || index <= access.cluster.known_status().commit_index) co_return true;

@@ -24,6 +24,11 @@ Result<void> check_history_engine(SqlDialect dialect);
 boost::asio::awaitable<Result<HistoryPage>> read_history(const DatabaseAccess& access,
                                                          HistoryQuery query, ReadOptions options);
 
+// Returns a page with the database's notes, as of now. Errors: those of read_history().
+boost::asio::awaitable<Result<HistoryPage>> read_notes(const DatabaseAccess& access,
+                                                       const HttpRequest& request,
+                                                       Deadline deadline);
+
 // Whether the log has reached an index that a client has sent. `page` is the database's latest. Its
 // `through` may be lower, because the log also has the entries of other databases.
 boost::asio::awaitable<bool> has_log_reached(const DatabaseAccess& access, const HistoryPage& page,

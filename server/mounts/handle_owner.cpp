@@ -1,11 +1,11 @@
 // PUT and DELETE /v1/owner
 #include <utility>
 
-#include "core/history/history_query.hpp"
 #include "core/pages/page_step.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/write_lock_client.hpp"
+#include "server/history/history_access.hpp"
 #include "server/http/await_result.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/mounts/mount_handlers.hpp"
@@ -24,11 +24,7 @@ class OwnerChange {
         deadline_(deadline_after(served.limits.core.default_timeout)) {}
 
   awaitable<Result<PageOwner>> read() {
-    Result<QueryResponse> response =
-        co_await query_database(served_.access, to_query(HistoryQuery{.wants_notes = true}),
-                                {.deadline = deadline_, .context = request_.context});
-    if (!response) co_return fail(response);
-    const Result<HistoryPage> page = history_page_in(std::move(response->result));
+    const Result<HistoryPage> page = co_await read_notes(served_.access, request_, deadline_);
     if (!page) co_return fail(page);
     const auto note = page->notes.find(std::string(kOwnerNote));
     if (note == page->notes.end()) co_return PageOwner();

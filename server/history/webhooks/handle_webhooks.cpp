@@ -25,10 +25,7 @@ boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const DatabaseAcc
                                                                const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
   if (auto supported = check_history_engine(access.dialect); !supported) co_return fail(supported);
-  const ReadOptions options{.deadline = deadline_after(access.limits.default_timeout),
-                            .context = request.context};
-  const HistoryQuery query{.wants_notes = true};
-  co_return co_await read_history(access, query, options);
+  co_return co_await read_notes(access, request, deadline_after(access.limits.default_timeout));
 }
 
 boost::asio::awaitable<Result<WriteReceipt>> write_definition(const DatabaseAccess& access,
