@@ -172,6 +172,7 @@ add_library(quorate_engines STATIC
   sqlite/write/row_watch.cpp
   sqlite/write/schema_memory.cpp
   sqlite/write/session_state.cpp
+  sqlite/write/statement_executor.cpp
   sqlite/write/transaction_runner.cpp
   sqlite/write/writer.cpp
 )

@@ -11,10 +11,8 @@
 #include <string>
 
 #include "core/data/turn_step.hpp"
-#include "core/sql/sql_lexer.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/common/repetition.hpp"
-#include "engines/common/row_count.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
 #include "engines/sqlite/schema/dumped_virtual_table.hpp"
@@ -31,13 +29,6 @@ Deadline deadline_after(Deadline begin, std::chrono::microseconds time) {
 
 constexpr std::chrono::milliseconds kLargeTransactionTime{20};
 
-bool creates_virtual_table(std::string_view sql) {
-  SqlLexer lexer(sql);
-  SqlToken verb = lexer.next();
-  while (verb.is(";")) verb = lexer.next();
-  return verb.is("CREATE") && lexer.next().is("VIRTUAL");
-}
-
 // Returns the CPU time of this thread. On a busy machine, a short transaction may take a long time,
 // but it is still short.
 std::chrono::microseconds processor_time() {
@@ -50,34 +41,23 @@ std::chrono::microseconds processor_time() {
 
 TransactionRunner::TransactionRunner(Connection& connection, PageCopy& copy, BatchHistory& history)
     : connection_(connection),
-      copy_(copy),
       recorder_(connection.database(), history),
       rows_(connection.database(), recorder_),
       session_(connection),
-      schema_memory_(connection.handle()),
       savepoint_(connection.database(), "SAVEPOINT _cluster_transaction"),
       release_(connection.database(), "RELEASE _cluster_transaction"),
       roll_back_to_(connection.database(), "ROLLBACK TO _cluster_transaction"),
       roll_back_(connection.database(), "ROLLBACK"),
-      settle_(connection.database(), "SAVEPOINT _cluster_settle"),
-      settled_(connection.database(), "RELEASE _cluster_settle"),
-      read_cookie_(connection.handle(), "PRAGMA main.schema_version") {
+      read_cookie_(connection.handle(), "PRAGMA main.schema_version"),
+      executor_(connection, copy, recorder_, rows_, session_) {
   install_functions(connection.handle(), context_);
   install_repeatable_functions(connection.handle());
-  look_for_virtual_tables();
+  executor_.look_for_virtual_tables();
 }
 
 void TransactionRunner::note_other_sql() {
   recorder_.forget_schema();
-  schema_memory_.forget();
-  are_statements_stale_ = true;
-  look_for_virtual_tables();
-}
-
-void TransactionRunner::look_for_virtual_tables() {
-  if (has_virtual_tables_) return;
-  const char* sql = "SELECT count(*) FROM main.sqlite_master WHERE type = 'table' AND rootpage = 0";
-  has_virtual_tables_ = connection_.database().execAndGet(sql).getInt() > 0;
+  executor_.forget_schema();
 }
 
 bool TransactionRunner::is_ended() const {
@@ -89,8 +69,7 @@ void TransactionRunner::begin() {
   context_.changes_before = sqlite3_total_changes64(connection_.handle());
   rows_.begin_transaction();
   recorder_.begin_transaction();
-  inserted_before_undone_.reset();
-  staged_.reset();
+  executor_.begin_transaction();
 }
 
 void TransactionRunner::keep(const Transaction& transaction) {
@@ -100,31 +79,23 @@ void TransactionRunner::keep(const Transaction& transaction) {
 
 void TransactionRunner::begin_batch() {
   // The last batch may have been rolled back.
-  are_statements_stale_ |= std::exchange(definitions_before_batch_, definitions_) != definitions_;
+  executor_.note_rollback(std::exchange(definitions_before_batch_, executor_.definitions()));
   has_committed_ = false;
   rows_.take_summary();
   recorder_.begin_batch();
-}
-
-// Creates a savepoint, which makes virtual tables write what they hold back. That then cannot
-// fail at commit.
-void TransactionRunner::settle() {
-  if (!has_virtual_tables_) return;
-  run_once(settle_);
-  run_once(settled_);
 }
 
 Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
                                                  const PrepareLimits& limits, std::size_t place,
                                                  bool in_savepoint) {
   if (is_continuation(transaction)) return fail(transaction_not_open());
-  const std::uint64_t definitions_before = definitions_;
+  const std::uint64_t definitions_before = executor_.definitions();
   const Mark mark = in_savepoint ? set_savepoint() : Mark{};
   begin();
   session_.begin(transaction);
   Result<TransactionResult> result =
       run_guarded(transaction, {.end = transaction.statements.size()}, limits, place);
-  statements_.settle();
+  executor_.trim_cache();
   const bool is_changed = session_.is_changed();
   has_committed_ |= is_changed;
   const bool is_kept = result && !is_only_tried(transaction);
@@ -134,7 +105,7 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
     if (in_savepoint && !is_changed) run_once(release_);
     return result;
   }
-  are_statements_stale_ |= definitions_ != definitions_before;
+  executor_.note_rollback(definitions_before);
   if (in_savepoint) undo(mark, result, is_changed);
   return result;
 }
@@ -145,7 +116,7 @@ Result<TransactionResult> TransactionRunner::run_step(const Transaction& step,
   const Part fresh{.begin = first_new(step), .end = step.statements.size()};
   const auto run_part = [&](Part part) {
     Result<TransactionResult> done = run_guarded(step, part, limits, 0);
-    statements_.settle();
+    executor_.trim_cache();
     has_committed_ |= session_.is_changed();
     return done;
   };
@@ -216,7 +187,7 @@ void TransactionRunner::undo(const Mark& mark, const Result<TransactionResult>& 
 
 // Returns 0 if there are no virtual tables, which alone change the schema without a definition.
 std::int64_t TransactionRunner::schema_cookie() {
-  if (!has_virtual_tables_) return 0;
+  if (!executor_.has_virtual_tables()) return 0;
   read_cookie_.step();
   const std::int64_t cookie = sqlite3_column_int64(read_cookie_.handle(), 0);
   read_cookie_.reset();
@@ -252,7 +223,7 @@ Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& tran
   // failed.
   Result<TransactionResult> result = guarded([&] {
     Result<TransactionResult> done = run_statements(transaction, part, limits);
-    if (done) settle();
+    if (done) executor_.settle();
     // SQLite does not check the guard while it writes one large value.
     guard.is_over_throttled();
     return done;
@@ -275,11 +246,11 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
   std::optional<std::size_t> first_deferred;
   std::optional<std::size_t> last_definition;
   for (std::size_t i = part.begin; i < part.end; ++i) {
-    const std::uint64_t definitions_before = definitions_;
+    const std::uint64_t definitions_before = executor_.definitions();
     const Statement& statement = transaction.statements[i];
     session_.before_statement();
     errno = 0;
-    Result<StatementResult> done = run_undoable(statement, transaction, limits, budget);
+    Result<StatementResult> done = executor_.run(statement, transaction, limits, budget);
     session_.after_statement();
     if (!done && done.error().code == ErrorCode::corrupt) return fail(done);
     // After OR ROLLBACK and its like, nothing is left of the transaction. It must not go on, even
@@ -294,7 +265,8 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
       return fail(std::move(error));
     }
     result.statements.push_back(std::move(*done));
-    if (definitions_ != definitions_before && to_lower(statement.sql).contains("_cluster"))
+    if (executor_.definitions() != definitions_before &&
+        to_lower(statement.sql).contains("_cluster"))
       last_definition = first + i;
     if (session_.check_deferred()) {
       first_deferred.reset();
@@ -319,195 +291,6 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
     return fail(ended);
   result.memory = budget.take_memory();
   return result;
-}
-
-// One that has failed before must change nothing this time, either. SQLite itself undoes what one
-// run of a statement has done, but neither several runs nor one with an unexpected number of rows.
-Result<StatementResult> TransactionRunner::run_undoable(const Statement& statement,
-                                                        const Transaction& transaction,
-                                                        const PrepareLimits& limits,
-                                                        ResultBudget& budget) {
-  const RepeatableRun repeatable(statement.repetition);
-  const bool is_undone =
-      statement.repetition && statement.repetition->has_failed &&
-      (inserted_before_undone_ || kind_of(statement.sql) != StatementKind::other);
-  if (!is_undone) return run_recorded(statement, transaction, limits, budget);
-  if (!inserted_before_undone_) {
-    run_once(settle_);
-    rows_before_undone_ = rows_.mark();
-    inserted_before_undone_ = sqlite3_last_insert_rowid(connection_.handle());
-  }
-  Result<StatementResult> result = run_recorded(statement, transaction, limits, budget);
-  if (result && statement.repetition->is_undone_with_next()) return result;
-  sqlite3_set_last_insert_rowid(connection_.handle(), *std::exchange(inserted_before_undone_, {}));
-  if (!is_ended()) {
-    sqlite3_exec(connection_.handle(), "ROLLBACK TO _cluster_settle", nullptr, nullptr, nullptr);
-    run_once(settled_);
-  }
-  rows_.go_back_to(rows_before_undone_);
-  return result;
-}
-
-Result<StatementResult> TransactionRunner::run_recorded(const Statement& statement,
-                                                        const Transaction& transaction,
-                                                        const PrepareLimits& limits,
-                                                        ResultBudget& budget) {
-  const std::uint64_t before = recorder_.begin_statement();
-  const std::uint64_t definitions_before = definitions_;
-  Result<StatementResult> result =
-      transaction.is_command
-          ? run_command(statement, {.connection = connection_,
-                                    .batch = recorder_.history(),
-                                    .stored = copy_.history().store(),
-                                    .rights = transaction.rights,
-                                    .budget = budget,
-                                    .staged = staged_,
-                                    .is_applications = application_indexes_.has_value()})
-          : run_statement(statement, transaction.rights, limits, budget);
-  if (result) {
-    recorder_.end_statement(statement.sql, definitions_ != definitions_before);
-    rows_.follow_savepoints(statement.sql);
-  } else {
-    recorder_.go_back_to(before);
-  }
-  return result;
-}
-
-void TransactionRunner::forget_stale_statements() {
-  are_statements_stale_ |= session_.take_stale();
-  if (!std::exchange(are_statements_stale_, false)) return;
-  statements_.clear();
-  if (application_indexes_) application_indexes_->forget_schema();
-}
-
-// The statement runs with the permissions that it was checked for last.
-Result<void> TransactionRunner::check_permitted(const Statement& statement,
-                                                CompiledStatement& client,
-                                                const SharedValue<Rights>& rights) {
-  const Result<void> is_kept =
-      application_indexes_
-          ? application_indexes_->check(connection_.database(), client, statement.sql)
-          : Result<void>();
-  const Result<void> permitted = client.check_rights(rights);
-  return permitted ? is_kept : permitted;
-}
-
-Result<StatementResult> TransactionRunner::run_statement(const Statement& statement,
-                                                         const SharedValue<Rights>& rights,
-                                                         const PrepareLimits& limits,
-                                                         ResultBudget& budget) {
-  forget_stale_statements();
-  const std::int64_t inserted_before = sqlite3_last_insert_rowid(connection_.handle());
-  if (statements_.find(statement.sql) == nullptr) {
-    const Result<bool> has_run = session_.try_run(statement.sql, rights);
-    if (!has_run) return fail(has_run);
-    if (*has_run) {
-      sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
-      if (is_vacuum(statement.sql)) rows_.note_definition("VACUUM");
-      // It may vacuum, which renumbers sqlite_schema.
-      if (const auto pragma = pragma_of(statement.sql); pragma && pragma->name == "auto_vacuum")
-        recorder_.forget_schema();
-      if (const auto table = dumped_virtual_table_of(statement.sql)) {
-        if (limits.definitions) return std::unexpected(*limits.definitions);
-        ++definitions_;
-        rows_.note_definition(table->definition);
-        has_virtual_tables_ = true;
-      }
-      return StatementResult{.last_insert_id = inserted_before};
-    }
-  }
-  const Result<CompiledStatement*> compiled = statements_.get(connection_, statement.sql);
-  if (!compiled) return fail(compiled);
-  CompiledStatement& client = **compiled;
-  if (auto permitted = check_permitted(statement, client, rights); !permitted)
-    return fail(permitted);
-  rows_.begin_statement();
-  // ROLLBACK TO may bring back another schema.
-  are_statements_stale_ |= client.kind() == StatementKind::other;
-  if (client.is_definition()) {
-    if (limits.definitions) return std::unexpected(*limits.definitions);
-    if (!client.drops().empty()) {
-      if (auto free = session_.before_drop(client.drops()); !free) return fail(free);
-    }
-    schema_memory_.before_definition(statement.sql);
-    settle();
-    ++definitions_;
-    are_statements_stale_ = true;
-  }
-  StatementResult result;
-  {
-    const StatementRun run(client);
-    if (!statement.rows.empty()) {
-      if (auto done = run_rows(statement, client, budget, result); !done) return fail(done);
-    } else {
-      if (auto bound = client.bind(statement.parameters); !bound) return fail(bound);
-      if (auto done = run_bound(statement, client, budget, result); !done) return fail(done);
-    }
-    result.columns = client.names().columns;
-    result.types = client.names().types;
-    if (auto added = budget.add(result.columns); !added) return fail(added);
-  }
-  if (auto mended = rows_.end_statement(); !mended) return fail(mended);
-  // A new virtual table inserts rows of its own.
-  if (client.is_definition()) sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
-  result.last_insert_id = sqlite3_last_insert_rowid(connection_.handle());
-  if (client.is_definition()) {
-    if (auto fits = after_definition(statement); !fits) return fail(fits);
-  }
-  return result;
-}
-
-Result<void> TransactionRunner::run_bound(const Statement& statement, CompiledStatement& client,
-                                          ResultBudget& budget, StatementResult& result) {
-  const std::int64_t total_before = sqlite3_total_changes64(connection_.handle());
-  std::int64_t returned = 0;
-  for (;; ++returned) {
-    const Result<bool> has_row = client.step(connection_);
-    if (!has_row) return fail(has_row);
-    if (!*has_row) break;
-    Result<Row> row = client.row(budget);
-    if (!row) return fail(row);
-    result.rows.push_back(std::move(*row));
-    if (auto added = budget.add(result.rows.back()); !added) return added;
-  }
-  const bool changes_rows =
-      client.kind() != StatementKind::read && client.kind() != StatementKind::other;
-  std::int64_t changed = changes_rows ? sqlite3_changes64(connection_.handle()) : 0;
-  // A view has no rows of its own. What counts is what its INSTEAD OF triggers have changed.
-  if (changes_rows && client.changes_view())
-    changed = sqlite3_total_changes64(connection_.handle()) - total_before;
-  result.rows_affected += changed;
-  const StatementKind kind = client.kind();
-  const bool looks_for_rows = kind == StatementKind::update || kind == StatementKind::remove;
-  return check_row_count(statement, looks_for_rows,
-                         kind == StatementKind::read ? returned : changed);
-}
-
-Result<void> TransactionRunner::run_rows(const Statement& statement, CompiledStatement& client,
-                                         ResultBudget& budget, StatementResult& result) {
-  if (client.kind() == StatementKind::other) return takes_no_rows();
-  const Result<std::vector<std::size_t>> places = client.match(statement.rows);
-  if (!places) return fail(places);
-  ParameterRowsReader reader(statement.rows);
-  for (std::size_t i = 0; reader.next(); ++i) {
-    Result<void> done = client.bind_row(reader.row(), *places);
-    if (done) done = run_bound(statement, client, budget, result);
-    if (!done) {
-      done.error().params_index = i;
-      return done;
-    }
-    client.rewind();
-  }
-  return {};
-}
-
-Result<void> TransactionRunner::after_definition(const Statement& statement) {
-  if (auto fits = check_compilable(connection_.database(), connection_.guard(), statement.sql);
-      !fits)
-    return fits;
-  rows_.note_definition(statement.sql);
-  if (creates_virtual_table(statement.sql)) look_for_virtual_tables();
-  return schema_memory_.after_definition();
 }
 
 }  // namespace quorate

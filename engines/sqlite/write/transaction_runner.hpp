@@ -4,17 +4,13 @@
 #include <SQLiteCpp/Statement.h>
 
 #include "core/storage/replicated_engine.hpp"
-#include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/functions/functions.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
-#include "engines/sqlite/statement/statement_cache.hpp"
-#include "engines/sqlite/write/application_indexes.hpp"
-#include "engines/sqlite/write/command_runner.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
-#include "engines/sqlite/write/schema_memory.hpp"
 #include "engines/sqlite/write/session_state.hpp"
+#include "engines/sqlite/write/statement_executor.hpp"
 
 namespace quorate {
 
@@ -40,9 +36,7 @@ class TransactionRunner {
   void note_other_sql();
 
   // Must be called if the database has kApplicationsSqlite.
-  void keep_application_indexes() {
-    if (!application_indexes_) application_indexes_.emplace();
-  }
+  void keep_application_indexes() { executor_.keep_application_indexes(); }
 
   // Must be called when a batch begins.
   void begin_batch();
@@ -76,61 +70,26 @@ class TransactionRunner {
                                         const PrepareLimits& limits, std::size_t place);
   Result<TransactionResult> run_statements(const Transaction& transaction, Part part,
                                            const PrepareLimits& limits);
-  Result<StatementResult> run_undoable(const Statement& statement, const Transaction& transaction,
-                                       const PrepareLimits& limits, ResultBudget& budget);
-  Result<StatementResult> run_recorded(const Statement& statement, const Transaction& transaction,
-                                       const PrepareLimits& limits, ResultBudget& budget);
-  Result<StatementResult> run_statement(const Statement& statement,
-                                        const SharedValue<Rights>& rights,
-                                        const PrepareLimits& limits, ResultBudget& budget);
-  void forget_stale_statements();
-  Result<void> check_permitted(const Statement& statement, CompiledStatement& client,
-                               const SharedValue<Rights>& rights);
-  // Run the statement once with what is bound, or once for each of its rows of parameters. Both add
-  // to `result`.
-  Result<void> run_bound(const Statement& statement, CompiledStatement& client,
-                         ResultBudget& budget, StatementResult& result);
-  Result<void> run_rows(const Statement& statement, CompiledStatement& client, ResultBudget& budget,
-                        StatementResult& result);
-  Result<void> after_definition(const Statement& statement);
-  void look_for_virtual_tables();
   std::int64_t schema_cookie();
   void begin();
   void keep(const Transaction& transaction);
-  void settle();
 
   Connection& connection_;
-  PageCopy& copy_;
   TransactionContext context_;
   RowRecorder recorder_;
   RowWatch rows_;
   SessionState session_;
-  SchemaMemory schema_memory_;
-  // Whether the database has virtual tables, or has had any since it was opened.
-  bool has_virtual_tables_ = false;
   SQLite::Statement savepoint_;
   SQLite::Statement release_;
   SQLite::Statement roll_back_to_;
   SQLite::Statement roll_back_;
-  SQLite::Statement settle_;
-  SQLite::Statement settled_;
   RawStatement read_cookie_;
-  StatementCache statements_;
-  std::optional<ApplicationIndexes> application_indexes_;
+  StatementExecutor executor_;
   // CPU time of this thread when the batch began.
   std::chrono::microseconds batch_began_{};
-  // Counts the statements that may have changed the schema.
-  std::uint64_t definitions_ = 0;
-  // That count when the batch began.
+  // StatementExecutor::definitions() when the batch began.
   std::uint64_t definitions_before_batch_ = 0;
-  // A statement that was compiled earlier may miss a trigger, and thus a table that it writes to.
-  bool are_statements_stale_ = false;
   bool has_committed_ = false;
-  // While statements run that are undone together: the last row id that was inserted before them.
-  std::optional<std::int64_t> inserted_before_undone_;
-  RowWatch::Mark rows_before_undone_;
-  // See CommandContext.
-  std::shared_ptr<NetChanges> staged_;
 };
 
 }  // namespace quorate
