@@ -13,6 +13,11 @@ command_sim() {
   exec build/release/tests/sim/quorate-sim "$@"
 }
 
+command_sim_mount() {
+  build release quorate-mount-sim
+  exec build/release/tests/mount/quorate-mount-sim "$@"
+}
+
 command_chaos() {
   install_packages "${CHAOS_PACKAGES[@]}"
   build release quorate

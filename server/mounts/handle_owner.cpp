@@ -1,6 +1,7 @@
 // PUT and DELETE /v1/owner
 #include <utility>
 
+#include "core/pages/mount_rules.hpp"
 #include "core/pages/page_step.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
@@ -43,7 +44,7 @@ class OwnerChange {
     if (!list) co_return fail(list);
     const std::int64_t silent_ms =
         list->mounts.empty() ? list->others_silent_ms : list->mounts.front().silent_ms;
-    if (silent_ms > owner.lease_ms) co_return Result<void>();
+    if (silent_ms > owner.lease_ms || !obeys(MountRule::wait_out_lease)) co_return Result<void>();
     co_return is_owned_by(owner);
   }
 

@@ -4,6 +4,7 @@
 
 #include "core/data/commit_key.hpp"
 #include "core/data/turn_step.hpp"
+#include "core/pages/mount_rules.hpp"
 #include "core/pages/page_query.hpp"
 #include "core/pages/page_step.hpp"
 #include "core/util/whole_number.hpp"
@@ -77,8 +78,8 @@ HandlerResult post_pages(const ServedDatabase& served, const HttpRequest& reques
   }
   Transaction command = page_command(request.body);
   const bool commits = head.action == PageAction::commit || head.action == PageAction::settle;
-  if (commits || (head.action == PageAction::part && !head.progress))
-    command.key = key_of_pages(head);
+  const bool is_first_part = head.action == PageAction::part && !head.progress;
+  if ((commits || is_first_part) && obeys(MountRule::commit_once)) command.key = key_of_pages(head);
   auto sent = commits ? lock.commit(std::move(command), *deadline)
                       : lock.try_step(std::move(command), *deadline);
   const Result<WriteReceipt> receipt = co_await std::move(sent);

@@ -3,3 +3,32 @@ target_link_libraries(mount_tests PRIVATE engine_main quorate_server SQLiteCpp S
 target_compile_options(mount_tests PRIVATE ${QUICK_TO_COMPILE})
 compile_by_directory(mount_tests)
 add_test(NAME mount_tests COMMAND mount_tests)
+
+# The simulator of mounts. It replaces parts of the C library, as the sanitizers do, so it cannot run with them.
+if(NOT QUORATE_SANITIZE)
+  add_executable(quorate-mount-sim
+    sim/application.cpp
+    sim/bank.cpp
+    sim/controls.cpp
+    sim/faults.cpp
+    sim/hosts.cpp
+    sim/main.cpp
+    sim/plan.cpp
+    sim/sim_cluster.cpp
+    sim/sim_mount.cpp
+    sim/sim_vfs.cpp
+    sim/simulated_system.cpp
+    sim/trial.cpp
+    ../sim/network.cpp
+    ../sim/scheduler.cpp
+    ../sim/sim_disk.cpp
+    ../sim/sim_log.cpp
+  )
+  target_link_libraries(quorate-mount-sim PRIVATE quorate_server SQLiteCpp SQLite::SQLite3)
+  target_compile_options(quorate-mount-sim PRIVATE ${QUICK_TO_COMPILE})
+  set_source_files_properties(sim/simulated_system.cpp ../sim/scheduler.cpp PROPERTIES COMPILE_OPTIONS -O2)
+  compile_by_directory(quorate-mount-sim ALONE sim/main.cpp sim/sim_cluster.cpp sim/simulated_system.cpp ../sim/scheduler.cpp)
+  add_test(NAME mount_sim COMMAND quorate-mount-sim --seeds 60)
+  add_test(NAME mount_sim_replay COMMAND quorate-mount-sim --twice --first 60 --seeds 5)
+  add_test(NAME mount_sim_controls COMMAND quorate-mount-sim --controls)
+endif()

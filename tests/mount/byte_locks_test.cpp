@@ -36,7 +36,7 @@ TEST_CASE("record locks behave like a lock on each byte") {
     for (std::size_t byte = wanted.first; is_free && byte <= wanted.last; ++byte)
       model.at(wanted.owner).at(byte) = wanted.type;
     if (random() % 20 != 0) continue;
-    locks.drop_owner(wanted.owner);
+    locks.drop_owner(wanted.owner, wanted.handle);
     model.at(wanted.owner) = {};
   }
   CHECK(refusals > 100);

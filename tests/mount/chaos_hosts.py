@@ -22,7 +22,7 @@ class MountHost:
         self.name, self.folder, self.mode = name, folder, mode
         self.mount = Mount(urls_of(cluster), folder, name, *flags, prefix=cluster.network.command_prefix(name))
         self.file = self.mount / database
-        self.starts = self.dead_mounts = 0
+        self.starts = 0
         self.clients = {}
         self.journals = []
         self.violations = []
@@ -40,8 +40,8 @@ class MountHost:
         if self.starts:
             if self.mount.process.returncode not in self.expected_codes:
                 self.violations.append(f"{self.name}.{self.starts} has ended with {self.mount.process.returncode}")
-            # fusermount3 gives up if it looks at the directory a moment before the kernel has ended the connection.
-            self.dead_mounts += not wait_until(lambda: not self.mount.is_mounted(), UNMOUNT_S)
+            if not wait_until(lambda: not self.mount.is_mounted(), UNMOUNT_S):
+                self.violations.append(f"{self.name}.{self.starts} has stayed mounted")
             self.close()
         self.starts += 1
         self.expected_codes = {1}

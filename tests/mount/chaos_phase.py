@@ -58,10 +58,8 @@ class Phase:
         quorate(cluster, "db", "create", self.name, "--file", self.folder / self.name, "--for-mount")
         if self.is_exclusive:
             kinds = [(mode, "--exclusive", "--database", self.name, "--lease-ms", lease) for lease in LEASES_MS]
-        elif "--linearizable" in quorate(cluster, "mount", "--help").stdout:
-            kinds = [(mode,), ("linearizable", "--linearizable")]
         else:
-            kinds = [(mode,), (mode,)]
+            kinds = [(mode,), ("linearizable", "--linearizable")]
         self.hosts = [MountHost(cluster, self.folder, name, self.name, *kind)
                       for name, kind in zip(HOSTS, kinds, strict=True)]
         self.sql_journal = Journal(self.folder / "sql.journal")
@@ -145,7 +143,6 @@ class Phase:
             violations.append(f"the copies differ or are damaged: {[content[2] for content in contents]}")
         for host in self.hosts:
             violations += host.violations + host.logged_errors()
-            self.counts["dead mounts that stayed mounted"] += host.dead_mounts
         return [f"{self.name}: {violation}" for violation in violations]
 
     def close(self):

@@ -84,6 +84,21 @@ def test_a_commit_waits_for_a_majority_while_reads_and_checkpoints_go_on(cluster
     assert reader.run("SELECT a FROM t") == rows(cluster, name, "SELECT a FROM t") == [[1]]
 
 
+def test_a_linearizable_read_sees_other_writers_at_once_and_needs_a_leader(cluster, name, mount, connect):
+    writer, reader = connect(mount() / name), connect(mount("--linearizable", "--read-only") / name)
+    writer.run("CREATE TABLE t (a)")
+    for count in range(1, 40):
+        if count % 2:
+            writer.run("INSERT INTO t VALUES (1)")
+        else:
+            assert write(cluster, name, "INSERT INTO t VALUES (1)").ok
+        assert reader.value("SELECT count(*) FROM t") == count
+    with without_majority(cluster):
+        reader.send("SELECT count(*) FROM t")
+        assert not reader.has_result(within_s=2)
+    assert reader.result() == [[39]]
+
+
 def test_the_commit_of_a_writer_that_is_killed_meanwhile_is_not_forgotten(cluster, name, mount, connect):
     host = mount()
     doomed, next_writer = connect(host / name), connect(host / name)

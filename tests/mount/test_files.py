@@ -122,6 +122,14 @@ def test_only_sqlite_changes_the_files(cluster, name, mount, connect, tmp_path, 
     assert connect(host / name).run("SELECT a FROM t") == rows(cluster, name, "SELECT a FROM t") == [[1], [2]]
 
 
+@pytest.mark.parametrize("command", ["mkdir {}/locks", "echo deny > {}/.htaccess"])
+def test_other_files_are_refused_with_advice(mount, command):
+    host = mount()
+    assert "not permitted" in shell(command.format(host.path)).stderr
+    host.wait_log("local directory, with a link for each database")
+    assert ".htaccess" not in shell(f"ls -a {host.path}").stdout
+
+
 @pytest.mark.parametrize("setting", ["journal_mode = DELETE", "locking_mode = EXCLUSIVE"])
 def test_the_log_names_a_setting_that_is_refused(name, mount, connect, setting):
     host = mount()

@@ -105,23 +105,52 @@ print(database.execute("PRAGMA wal_checkpoint").fetchone()[1])
     assert rows(cluster, "small.db", "SELECT a FROM t") == [[1], [2]]
 
 
-def test_a_process_that_has_lost_its_locks_cannot_commit_under_anothers(cluster, name, mount):
+def test_a_process_that_reads_its_own_files_keeps_its_locks(cluster, name, mount):
     careless = """
 import sqlite3, subprocess, sys
 database = sqlite3.connect(sys.argv[1], isolation_level=None)
 database.executescript("CREATE TABLE t (a); PRAGMA wal_checkpoint(TRUNCATE); BEGIN; INSERT INTO t VALUES ('careless')")
-open(sys.argv[1] + "-shm").close()
-other = subprocess.Popen(["sqlite3", sys.argv[1]], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-print("INSERT INTO t VALUES ('other'); PRAGMA wal_checkpoint; BEGIN IMMEDIATE; SELECT 1;", file=other.stdin, flush=True)
-other.stdout.readline(), other.stdout.readline()
+for suffix in ("", "-wal", "-shm"):
+    open(sys.argv[1] + suffix, "rb").close()
+other = subprocess.run(["sqlite3", sys.argv[1], "INSERT INTO t VALUES ('other')"], capture_output=True, text=True)
+print("locked" in other.stderr)
+database.execute("COMMIT")
+"""
+    assert python(careless, mount() / name) == ["True"]
+    assert rows(cluster, name, "SELECT a FROM t") == [["careless"]]
+
+
+def test_a_process_that_has_lost_its_locks_ends_the_open_connections(cluster, name, mount, connect):
+    careless = """
+import os, pathlib, sqlite3, sys
+database = sqlite3.connect(sys.argv[1], isolation_level=None)
+database.executescript("CREATE TABLE t (a); BEGIN; INSERT INTO t VALUES ('careless')")
+[index] = [link for link in pathlib.Path("/proc/self/fd").iterdir() if os.path.realpath(link).endswith("-shm")]
+os.close(os.dup(int(index.name)))
 try:
     database.execute("COMMIT")
 except sqlite3.OperationalError as error:
     print(error.sqlite_errorname)
-other.communicate()
 """
-    assert python(careless, mount() / name) == ["SQLITE_IOERR_WRITE"]
+    host = mount()
+    assert python(careless, host / name) == ["SQLITE_IOERR_WRITE"]
+    host.wait_log("open connections fail from now on")
+    connect(host / name).run("INSERT INTO t VALUES ('other')")
     assert rows(cluster, name, "SELECT a FROM t") == [["other"]]
+
+
+def test_connections_that_close_beside_another_are_not_taken_for_a_refused_setting(name, mount):
+    host = mount()
+    assert python("""
+import sqlite3, sys
+held = sqlite3.connect(sys.argv[1])
+held.execute("CREATE TABLE t (a)")
+for _ in range(3):
+    brief = sqlite3.connect(sys.argv[1])
+    print(*brief.execute("SELECT count(*) FROM t").fetchone())
+    brief.close()
+""", host / name) == ["0"] * 3
+    assert "journal_mode" not in host.log()
 
 
 def test_a_file_may_grow_in_chunks(name, mount):

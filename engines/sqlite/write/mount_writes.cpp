@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/data/turn_step.hpp"
+#include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
 #include "engines/sqlite/pages/mount_notes.hpp"
 
@@ -70,10 +71,11 @@ Result<void> MountWrites::check_no_history() const {
 }
 
 Result<void> MountWrites::check_sender(const PageStepHead& head) const {
-  if (head.epoch != epoch_) {
+  if (head.epoch != epoch_ && obeys(MountRule::check_epoch)) {
     return fail(ErrorCode::precondition_failed, ErrorReason::database_replaced,
                 "The database has been restored since the mount has opened it.");
   }
+  if (!obeys(MountRule::check_owner)) return check_no_history();
   if (owner_.mount != 0 && owner_.mount != head.mount) return owned_by(owner_);
   if (owner_.mount == 0 && head.is_owner) {
     return fail(ErrorCode::precondition_failed, ErrorReason::database_owned,
@@ -83,7 +85,7 @@ Result<void> MountWrites::check_sender(const PageStepHead& head) const {
 }
 
 Result<void> MountWrites::take_pages(Open& open, PageStep& step, const PrepareLimits& limits) {
-  if (step.head.digest_before != draft_.digest()) {
+  if (step.head.digest_before != draft_.digest() && obeys(MountRule::check_base)) {
     return fail(ErrorCode::precondition_failed, ErrorReason::pages_stale,
                 "The database has changed since the transaction has read it.");
   }

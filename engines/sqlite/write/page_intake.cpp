@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/pages/mount_rules.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/draft_vfs.hpp"
@@ -69,7 +70,8 @@ Result<void> PageIntake::finish(std::uint64_t digest_after) {
     return malformed_pages("some of the pages by which the database grows are missing");
   for (PageNumber page = former_count; page > page_count_; --page)
     digest_ -= draft_.sealed_checksum(page);
-  if (digest_ != digest_after) return malformed_pages("they do not match their digest");
+  if (digest_ != digest_after && obeys(MountRule::check_base))
+    return malformed_pages("they do not match their digest");
   return has_new_schema_ ? check_schema() : Result<void>();
 }
 

@@ -27,8 +27,9 @@ bool ByteLocks::set(const ByteLock& wanted) {
   return true;
 }
 
-void ByteLocks::drop_owner(std::uint64_t owner) {
-  std::erase_if(locks_, [owner](const ByteLock& held) { return held.owner == owner; });
+void ByteLocks::drop_owner(std::uint64_t owner, std::uint64_t handle) {
+  std::erase_if(locks_,
+                [=](const ByteLock& held) { return held.owner == owner && held.handle == handle; });
 }
 
 void ByteLocks::drop_handle(std::uint64_t handle) {

@@ -31,7 +31,9 @@ class ByteLocks {
   std::optional<ByteLock> conflict_with(const ByteLock& wanted) const;
   // Takes, changes or frees a lock. Returns false, and changes nothing, if there is a conflict.
   bool set(const ByteLock& wanted);
-  void drop_owner(std::uint64_t owner);
+  // Drops only what the owner has taken through this open file. POSIX would drop all that it has,
+  // so a program that merely reads its own files would let others write beside it.
+  void drop_owner(std::uint64_t owner, std::uint64_t handle);
   void drop_handle(std::uint64_t handle);
 
   // Whether any of these bytes is locked: by this owner, or without one by anybody.

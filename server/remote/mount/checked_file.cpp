@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/pages/mount_rules.hpp"
 #include "server/remote/mount/wal_frames.hpp"
 
 namespace quorate::mount {
@@ -40,7 +41,8 @@ Result<std::string> CheckedFile::read(std::uint64_t at, std::size_t size) const 
   for (std::uint64_t before = first; before < end; ++before) {
     const auto page = static_cast<PageNumber>(before + 1);
     const auto one = std::string_view(bytes).substr((before - first) * page_bytes_, page_bytes_);
-    if (common_checksum(page, one) == checksums_.of(page)) continue;
+    if (common_checksum(page, one) == checksums_.of(page) || !obeys(MountRule::check_cached_pages))
+      continue;
     return fail(ErrorCode::corrupt, "Page " + std::to_string(page) + " of " +
                                         file_.path().string() + " does not match its checksum.");
   }

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/util/error_reason.hpp"
-#include "server/http/http_fetch.hpp"
 #include "server/remote/client/problem_particulars.hpp"
 
 namespace quorate::mount {
@@ -53,7 +52,7 @@ Result<std::string> ClusterLink::try_node(std::size_t node, const LinkRequest& r
     sent.headers.emplace_back(request.is_json ? "Content-Type: application/json"
                                               : "Content-Type: application/octet-stream");
   }
-  Result<FetchedResponse> response = fetch(sent);
+  Result<FetchedResponse> response = fetch_(sent);
   if (response && response->status / 100 == 2) return std::move(response->body);
   if (response) return fail(error_in(*response, url));
   if (is_cancelled_) {

@@ -6,10 +6,12 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
 #include "core/util/error.hpp"
+#include "server/http/http_fetch.hpp"
 #include "server/remote/client/api_client.hpp"
 
 namespace quorate::mount {
@@ -36,10 +38,15 @@ bool may_pass(const Error& error);
 
 class ClusterLink {
  public:
+  using Fetch = std::function<Result<FetchedResponse>(const FetchRequest&)>;
+
   // Once the flag is true, all requests fail. It must outlive the link.
   ClusterLink(ClientOptions options, std::vector<std::string> urls,
-              const std::atomic<bool>& is_cancelled)
-      : options_(std::move(options)), urls_(std::move(urls)), is_cancelled_(is_cancelled) {}
+              const std::atomic<bool>& is_cancelled, Fetch way = fetch)
+      : options_(std::move(options)),
+        urls_(std::move(urls)),
+        is_cancelled_(is_cancelled),
+        fetch_(std::move(way)) {}
 
   const ClientOptions& options() const { return options_; }
 
@@ -61,6 +68,7 @@ class ClusterLink {
   const ClientOptions options_;
   const std::vector<std::string> urls_;
   const std::atomic<bool>& is_cancelled_;
+  const Fetch fetch_;
   std::atomic<std::size_t> preferred_ = 0;
 };
 

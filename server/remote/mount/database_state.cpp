@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
@@ -17,6 +18,7 @@ constexpr std::chrono::seconds kRepeatedLogPause{5};
 bool DatabaseState::may_write(Clock::time_point now) const {
   if (ended || is_behind || applying || unsettled || is_committing) return false;
   if (context.mode == MountMode::exclusive) return context.lease.is_valid();
+  if (!obeys(MountRule::let_lock_run_out)) return cluster_lock.has_slice();
   return cluster_lock.is_held(now) && cluster_lock.has_slice() && !cluster_lock.is_spent(now);
 }
 
@@ -30,7 +32,7 @@ void DatabaseState::checkpoint(std::unique_lock<std::mutex>& lock) {
     lock.unlock();
     // If it fails, the files are as with any WAL database that is in use.
     [[maybe_unused]] const Result<void> moved =
-        context.helpers.run({.database = context.directory / client.name()}, bytes);
+        context.run_helper({.database = context.directory / client.name()}, bytes);
     lock.lock();
   }
   wal_reads = 0;
@@ -39,13 +41,13 @@ void DatabaseState::checkpoint(std::unique_lock<std::mutex>& lock) {
 PageStepHead DatabaseState::step_head(PageAction action) const {
   const MountId mount = context.lease.owner().mount;
   const bool is_owner = context.mode == MountMode::exclusive;
-  const std::uint64_t lock = cluster_lock.id() != 0 ? cluster_lock.id() : random_number() | 1U;
+  // An owner never waits for a step of its own that has arrived late.
+  const std::uint64_t lock = is_owner ? mount : cluster_lock.id();
   return {.action = action,
           .epoch = epoch,
           .mount = mount,
           .is_owner = is_owner,
-          // An owner never waits for a step of its own that has arrived late.
-          .lock = is_owner ? mount : lock,
+          .lock = lock != 0 ? lock : random_number() | 1U,
           .has_held_lock = is_owner || cluster_lock.was_granted()};
 }
 

@@ -15,6 +15,7 @@
 #include "server/remote/mount/local_replica.hpp"
 #include "server/remote/mount/mount_context.hpp"
 #include "server/remote/mount/page_client.hpp"
+#include "server/remote/mount/read_confirmations.hpp"
 #include "server/remote/mount/sqlite_locks.hpp"
 
 namespace quorate::mount {
@@ -40,6 +41,8 @@ struct DatabaseState {
   // Whether an application's transaction may begin to write now.
   bool may_write(Clock::time_point now) const;
   bool has_granted_writer() const { return writer && writer->kind == LocalWriter::Kind::granted; }
+  // Whether SQLite may be about to publish an accepted commit.
+  bool is_publishing() const { return writer && writer->has_committed; }
   // Whether applications read, and the replica should therefore follow the cluster.
   bool is_being_read(Clock::time_point now) const;
   // Has a helper move the WAL into the database file, as far as other connections allow. Unlocks
@@ -92,6 +95,9 @@ struct DatabaseState {
   Clock::time_point read_at = {};
   // The first read that has found the replica old, if it still is.
   std::optional<Clock::time_point> awaited_since = {};
+  ReadConfirmations confirmations = {};
+  // Counts the commits whose writers have unlocked.
+  std::uint64_t published = 0;
 
   // Since the last commit. The kernel does not cache them.
   std::size_t wal_reads = 0;

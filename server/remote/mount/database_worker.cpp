@@ -2,7 +2,7 @@
 
 #include <thread>
 
-#include "core/cluster/database_info.hpp"
+#include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
@@ -62,7 +62,13 @@ bool DatabaseWorker::do_next(Lock& lock, Clock::time_point now) {
     state.checkpoint(lock);
     return true;
   }
-  if (!is_poll_due || (!is_owner && (is_writing || state.cluster_lock.was_granted()))) return false;
+  // Pages are fetched only while no commit of this host can overtake them.
+  const bool may_commit = is_owner || is_writing || state.cluster_lock.was_granted();
+  if (state.confirmations.is_wanted(now) && !state.is_behind && !state.unsettled) {
+    may_commit ? confirm_reads(lock) : catch_up(lock);
+    return true;
+  }
+  if (!is_poll_due || (may_commit && !is_owner)) return false;
   is_owner ? check_ownership(lock) : catch_up(lock);
   return true;
 }
@@ -128,7 +134,8 @@ void DatabaseWorker::take_cluster_lock(Lock& lock) {
     return pause_after(lock, "cannot write", outcome.error());
   }
   state.cluster_lock.confirm(sent);
-  state.is_behind |= outcome->digest != state.replica.checksums().digest();
+  if (obeys(MountRule::catch_up_first))
+    state.is_behind |= outcome->digest != state.replica.checksums().digest();
   if (state.is_behind) return;
   state.current_at = sent;
   state.awaited_since.reset();
@@ -151,21 +158,41 @@ void DatabaseWorker::check_ownership(Lock& lock) {
   if (outcome && !state_->is_committing) free_cluster_lock(lock);
 }
 
+void DatabaseWorker::confirm_reads(Lock& lock) {
+  DatabaseState& state = *state_;
+  const ReadConfirmations::Ticket last = state.confirmations.last_drawn();
+  const std::uint64_t digest = state.replica.checksums().digest();
+  const std::uint64_t sequence = state.sequence;
+  lock.unlock();
+  Result<PageReply> reply = state.client.query({}, Clock::now());
+  lock.lock();
+  if (reply && reply->epoch != state.epoch) reply = database_was_replaced();
+  if (!reply) return pause_after(lock, "cannot read", reply.error());
+  if (reply->digest == digest) {
+    state.confirmations.confirm(last, Clock::now());
+    state.changed.notify_all();
+  } else if (sequence == state.sequence) {
+    state.is_behind = true;
+  }
+}
+
 void DatabaseWorker::catch_up(Lock& lock) {
   DatabaseState& state = *state_;
+  const ReadConfirmations::Ticket last = state.confirmations.last_drawn();
   const Clock::time_point began = Clock::now();
   polled_at_ = began;
   if (auto done = fetch_and_apply(lock); !done)
     return pause_after(lock, "cannot follow the cluster", done.error());
   if (state.is_behind) return;
   state.current_at = began;
+  state.confirmations.confirm(last, Clock::now());
   if (state.awaited_since <= began) state.awaited_since.reset();
   state.changed.notify_all();
 }
 
 Result<void> DatabaseWorker::fetch_and_apply(Lock& lock) {
   DatabaseState& state = *state_;
-  StagedPages staged(state.context.cache / (database_id_text(random_number()) + ".staged"));
+  StagedPages staged(state.context.cache / staged_name_);
   const std::uint64_t digest = state.replica.checksums().digest();
   const PageFetch fetch{
       .ask =
@@ -204,7 +231,7 @@ Result<void> DatabaseWorker::apply(Lock& lock, const StagedPages& staged, const 
   const std::uint64_t digest = state.replica.checksums().digest();
   lock.unlock();
   Result<void> done =
-      staged.empty() ? Result<void>() : state.context.helpers.run(job, staged.size());
+      staged.empty() ? Result<void>() : state.context.run_helper(job, staged.size());
   lock.lock();
   state.applying.reset();
   const bool is_accepted = state.replica.checksums().digest() == target.digest;

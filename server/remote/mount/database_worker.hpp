@@ -5,8 +5,10 @@
 
 #include <memory>
 #include <mutex>
+#include <string>
 #include <utility>
 
+#include "core/cluster/database_info.hpp"
 #include "server/remote/mount/database_state.hpp"
 #include "server/remote/mount/page_fetch.hpp"
 #include "server/remote/mount/staged_pages.hpp"
@@ -37,12 +39,14 @@ class DatabaseWorker : public std::enable_shared_from_this<DatabaseWorker> {
   void take_cluster_lock(Lock& lock);
   void free_cluster_lock(Lock& lock);
   void check_ownership(Lock& lock);
+  void confirm_reads(Lock& lock);
   void catch_up(Lock& lock);
   Result<void> fetch_and_apply(Lock& lock);
   Result<void> apply(Lock& lock, const StagedPages& staged, const PageState& target);
   void pause_after(Lock& lock, std::string_view what, const Error& error);
 
   const std::shared_ptr<DatabaseState> state_;
+  const std::string staged_name_ = database_id_text(random_number()) + ".staged";
   // These are guarded by the state's mutex.
   bool is_running_ = false;
   // Since the cluster's lock was asked for.

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <set>
 
+#include "server/remote/mount/helper_pool.hpp"
 #include "server/remote/mount/mount_directory.hpp"
 
 namespace quorate::mount {
@@ -16,6 +17,7 @@ namespace quorate::mount {
 struct FuseFiles {
   const MountContext& context;
   MountDirectory& directory;
+  const HelperPool& helpers;
   // Who may open the files besides the mount's own user. The first one is shown as their owner.
   std::set<uid_t> users;
 };

@@ -38,6 +38,26 @@ bool run_fusermount(std::string option, std::string directory) {
   return error == 0;
 }
 
+// Starts a process that unmounts the directory if this one leaves it dead. libfuse's auto_unmount
+// gives up if it looks while the kernel is still aborting the connection. Other threads are
+// running, so the child only makes system calls.
+bool start_unmounter(const std::filesystem::path& directory) {
+  std::array<int, 2> life{};
+  if (::pipe2(life.data(), O_CLOEXEC) != 0) return false;
+  if (const pid_t process = ::fork(); process != 0) {
+    ::close(life[0]);
+    return process > 0;
+  }
+  ::setpgid(0, 0);
+  ::dup2(life[0], STDIN_FILENO);
+  ::close_range(STDOUT_FILENO, ~0U, 0);
+  for (char ignored = 0; ::read(STDIN_FILENO, &ignored, 1) != 0;) continue;
+  struct statfs system = {};
+  if (::statfs(directory.c_str(), &system) != 0 && (errno == ENOTCONN || errno == ECONNABORTED))
+    ::execlp("fusermount3", "fusermount3", "-uzq", directory.c_str(), nullptr);
+  ::_exit(0);
+}
+
 void choose_capabilities(void*, fuse_conn_info* kernel) {
   // With the writeback cache, a write would return before the mount has seen it. And the kernel's
   // cache has the only current copy of the WAL index, so it must never be dropped.
@@ -76,12 +96,13 @@ Result<std::filesystem::path> FuseMount::prepare(const std::filesystem::path& di
 }
 
 Result<void> FuseMount::start(FuseFiles& files) {
+  if (!start_unmounter(files.context.directory)) return cannot_mount("no process can be started.");
   fuse_lowlevel_ops operations{};
   operations.init = choose_capabilities;
   add_name_operations(operations);
   add_file_operations(operations);
   std::string name = "quorate";
-  std::string options = "-ofsname=quorate,subtype=quorate,auto_unmount";
+  std::string options = "-ofsname=quorate,subtype=quorate";
   if (!files.users.empty()) options += ",allow_other";
   std::array<char*, 2> words{name.data(), options.data()};
   fuse_args arguments{.argc = words.size(), .argv = words.data(), .allocated = 0};
@@ -89,24 +110,25 @@ Result<void> FuseMount::start(FuseFiles& files) {
       fuse_session_new(&arguments, &operations, sizeof(operations), &files);
   if (session == nullptr || fuse_session_mount(session, files.context.directory.c_str()) != 0)
     return cannot_mount("FUSE has refused " + files.context.directory.string() + ", see above.");
-  session_ = session;
+  directory_ = files.context.directory;
   // A connection that has the former file open must not combine its pages with the new WAL.
   files.directory.on_replacement([session](std::uint64_t entry) {
     fuse_lowlevel_notify_inval_inode(session, inode_of(entry, Part::database), 0, 0);
   });
-  std::thread([this] {
+  std::thread([this, session] {
     fuse_loop_config* const threads = fuse_loop_cfg_create();
     fuse_loop_cfg_set_max_threads(threads, kMostFuseThreads);
     fuse_loop_cfg_set_idle_threads(threads, kMostIdleFuseThreads);
-    fuse_session_loop_mt(session_, threads);
+    fuse_session_loop_mt(session, threads);
     fuse_loop_cfg_destroy(threads);
     has_ended_ = true;
   }).detach();
   return {};
 }
 
+// libfuse would close the device, while threads still use its descriptor.
 void FuseMount::unmount() {
-  if (session_ != nullptr) fuse_session_unmount(session_);
+  if (!directory_.empty() && !has_ended()) run_fusermount("-uzq", directory_);
 }
 
 }  // namespace quorate::mount

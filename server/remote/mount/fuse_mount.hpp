@@ -1,13 +1,12 @@
 // Mounts FuseFiles on a directory, and serves them on threads of their own until the process ends.
-// If it is killed, fusermount3 unmounts the directory.
+// If it is killed, a watcher unmounts the directory.
 #pragma once
 
 #include <atomic>
 #include <filesystem>
+#include <string>
 
 #include "server/remote/mount/fuse_files.hpp"
-
-struct fuse_session;  // NOLINT(readability-identifier-naming)
 
 namespace quorate::mount {
 
@@ -25,7 +24,8 @@ class FuseMount {
   void unmount();
 
  private:
-  fuse_session* session_ = nullptr;
+  // Empty until it is mounted.
+  std::string directory_;
   std::atomic<bool> has_ended_ = false;
 };
 

@@ -1,6 +1,7 @@
 // The FUSE operations on names and attributes.
 #include <sys/statvfs.h>
 
+#include <atomic>
 #include <ctime>
 #include <string>
 #include <string_view>
@@ -111,7 +112,7 @@ void set_attributes(fuse_req_t request, fuse_ino_t inode, struct stat* wanted, i
 // Returns an errno. ESTALE makes the kernel look the name up again.
 int open_entry(fuse_req_t request, MountEntry& entry, Part part, fuse_file_info* info) {
   const MountContext& context = files_of(request).context;
-  const bool is_helper = context.helpers.is_helper(fuse_req_ctx(request)->pid);
+  const bool is_helper = files_of(request).helpers.is_helper(fuse_req_ctx(request)->pid);
   const bool only_reads = (static_cast<unsigned>(info->flags) & O_ACCMODE) == O_RDONLY;
   const bool only_writes = (static_cast<unsigned>(info->flags) & O_ACCMODE) == O_WRONLY;
   const bool is_applications = part == Part::database && !is_helper;
@@ -145,8 +146,21 @@ void open_file(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
   if (fuse_reply_open(request, info) != 0) delete &behind_handle<OpenFile>(info);
 }
 
+// An application may ask again and again.
+void refuse_other_file(fuse_req_t request, const char* name) {
+  static std::atomic_flag is_told;
+  if (!is_told.test_and_set()) {
+    spdlog::warn(
+        "{}: a mount has no directories, and no files but databases. Give the application a local "
+        "directory, with a link for each database.",
+        name);
+  }
+  fuse_reply_err(request, EPERM);
+}
+
 void create_file(fuse_req_t request, fuse_ino_t, const char* name, mode_t, fuse_file_info* info) {
   if (!admits(request)) return;
+  if (std::string_view(name).starts_with('.')) return refuse_other_file(request, name);
   // That is how `cp` and `mv` begin, which would leave an empty database behind.
   if ((static_cast<unsigned>(info->flags) & (O_ACCMODE | O_EXCL)) == (O_WRONLY | O_EXCL))
     return refuse_write(request);
@@ -220,7 +234,7 @@ void add_name_operations(fuse_lowlevel_ops& operations) {
   operations.rename = [](fuse_req_t request, fuse_ino_t, const char* name, fuse_ino_t, const char*,
                          unsigned) { refuse_change_of(request, name); };
   operations.mkdir = [](fuse_req_t request, fuse_ino_t, const char* name, mode_t) {
-    refuse_change_of(request, name);
+    refuse_other_file(request, name);
   };
   operations.statfs = [](fuse_req_t request, fuse_ino_t) {
     struct statvfs cache = {};

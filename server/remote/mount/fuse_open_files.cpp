@@ -68,7 +68,7 @@ void add_file_operations(fuse_lowlevel_ops& operations) {
   operations.getlk = get_lock;
   operations.flush = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
     const auto& file = behind_handle<OpenFile>(info);
-    file.database->drop_locks_of_owner(file.part, info->lock_owner);
+    file.database->drop_locks_of_owner(file.part, info->lock_owner, info->fh);
     fuse_reply_err(request, 0);
   };
   // An OFD lock belongs to the open file, and no flush names its owner.

@@ -40,6 +40,8 @@ void commit_staged(PageFile& file, const HelperJob& job) {
   file.commit();
 }
 
+}  // namespace
+
 Result<void> run_job(const HelperJob& job) {
   return guarded([&job]() -> Result<void> {
     PageFile file(job.database, PageFile::Access::write);
@@ -52,8 +54,6 @@ Result<void> run_job(const HelperJob& job) {
     return {};
   });
 }
-
-}  // namespace
 
 std::string encode(const HelperJob& job) {
   Encoder out;

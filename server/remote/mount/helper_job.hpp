@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string>
 
+#include "core/util/error.hpp"
+
 namespace quorate::mount {
 
 // The argument with which the program is a helper, and the descriptor of its socket.
@@ -22,6 +24,9 @@ struct HelperJob {
 };
 
 std::string encode(const HelperJob& job);
+
+// Errors: those of SQLite.
+Result<void> run_job(const HelperJob& job);
 
 // Runs the jobs that arrive on the socket until that is closed, and returns the exit code. It
 // responds to each with `+`, or with `-` and what has failed.

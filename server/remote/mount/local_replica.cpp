@@ -5,6 +5,7 @@
 #include <ranges>
 #include <span>
 
+#include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
@@ -39,7 +40,8 @@ bool LocalReplica::is_checkpointed() const {
 }
 
 Result<void> LocalReplica::check_recovery() const {
-  return has_had_commit_ ? wal_is_lost("its index is damaged") : Result<void>();
+  if (!has_had_commit_ || !obeys(MountRule::end_at_recovery)) return {};
+  return wal_is_lost("its index is damaged");
 }
 
 Result<void> LocalReplica::write_database(std::uint64_t at, std::string_view bytes) {
@@ -52,7 +54,8 @@ Result<void> LocalReplica::write_database(std::uint64_t at, std::string_view byt
   }
   if (at % layout_.page_bytes != 0 || bytes.size() != layout_.page_bytes ||
       at / layout_.page_bytes >= kNoFrame ||
-      !logged_checksums_.contains(common_checksum(page, bytes)))
+      (!logged_checksums_.contains(common_checksum(page, bytes)) &&
+       obeys(MountRule::only_accepted_pages)))
     return not_by_sqlite();
   return database_.write(page, bytes);
 }
@@ -102,6 +105,7 @@ Result<std::optional<HeldCommit>> LocalReplica::write_wal(std::uint64_t at,
 Result<void> LocalReplica::check_wal_write(std::uint64_t at, std::string_view bytes) {
   if (at < kWalHeaderBytes)
     return at == 0 && is_wal_header(bytes, layout_) ? restart_wal() : not_by_sqlite();
+  if (!obeys(MountRule::follow_last_commit)) return {};
   if (!writer_.has_written) {
     // A writer begins behind the last commit that has been published.
     if (has_wal_header_ && at == accepted_end()) return {};
@@ -119,7 +123,7 @@ Result<void> LocalReplica::check_wal_write(std::uint64_t at, std::string_view by
 }
 
 Result<void> LocalReplica::restart_wal() {
-  if (!is_checkpointed()) {
+  if (!is_checkpointed() && obeys(MountRule::restart_when_checkpointed)) {
     if (auto undone = take_back_last_commit(); !undone) return undone;
     if (!is_checkpointed())
       return wal_is_lost("it restarts although the database file lacks some of its commits");

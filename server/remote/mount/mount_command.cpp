@@ -24,14 +24,16 @@ struct MountFlags : ServerFlags {
   std::vector<std::string> databases;
   std::vector<std::string> users;
   std::vector<std::string> command;
-  std::uint32_t lease_ms = 4'000;
+  std::uint32_t lease_ms = mount::kDefaultLease.count();
   bool is_exclusive = false;
   bool is_read_only = false;
+  bool has_linearizable_reads = false;
 };
 
 int run_mount_command(MountFlags& flags) {
   mount::MountOptions options{.directory = flags.directory,
                               .cache = flags.cache,
+                              .has_linearizable_reads = flags.has_linearizable_reads,
                               .databases = {flags.databases.begin(), flags.databases.end()},
                               .lease = mount::Millis(flags.lease_ms),
                               .command = flags.command};
@@ -60,6 +62,9 @@ void add_mount_modes(CLI::App& command, MountFlags& flags) {
       "Wait until no other mount owns the databases, and then be their only writer.");
   command.add_flag("--read-only", flags.is_read_only, "Follow the databases, and refuse writes.")
       ->excludes(exclusive);
+  command.add_flag("--linearizable", flags.has_linearizable_reads,
+                   "Make each read transaction wait until the leader confirms that the replica is "
+                   "current. Reads that overlap within one process may share a confirmation.");
   command
       .add_option("--lease-ms", flags.lease_ms,
                   "With --exclusive: a standby takes over after this much silence. A mount that "

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "server/remote/mount/bare_directory.hpp"
-#include "server/remote/mount/helper_pool.hpp"
+#include "server/remote/mount/helper_job.hpp"
 #include "server/remote/mount/mount_lease.hpp"
 
 namespace quorate::mount {
@@ -19,9 +19,11 @@ enum class MountMode : std::uint8_t { shared, read_only, exclusive };
 struct MountContext {
   ClusterLink& link;
   MountLease& lease;
-  HelperPool& helpers;
+  // See HelperPool::run().
+  std::function<Result<void>(const HelperJob&, std::uint64_t bytes)> run_helper;
   const BareDirectory& bare_directory;
   MountMode mode = MountMode::shared;
+  bool has_linearizable_reads = false;
   // Both are absolute.
   std::filesystem::path directory;
   std::filesystem::path cache;

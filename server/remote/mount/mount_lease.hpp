@@ -14,6 +14,8 @@
 
 namespace quorate::mount {
 
+inline constexpr Millis kDefaultLease{4'000};
+
 class MountLease {
  public:
   MountLease(ClusterLink& link, Millis length);

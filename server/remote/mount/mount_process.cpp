@@ -5,6 +5,7 @@
 #include <atomic>
 #include <csignal>
 #include <cstdlib>
+#include <functional>
 #include <thread>
 #include <utility>
 
@@ -53,14 +54,18 @@ class MountProcess {
         bare_directory_(options_.directory),
         context_{.link = link_,
                  .lease = lease_,
-                 .helpers = helpers_,
+                 .run_helper = std::bind_front(&HelperPool::run, &helpers_),
                  .bare_directory = bare_directory_,
                  .mode = options_.mode,
+                 .has_linearizable_reads = options_.has_linearizable_reads,
                  .directory = options_.directory,
                  .cache = options_.cache,
                  .on_end = [this] { has_ended_database_ = true; }},
         directory_(context_, options_.databases),
-        files_{.context = context_, .directory = directory_, .users = options_.users} {}
+        files_{.context = context_,
+               .directory = directory_,
+               .helpers = helpers_,
+               .users = options_.users} {}
 
   // Returns the exit code.
   int run() {

@@ -18,10 +18,11 @@ struct MountOptions {
   // Empty: below the user's cache directory.
   std::filesystem::path cache = {};
   MountMode mode = MountMode::shared;
+  bool has_linearizable_reads = false;
   // Empty: all that the login may use.
   std::set<std::string> databases = {};
   std::set<uid_t> users = {};
-  Millis lease{4'000};
+  Millis lease = kDefaultLease;
   // May be empty.
   std::vector<std::string> command = {};
 };

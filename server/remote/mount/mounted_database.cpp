@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
 #include "server/remote/mount/wal_gate.hpp"
 
@@ -100,7 +101,7 @@ Result<std::string> MountedDatabase::read(Part part, std::uint64_t at, std::size
 Result<void> MountedDatabase::write(Part part, std::uint64_t process, std::uint64_t at,
                                     std::string_view bytes) {
   DatabaseState& state = *state_;
-  if (part == Part::shm) return shm_.write(at, bytes);
+  if (part == Part::shm) return write_wal_index(at, bytes);
   Lock lock(state.mutex);
   if (state.ended) return fail(*state.ended);
   if (part == Part::database) {
@@ -113,6 +114,15 @@ Result<void> MountedDatabase::write(Part part, std::uint64_t process, std::uint6
   Result<void> done = write_to_wal(state, lock, process, at, bytes);
   if (state.is_behind || state.unsettled) worker_->wake();
   return done;
+}
+
+// SQLite extends the index after a commit has been accepted, and does not publish it if that fails.
+Result<void> MountedDatabase::write_wal_index(std::uint64_t at, std::string_view bytes) {
+  Result<void> done = shm_.write(at, bytes);
+  if (done) return done;
+  const Lock lock(state_->mutex);
+  if (state_->writer) state_->writer->refusal = done.error();
+  return noted(std::move(done));
 }
 
 Result<void> MountedDatabase::resize(Part part, std::uint64_t size) {
@@ -137,10 +147,8 @@ std::optional<ByteLock> MountedDatabase::find_conflict(Part part, const ByteLock
 Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, bool is_helper) {
   DatabaseState& state = *state_;
   Lock lock(state.mutex);
-  if (SqliteLocks::is_read_lock(part, wanted) && !is_helper) {
-    wait_until_current(lock);
-    wait_for_commit(lock, wanted.owner);
-  }
+  if (SqliteLocks::is_read_lock(part, wanted) && !is_helper && !wait_to_read(lock, wanted.owner))
+    return false;
   if (SqliteLocks::is_recovery_lock(part, wanted)) {
     if (auto safe = state.replica.check_recovery(); !safe) state.end(safe.error());
   }
@@ -150,6 +158,35 @@ Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, bool i
   const bool is_set = state.locks.set(part, wanted);
   if (part == Part::shm) check_writer_is_there(true);
   return is_set;
+}
+
+// Returns false if the lock must be refused for now.
+bool MountedDatabase::wait_to_read(Lock& lock, std::uint64_t owner) {
+  DatabaseState& state = *state_;
+  if (!state.context.has_linearizable_reads || !obeys(MountRule::confirm_reads)) {
+    wait_until_current(lock);
+    wait_for_commit(lock, owner);
+    return true;
+  }
+  // A writer that restarts the WAL takes its read lock again.
+  if (state.locks.has_write_lock(owner) || state.confirmations.take_repetition(owner)) return true;
+  // The reader may have seen the commit that is being published.
+  const std::uint64_t seen = state.published + (state.is_publishing() ? 1 : 0);
+  if (!wait_until_confirmed(lock)) return false;
+  if (state.published > seen) state.confirmations.expect_repetition(owner);
+  return true;
+}
+
+bool MountedDatabase::wait_until_confirmed(Lock& lock) {
+  DatabaseState& state = *state_;
+  const Clock::time_point now = state.read_at = Clock::now();
+  const ReadConfirmations::Ticket ticket = state.confirmations.draw(now);
+  worker_->wake();
+  return state.changed.wait_until(lock, state.confirmations.deadline(now), [&] {
+    const bool is_published = !state.is_publishing() && state.doubtful.empty();
+    return state.ended || (state.confirmations.is_confirmed(ticket) &&
+                           (is_published || !obeys(MountRule::read_what_is_published)));
+  });
 }
 
 void MountedDatabase::wait_until_current(Lock& lock) {
@@ -172,8 +209,7 @@ void MountedDatabase::wait_until_current(Lock& lock) {
 void MountedDatabase::wait_for_commit(Lock& lock, std::uint64_t owner) {
   const DatabaseState& state = *state_;
   state_->changed.wait_for(lock, kLongestCommitWait, [&] {
-    return !state.is_committing &&
-           !(state.writer && state.writer->has_committed && state.writer->owner != owner);
+    return !state.is_committing && !(state.is_publishing() && state.writer->owner != owner);
   });
 }
 
@@ -236,7 +272,9 @@ void MountedDatabase::check_writer_is_there(bool has_unlocked) {
   if (!state.writer || state.locks.has_write_lock(state.writer->owner)) return;
   const bool has_committed = state.writer->has_committed;
   if (state.has_granted_writer()) state.cluster_lock.end_transaction(Clock::now(), has_committed);
-  const bool may_have_failed = !has_unlocked || state.writer->refusal;
+  const bool may_have_failed =
+      (!has_unlocked && obeys(MountRule::distrust_dead_writer)) || state.writer->refusal;
+  if (has_committed && !may_have_failed) ++state.published;
   state.writer.reset();
   if (has_committed && may_have_failed) {
     state.doubtful = state.replica.last_pages();
@@ -246,9 +284,10 @@ void MountedDatabase::check_writer_is_there(bool has_unlocked) {
   if (state.is_behind || state.unsettled) worker_->wake();
 }
 
-void MountedDatabase::drop_locks_of_owner(Part part, std::uint64_t owner) {
+void MountedDatabase::drop_locks_of_owner(Part part, std::uint64_t owner, std::uint64_t handle) {
   const Lock lock(state_->mutex);
-  state_->locks.of(part).drop_owner(owner);
+  state_->locks.of(part).drop_owner(owner, handle);
+  state_->confirmations.take_repetition(owner);
   check_writer_is_there(false);
 }
 

@@ -42,7 +42,7 @@ class MountedDatabase {
   // Returns false if the lock is busy.
   Result<bool> set_lock(Part part, const ByteLock& wanted, bool is_helper);
   // A process has closed a descriptor of the file, or has ended.
-  void drop_locks_of_owner(Part part, std::uint64_t owner);
+  void drop_locks_of_owner(Part part, std::uint64_t owner, std::uint64_t handle);
   // The last descriptor of an open file is closed.
   void drop_locks_of_handle(Part part, std::uint64_t handle);
 
@@ -54,6 +54,9 @@ class MountedDatabase {
  private:
   using Lock = std::unique_lock<std::mutex>;
 
+  Result<void> write_wal_index(std::uint64_t at, std::string_view bytes);
+  bool wait_to_read(Lock& lock, std::uint64_t owner);
+  bool wait_until_confirmed(Lock& lock);
   void wait_until_current(Lock& lock);
   void wait_for_commit(Lock& lock, std::uint64_t owner);
   Result<bool> take_write_lock(Lock& lock, const ByteLock& wanted, bool is_helper);

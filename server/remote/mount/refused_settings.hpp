@@ -21,7 +21,7 @@ class RefusedSettings {
     bool goes_on = false;
     for (auto& [handle, attempt] : attempts_) {
       if (attempt.owner != wanted.owner || attempt.has_unlocked) continue;
-      attempt.has_unlocked = part == Part::database && wanted.type == LockType::none;
+      attempt.has_unlocked = SqliteLocks::is_last_unlock(part, wanted);
       goes_on |= SqliteLocks::is_read_lock(part, wanted);
     }
     return goes_on;

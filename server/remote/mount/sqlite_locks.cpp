@@ -11,7 +11,7 @@ constexpr std::uint64_t kFirstReadByte = 123;
 constexpr std::uint64_t kLastReadByte = 127;
 // Each connection has a read lock here. One that finds none resets the WAL's index.
 constexpr std::uint64_t kOpenByte = 128;
-// In the database file. A write lock on the pending byte would keep new connections out.
+// In the database file.
 constexpr std::uint64_t kPendingByte = 0x4000'0000;
 constexpr std::uint64_t kFirstSharedByte = kPendingByte + 2;
 constexpr std::uint64_t kLastSharedByte = kFirstSharedByte + 509;
@@ -33,7 +33,11 @@ bool SqliteLocks::is_read_lock(Part part, const ByteLock& wanted) {
 
 bool SqliteLocks::is_exclusive_lock(Part part, const ByteLock& wanted) {
   return part == Part::database && wanted.type == LockType::write &&
-         (wanted.covers(kPendingByte) || wanted.overlaps(kFirstSharedByte, kLastSharedByte));
+         wanted.overlaps(kFirstSharedByte, kLastSharedByte);
+}
+
+bool SqliteLocks::is_last_unlock(Part part, const ByteLock& wanted) {
+  return part == Part::database && wanted.type == LockType::none && wanted.covers(kFirstSharedByte);
 }
 
 std::optional<ByteLock> SqliteLocks::conflict_with(Part part, const ByteLock& wanted) const {
@@ -46,7 +50,12 @@ std::optional<ByteLock> SqliteLocks::conflict_with(Part part, const ByteLock& wa
 
 bool SqliteLocks::set(Part part, const ByteLock& wanted) {
   if (part == Part::shm && races_with_restart(wanted)) return false;
-  return !conflict_with(part, wanted) && of(part).set(wanted);
+  if (conflict_with(part, wanted)) return false;
+  // It would keep new connections out, so it is granted but not recorded. SQLite then asks for the
+  // exclusive lock only if its process has no other connection.
+  const bool is_pending =
+      part == Part::database && wanted.type == LockType::write && wanted.covers(kPendingByte);
+  return is_pending || of(part).set(wanted);
 }
 
 // If a writer restarts the WAL during a checkpoint, older versions of SQLite take its new frames

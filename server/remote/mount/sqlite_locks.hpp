@@ -27,6 +27,8 @@ class SqliteLocks {
   // Whether it asks to have the database alone, which is never granted. A connection tries that
   // once when it closes.
   static bool is_exclusive_lock(Part part, const ByteLock& wanted);
+  // Whether it gives up the shared lock, which a connection keeps until it closes.
+  static bool is_last_unlock(Part part, const ByteLock& wanted);
 
   std::optional<ByteLock> conflict_with(Part part, const ByteLock& wanted) const;
   // Returns false if there is a conflict.

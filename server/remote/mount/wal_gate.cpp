@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
@@ -24,6 +25,7 @@ Result<void> send_commit(DatabaseState& state, std::unique_lock<std::mutex>& loc
   // A step has a time limit.
   state.changed.wait(lock, [&state] { return !state.is_stepping; });
   const Clock::time_point sent = Clock::now();
+  const ReadConfirmations::Ticket last_read = state.confirmations.last_drawn();
   PageStepHead head = state.step_head(PageAction::commit);
   head.sequence = ++state.sequence;
   head.keeps_lock = state.cluster_lock.is_kept_after_commit(sent);
@@ -36,12 +38,14 @@ Result<void> send_commit(DatabaseState& state, std::unique_lock<std::mutex>& loc
   lock.unlock();
   Result<void> done = state.client.commit(head, pages);
   lock.lock();
+  if (!obeys(MountRule::hold_commit)) done = {};
   state.is_committing = false;
   state.changed.notify_all();
   if (done) {
     state.current_at = sent;
     state.awaited_since.reset();
-  } else if (done.error().outcome == Outcome::unknown) {
+    state.confirmations.confirm(last_read, Clock::now());
+  } else if (done.error().outcome == Outcome::unknown && obeys(MountRule::settle_first)) {
     state.unsettled = head.sequence;
   }
   if (done && !head.keeps_lock) {
@@ -91,11 +95,13 @@ Result<void> write_as(DatabaseState& state, std::unique_lock<std::mutex>& lock,
 
 Result<void> write_to_wal(DatabaseState& state, std::unique_lock<std::mutex>& lock,
                           std::uint64_t process, std::uint64_t at, std::string_view bytes) {
-  // A process that closes any descriptor of the -shm file loses its locks, and does not know it.
+  // It may have lost its locks without knowing. Its rollback then takes the frames of other writers
+  // out of the WAL index.
   if (!state.writer || state.is_committing ||
-      (state.writer->owner != process && state.locks.is_process(state.writer->owner))) {
+      (state.writer->owner != process && state.locks.is_process(state.writer->owner) &&
+       obeys(MountRule::only_writer_writes))) {
     const auto refused = not_by_sqlite();
-    state.note_failure("a write was refused", refused.error());
+    if (obeys(MountRule::only_writer_writes)) state.end(refused.error());
     return refused;
   }
   Result<void> done = check_writer(state, *state.writer);

@@ -27,7 +27,7 @@ std::string draw_mounts(ApiClient& server, std::size_t width) {
          number("databases", ""),
          number("lag_ms", " ms"),
          number("silent_ms", " ms ago"),
-         {.text = on_one_line(locks)}});
+         {.text = is_silent ? "" : on_one_line(locks)}});
   }
   return draw(table, width);
 }

@@ -1,0 +1,75 @@
+// Three nodes on the simulated network, with one database of the SQLite engine, and the real
+// handlers of the routes that mounts use. Only HTTP itself and the logins are left out.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "server/http/http_fetch.hpp"
+#include "tests/mount/sim/simulated_system.hpp"
+#include "tests/sim/network.hpp"
+
+namespace quorate::mount_sim {
+
+inline constexpr const char* kDatabaseName = "app.db";
+inline constexpr std::uint64_t kDatabaseId = 1;
+
+// The way from one host to the nodes. Each fault lasts until the time that it names.
+struct LinkFaults {
+  std::int64_t loses_requests_us = 0;
+  std::int64_t loses_responses_us = 0;
+  // Requests arrive only some time after that.
+  std::int64_t holds_requests_us = 0;
+  // If not 0, the next commit begins such a fault, of this length.
+  std::int64_t hold_at_commit_us = 0;
+  // If not empty, only the way to this node has the faults.
+  std::string only_node = {};
+};
+
+// Calls that return something block.
+class SimCluster {
+ public:
+  explicit SimCluster(const std::filesystem::path& directory);
+  ~SimCluster();
+
+  // Must be called after each event of the scheduler.
+  void run_handlers();
+
+  const std::vector<std::string>& names() const { return names_; }
+  // Returns any node if none leads.
+  std::string leader() const;
+  Result<FetchedResponse> fetch(LinkFaults& link, const FetchRequest& request);
+
+  // These need a calm cluster.
+  void create_database();
+  // Changes the file.
+  void restore(const std::filesystem::path& file);
+  void check_replicas_are_equal();
+
+  Result<void> write(const std::vector<std::string>& statements);
+
+  void kill(const std::string& name, std::int64_t down_us);
+  void pause(const std::string& name, std::int64_t time_us);
+  void isolate(const std::string& name);
+  sim::Network& network() { return network_; }
+  bool is_whole() const;
+
+ private:
+  struct Node;
+  struct Handlers;
+
+  Node& node_of(const std::string& name) const;
+  void start(Node& node);
+
+  const std::filesystem::path directory_;
+  const std::vector<std::string> names_{"n1", "n2", "n3"};
+  // Never fails.
+  Process world_;
+  sim::Network network_;
+  const std::unique_ptr<Handlers> handlers_;
+  std::vector<std::unique_ptr<Node>> nodes_;
+};
+
+}  // namespace quorate::mount_sim
