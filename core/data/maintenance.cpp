@@ -23,8 +23,7 @@ std::string beginning_of(std::string_view sql) {
 
 bool is_schema_change(const Statement& statement) {
   SqlLexer lexer(statement.sql);
-  SqlToken verb = lexer.next();
-  while (verb.is(";")) verb = lexer.next();
+  const SqlToken verb = lexer.next_verb();
   if (!verb.is("CREATE"))
     return verb.is("ALTER") || verb.is("DROP") || verb.is("REINDEX") || verb.is("ANALYZE");
   const SqlToken kind = lexer.next();

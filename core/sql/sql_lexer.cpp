@@ -186,4 +186,10 @@ SqlToken SqlLexer::next() {
   return token;
 }
 
+SqlToken SqlLexer::next_verb() {
+  SqlToken token = next();
+  while (token.is(";")) token = next();
+  return token;
+}
+
 }  // namespace quorate

@@ -53,6 +53,8 @@ class SqlLexer {
   // Skips white space and comments.
   SqlToken next();
   SqlToken next_or_gap();
+  // Also skips semicolons, so it returns the first token of the next statement.
+  SqlToken next_verb();
 
   // Where the last token ends, and what follows it.
   std::size_t offset() const { return at_; }

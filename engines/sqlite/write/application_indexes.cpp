@@ -11,8 +11,7 @@ namespace quorate {
 Result<void> ApplicationIndexes::check(SQLite::Database& database, CompiledStatement& statement,
                                        std::string_view sql) {
   SqlLexer lexer(sql);
-  SqlToken verb = lexer.next();
-  while (verb.is(";")) verb = lexer.next();
+  const SqlToken verb = lexer.next_verb();
   if (verb.is("REINDEX")) {
     return fail(ErrorCode::forbidden_sql,
                 "The indexes are those of an application's own SQLite. Run REINDEX on its mount.");

@@ -90,8 +90,7 @@ void RowWatch::note_definition(std::string_view sql) {
 // The statement has run, so it is well-formed, and ends with the name of its savepoint.
 void RowWatch::follow_savepoints(std::string_view sql) {
   SqlLexer lexer(sql);
-  SqlToken verb = lexer.next();
-  while (verb.is(";")) verb = lexer.next();
+  const SqlToken verb = lexer.next_verb();
   if (!verb.is("SAVEPOINT") && !verb.is("RELEASE") && !verb.is("ROLLBACK")) return;
   std::string name;
   for (SqlToken token = lexer.next(); token && !token.is(";"); token = lexer.next())

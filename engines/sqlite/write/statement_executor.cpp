@@ -18,8 +18,7 @@ namespace {
 
 bool creates_virtual_table(std::string_view sql) {
   SqlLexer lexer(sql);
-  SqlToken verb = lexer.next();
-  while (verb.is(";")) verb = lexer.next();
+  const SqlToken verb = lexer.next_verb();
   return verb.is("CREATE") && lexer.next().is("VIRTUAL");
 }
 
