@@ -34,6 +34,13 @@ def test_an_application_moves_onto_a_mount_by_a_link(cluster, mount, connect, tm
     check_equal(cluster, "shop.db")
 
 
+def test_a_database_that_was_never_opened_is_not_created_beneath_a_stopped_mount(name, mount):
+    host = mount()
+    assert host.stop() == 0
+    assert "unable to open" in shell(f"sqlite3 {host / name} 'CREATE TABLE t (a)'").stderr
+    host.start()
+
+
 def test_hosts_and_sql_clients_share_a_database(cluster, name, mount, connect):
     first, second = connect(mount() / name), connect(mount() / name)
     first.run("CREATE TABLE counter (n)", "INSERT INTO counter VALUES (0)")

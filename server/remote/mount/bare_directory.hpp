@@ -1,5 +1,5 @@
 // The directory beneath a mount. While nothing is mounted, SQLite would create an empty local
-// database there, and the application would write to that. So each database that is used gets a
+// database there, and the application would write to that. So each database that is known gets a
 // link to itself there, which makes opening it fail. PHP would remember any other target.
 //
 // Threads: any.

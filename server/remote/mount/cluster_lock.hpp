@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "core/pages/mount_rules.hpp"
 #include "core/util/random_number.hpp"
 #include "server/remote/mount/cluster_link.hpp"
 
@@ -23,12 +24,16 @@ class ClusterLock {
   }
   bool was_granted() const { return confirmed_.has_value(); }
   // The leader keeps it for longer than this after each step.
-  bool is_held(Clock::time_point now) const { return confirmed_ && now < *confirmed_ + kTrust; }
+  bool is_held(Clock::time_point now) const {
+    return confirmed_ && (now < *confirmed_ + kTrust || !obeys(MountRule::let_lock_run_out));
+  }
   bool needs_renewal(Clock::time_point now) const {
     return confirmed_ && now > *confirmed_ + kRenewal;
   }
   // Whether it should go back before the next transaction.
-  bool is_spent(Clock::time_point now) const { return confirmed_ && now > spent_at_; }
+  bool is_spent(Clock::time_point now) const {
+    return confirmed_ && now > spent_at_ && obeys(MountRule::let_lock_run_out);
+  }
   bool is_kept_after_commit(Clock::time_point now) const { return now < slice_end_; }
 
   // A request sent at `sent` has been granted.

@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
@@ -18,7 +17,6 @@ constexpr std::chrono::seconds kRepeatedLogPause{5};
 bool DatabaseState::may_write(Clock::time_point now) const {
   if (ended || is_behind || applying || unsettled || is_committing) return false;
   if (context.mode == MountMode::exclusive) return context.lease.is_valid();
-  if (!obeys(MountRule::let_lock_run_out)) return cluster_lock.has_slice();
   return cluster_lock.is_held(now) && cluster_lock.has_slice() && !cluster_lock.is_spent(now);
 }
 

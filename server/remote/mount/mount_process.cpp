@@ -116,9 +116,11 @@ class MountProcess {
   // Those that are named must exist, or be created. An exclusive mount needs to know all.
   Result<std::vector<MountDirectory::Entry>> find_first_entries() {
     std::vector<std::string> names(options_.databases.begin(), options_.databases.end());
-    if (names.empty() && options_.mode == MountMode::exclusive) {
+    if (names.empty()) {
       Result<std::vector<std::string>> all = directory_.list_names();
       if (!all) return fail(all);
+      for (const std::string& name : *all) bare_directory_.block(name);
+      if (options_.mode != MountMode::exclusive) return {};
       if (all->empty()) {
         return fail(ErrorCode::not_found,
                     "There is no database to own. Name one with --database, which creates it.");

@@ -65,7 +65,9 @@ constexpr auto kControls = std::to_array<Control>({
     {MountRule::catch_up_first, "catch_up_first",
      [](const Plan& plan) { return competes_under(plan, "rough network"); }},
     {MountRule::let_lock_run_out, "let_lock_run_out",
-     [](const Plan& plan) { return is_overtaken_under(plan, "paused mount"); }},
+     [](const Plan& plan) {
+       return !plan.has_one_writer() && is_orderly(plan) && plan.habits.transfers < 100;
+     }},
     {MountRule::distrust_dead_writer, "distrust_dead_writer",
      [](const Plan& plan) { return is_busy_under(plan, "killed application"); }},
     {MountRule::follow_last_commit, "follow_last_commit", leaves_commits_unpublished},
@@ -86,7 +88,7 @@ constexpr auto kControls = std::to_array<Control>({
      }},
     {MountRule::read_what_is_published, "read_what_is_published",
      [](const Plan& plan) {
-       return is_linearizable(plan) && competes_under(plan, "paused application");
+       return is_linearizable(plan) && is_overtaken_under(plan, "paused application");
      }},
 });
 

@@ -54,25 +54,33 @@ void hold_commit(SimCluster&, Host& host) {
     sleep_us(host.link.holds_requests_us - now_us() + 4 * kSecond);
 }
 
-// It often waits for the moment at which a process writes.
-template <bool IsHelper, bool Kills>
-void strike_client(SimCluster&, Host& host) {
+// Often waits for the moment at which one writes. Returns null if there is none for a while.
+Client* find_client(Host& host, bool is_helper) {
   const bool wants_writer = random().chance(700);
   for (int tries = 0; tries < 300 && host.mount != nullptr; ++tries, sleep_us(kMs / 2)) {
-    std::vector<Client*> clients = host.mount->clients(IsHelper);
+    std::vector<Client*> clients = host.mount->clients(is_helper);
     if (wants_writer) std::erase_if(clients, [](const Client* each) { return !each->has_written; });
-    if (clients.empty()) continue;
-    Client& client = *clients.at(random().next() % clients.size());
-    return Kills ? client.end() : client.pause(some_time_us());
+    if (!clients.empty()) return clients.at(random().next() % clients.size());
   }
+  return nullptr;
+}
+
+template <bool IsHelper, bool Kills>
+void strike_client(SimCluster&, Host& host) {
+  if (Client* const client = find_client(host, IsHelper))
+    Kills ? client->end() : client->pause(some_time_us());
 }
 
 void kill_mount(SimCluster&, Host& host) {
+  find_client(host, false);
   if (host.mount != nullptr) host.mount->end();
 }
 
 void pause_mount(SimCluster&, Host& host) {
-  if (host.mount != nullptr) host.mount->pause(some_time_us());
+  find_client(host, false);
+  const std::int64_t time_us = some_time_us();
+  if (host.mount != nullptr) host.mount->pause(time_us);
+  if (random().chance(500)) sleep_us(time_us);
 }
 
 void damage_cache(SimCluster&, Host& host) {
