@@ -38,6 +38,8 @@ def test_a_database_that_was_never_opened_is_not_created_beneath_a_stopped_mount
     host = mount()
     assert host.stop() == 0
     assert "unable to open" in shell(f"sqlite3 {host / name} 'CREATE TABLE t (a)'").stderr
+    for suffix in ("-wal", "-shm"):
+        assert "symbolic links" in shell(f"echo > {host / name}{suffix}").stderr
     host.start()
 
 

@@ -27,9 +27,13 @@ class BareDirectory {
     return !error;
   }
 
-  // If this fails, the directory is not writable anyway, or has the link.
-  void block(const std::string& name) const {
-    [[maybe_unused]] const int failed = ::symlinkat(name.c_str(), file_.descriptor(), name.c_str());
+  // A connection that has opened only the database when the mount ends would create a local WAL.
+  // If this fails, the directory is not writable anyway, or has the links.
+  void block(const std::string& database) const {
+    for (const std::string& name : {database, database + "-wal", database + "-shm"}) {
+      [[maybe_unused]] const int failed =
+          ::symlinkat(name.c_str(), file_.descriptor(), name.c_str());
+    }
   }
 
  private:
