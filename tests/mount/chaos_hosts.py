@@ -1,5 +1,6 @@
 """A host of the chaos: a mount and its applications, which a supervisor starts again whenever they end."""
 
+import re
 import signal
 import subprocess
 import sys
@@ -11,7 +12,7 @@ from mounts import LEASH, PATIENCE_S, WITH_OWN_SQLITE, Mount, urls_of, wait_unti
 CLIENTS = 2
 UNMOUNT_S = 2
 # An owner may learn from the cluster that it has been replaced, before its own lease ends.
-DISOWNED = "does not own the database any more"
+DISOWNED = re.compile("does not own the database any more|An exclusive mount on .* owns the database")
 
 
 class MountHost:
@@ -86,7 +87,7 @@ class MountHost:
 
     def logged_errors(self):
         return [line for line in self.mount.log().splitlines()
-                if " error " in line and not (self.mode == "exclusive" and DISOWNED in line)]
+                if " error " in line and not (self.mode == "exclusive" and DISOWNED.search(line))]
 
     def close(self):
         self.mount.close()

@@ -147,6 +147,20 @@ def test_open_connections_end_with_their_database(cluster, name, mount, connect,
     assert rows(cluster, name, "SELECT * FROM other") == [[1]]
 
 
+@pytest.mark.parametrize("is_fetched", [False, True])
+def test_a_read_of_a_database_that_has_ended_does_not_call_it_malformed(cluster, name, mount, connect, is_fetched):
+    """It reads from the WAL, or from a part of the database file that the kernel has not cached."""
+    host = mount()
+    writer = connect((mount() if is_fetched else host) / name)
+    writer.run("PRAGMA wal_autocheckpoint = 0", "CREATE TABLE t (a)", LARGE)
+    reader = connect(host / name)
+    reader.run("BEGIN", "SELECT 1 FROM sqlite_schema")
+    quorate(cluster, "db", "delete", name, "--yes")
+    host.wait_log("has been deleted")
+    with pytest.raises(SqliteError, match="SQLITE_IOERR_READ"):
+        reader.run("SELECT count(*) FROM t")
+
+
 def test_a_size_limit_is_a_full_disk_to_the_application(cluster, name, mount, connect):
     quorate(cluster, "db", "limit", name, "1MiB")
     application = connect(mount() / name)

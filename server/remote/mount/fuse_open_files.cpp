@@ -22,11 +22,12 @@ ByteLock byte_lock_of(const fuse_file_info& info, const struct flock& given) {
   return lock;
 }
 
+// SQLite would report EIO as a malformed database, which some applications then delete.
 void read_file(fuse_req_t request, fuse_ino_t, std::size_t size, off_t at, fuse_file_info* info) {
   const auto& file = behind_handle<OpenFile>(info);
   const Result<std::string> bytes =
       file.database->read(file.part, static_cast<std::uint64_t>(at), size);
-  bytes ? fuse_reply_buf(request, bytes->data(), bytes->size()) : fuse_reply_err(request, EIO);
+  bytes ? fuse_reply_buf(request, bytes->data(), bytes->size()) : fuse_reply_err(request, ESTALE);
 }
 
 void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t size, off_t at,
