@@ -78,7 +78,7 @@ info:
     **PostgreSQL.** A server that was started with `--engine postgres` serves a PostgreSQL database. SQL, values and
     `index` are PostgreSQL's then, and what it does itself, such as backups, gets 501. If it was started with
     `--mode`, the modes count PostgreSQL's servers, and receipts name them. Otherwise PostgreSQL's settings decide, and
-    `dual_write` gets 400. The guide `docs/postgres.md` tells what to know.
+    `dual_write` gets 400. The guide `docs/operating/postgres.md` tells what to know.
 
     **Browsers.** Web pages from other origins can use the API if the operator lists their origins (`cors-origins`;
     off by default). Preflight requests (OPTIONS with `Origin` and `Access-Control-Request-Method`) to any path in
@@ -2325,7 +2325,7 @@ paths:
       x-permission: user
       summary: Follow a table with Electric's clients
       description: |
-        The HTTP protocol of Electric, for its client libraries. The table needs a history. The guide `docs/electric.md` tells
+        The HTTP protocol of Electric, for its client libraries. The table needs a history. The guide `docs/guides/electric.md` tells
         what is supported.
       parameters:
         - name: table
@@ -2750,7 +2750,7 @@ paths:
       description: |
         The cluster posts the events of the change feed to the URL: signed, in order and at least once. Its host
         must be among the server's `webhook-hosts`. A webhook that exists keeps its secret and its position unless you send
-        others, and one that has stopped starts again. The guide `docs/webhooks.md` describes the messages.
+        others, and one that has stopped starts again. The guide `docs/guides/webhooks.md` describes the messages.
       parameters:
         - $ref: '#/components/parameters/WebhookName'
         - $ref: '#/components/parameters/RequestId'
@@ -3493,7 +3493,7 @@ paths:
         - $ref: '#/components/parameters/RequestId'
       requestBody:
         required: true
-        description: The query, encoded as in `docs/formats.md`.
+        description: The query, encoded as in `docs/internals/formats.md`.
         content:
           application/octet-stream:
             schema:
@@ -3501,7 +3501,7 @@ paths:
               format: binary
       responses:
         '200':
-          description: The pages, encoded as in `docs/formats.md`.
+          description: The pages, encoded as in `docs/internals/formats.md`.
           headers:
             Quorate-Index:
               $ref: '#/components/headers/QuorateIndex'
@@ -3556,7 +3556,7 @@ paths:
         - $ref: '#/components/parameters/RequestId'
       requestBody:
         required: true
-        description: The step, encoded as in `docs/formats.md`.
+        description: The step, encoded as in `docs/internals/formats.md`.
         content:
           application/octet-stream:
             schema:
@@ -3564,7 +3564,7 @@ paths:
               format: binary
       responses:
         '200':
-          description: The outcome, encoded as in `docs/formats.md`.
+          description: The outcome, encoded as in `docs/internals/formats.md`.
           headers:
             Quorate-Index:
               $ref: '#/components/headers/QuorateIndex'

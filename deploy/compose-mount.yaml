@@ -1,4 +1,4 @@
-# An unchanged application on an exclusive mount, and its standby. It adds to compose.yaml: docs/mount-deploy.md.
+# An unchanged application on an exclusive mount, and its standby. It adds to compose.yaml: docs/operating/mount-deploy.md.
 x-application: &application
   # The mount and the application share a container, so its image needs both.
   build:
@@ -13,7 +13,7 @@ x-application: &application
   command: [python3, /app/counter.py, /mnt/quorate/app.db]
   environment:
     QUORATE_URL: http://n1:8080,http://n2:8080,http://n3:8080
-    QUORATE_TOKEN: ${APP_TOKEN:?see docs/mount-deploy.md}
+    QUORATE_TOKEN: ${APP_TOKEN:?see docs/operating/mount-deploy.md}
   devices: [/dev/fuse]
   cap_add: [SYS_ADMIN]
   # Docker's AppArmor profile forbids all mounts.

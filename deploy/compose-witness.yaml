@@ -1,4 +1,4 @@
-# Two nodes and a witness, which votes but keeps no data, on one machine: docs/deploy.md.
+# Two nodes and a witness, which votes but keeps no data, on one machine: docs/start/install.md.
 name: quorate-witness
 
 x-node: &node

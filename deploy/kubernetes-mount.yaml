@@ -1,5 +1,5 @@
 # An unchanged application in two pods, each with a mount as its sidecar, for the cluster of kubernetes.yaml. It requires
-# Kubernetes 1.29. docs/mount-deploy.md shows how to make the Secret `app-mount` and the ConfigMap `app`.
+# Kubernetes 1.29. docs/operating/mount-deploy.md shows how to make the Secret `app-mount` and the ConfigMap `app`.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,6 +1,6 @@
 // Gives quorum and dual_write on a database that replicates itself: it says whether a transaction
 // may commit, and when a commit may be acknowledged
-// (docs/decisions/0023-modes-on-postgresql.md).
+// (docs/internals/decisions/0023-modes-on-postgresql.md).
 //
 // Thread-safe. Calls block; those that arrive together share one request to the database.
 #pragma once

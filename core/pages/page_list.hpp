@@ -1,5 +1,5 @@
 // Whole pages as they travel between a mount and the cluster. They are as all nodes have them
-// (docs/formats.md).
+// (docs/internals/formats.md).
 #pragma once
 
 #include <cstdint>

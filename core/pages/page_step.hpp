@@ -1,6 +1,6 @@
 // What a mount sends to write. Each PageStep travels as a step of a command (turn_step.hpp), so it
 // shares the write lock, the keys and the forwarding with SQL. It requires an admin of the
-// database. docs/formats.md has the encoding.
+// database. docs/internals/formats.md has the encoding.
 //
 // The lock only decides who waits. What commits is decided by the epoch, the owner and the digest.
 #pragma once

@@ -1,7 +1,7 @@
 // The base of a new replicated engine. It implements what every engine would write alike: the chain
 // of digests, the check that changes fit the replica, what an entry does to the meta, and when the
 // draft is dropped. An engine writes the 13 methods that are pure here, and the 2 of Reader.
-// docs/engines.md shows one.
+// docs/internals/engines.md shows one.
 //
 // Threads: the node's writer thread, unless a comment allows any thread. Calls block.
 #pragma once

@@ -1,5 +1,5 @@
-// The contract of a storage engine: a database that runs SQL transactions. docs/engines.md shows
-// how to write one.
+// The contract of a storage engine: a database that runs SQL transactions.
+// docs/internals/engines.md shows how to write one.
 //
 // Threads. An engine is one session: its members are called by one thread at a time, except for
 // open_reader(), open_cursor() and interrupt_readers(), which any thread may call. So are the

@@ -2,7 +2,7 @@
 // uses: EngineDraft, EngineReplica, EngineFiles or EngineReads. No member takes Quorate's locks.
 //
 // A new engine derives from BasicEngine (core/storage/basic_engine.hpp), which implements most of
-// this. docs/engines.md shows one.
+// this. docs/internals/engines.md shows one.
 #pragma once
 
 #include <memory>

@@ -1,6 +1,6 @@
 // Databases whose rows are on other servers, through Citus or foreign tables. Keys and the marks of
 // commits are on the server that Quorate talks to, so they speak for the rows only if that server's
-// commit decides for all. See docs/decisions/0026-keys-commit-with-sharded-rows.md.
+// commit decides for all. See docs/internals/decisions/0026-keys-commit-with-sharded-rows.md.
 //
 // `schema` is that of Quorate's own tables, as an SQL identifier. All functions block.
 #pragma once

@@ -1,5 +1,5 @@
 // Finds the timeline in a backup that this process may add to, or begins one, so that servers with
-// the same cluster id never mix their histories (docs/decisions/0025-backups-have-timelines.md).
+// the same cluster id never mix their histories (decision 0025 in docs/internals/decisions).
 //
 // Threads: the keeper's. Blocks.
 #pragma once

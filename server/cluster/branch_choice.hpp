@@ -1,6 +1,6 @@
 // Decides which branch of its cluster a node belongs to. Copies of a cluster's files that run as a
 // cluster of their own have the same ids and the same past, but they are in the next branch, and
-// nodes of different branches refuse each other (docs/decisions/0005-members-are-instances.md).
+// nodes of different branches refuse each other (decision 0005 in docs/internals/decisions).
 //
 // Not thread-safe.
 #pragma once

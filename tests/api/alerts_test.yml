@@ -1,6 +1,6 @@
-# For `promtool test rules`: when each alert of docs/monitoring/alerts.yml fires, and that a healthy cluster has none.
+# For `promtool test rules`: when each alert of docs/operating/monitoring/alerts.yml fires, and that a healthy cluster has none.
 rule_files:
-  - ../../docs/monitoring/alerts.yml
+  - ../../docs/operating/monitoring/alerts.yml
 evaluation_interval: 1m
 
 tests:
@@ -50,7 +50,7 @@ tests:
               description: >-
                 Prometheus cannot scrape any process of this cluster. Start the processes that are not running; their
                 logs say why they ended. If they are running, check the network, and whether Prometheus may still log in
-                (docs/monitoring.md).
+                (docs/operating/monitoring.md).
 
   - name: no node leads; of the second cluster only the witness is left, and the third is on PostgreSQL
     interval: 1m

@@ -1,4 +1,4 @@
-"""The recipes of docs/identity-providers.md with tokens in each provider's shape, and what keys and signatures pass."""
+"""The recipes of docs/operating/identity-providers.md with tokens in each provider's shape, and what keys and signatures pass."""
 
 import base64
 import concurrent.futures
@@ -44,7 +44,7 @@ def key_file(folder, *jwks):
 
 def recipe(folder, provider):
     """The flags for the provider's block in the manual."""
-    section = (ROOT / "docs/identity-providers.md").read_text().split(f"\n## {provider}\n")[1]
+    section = (ROOT / "docs/operating/identity-providers.md").read_text().split(f"\n## {provider}\n")[1]
     (folder / "quorate.toml").write_text(re.search(r"```toml\n(.*?)```", section, re.DOTALL)[1])
     return "--config", "quorate.toml"
 

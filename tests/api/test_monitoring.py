@@ -1,4 +1,4 @@
-"""docs/monitoring.md and its files, with the real Prometheus and three nodes."""
+"""docs/operating/monitoring.md and its files, with the real Prometheus and three nodes."""
 
 import json
 import re
@@ -16,8 +16,8 @@ sys.path.append(str(ROOT / "tests/cluster"))
 from processes import Cluster  # noqa: E402  (found only now)
 
 TOOLS = ROOT / "build/tools/prometheus/usr/bin"
-RULES = ROOT / "docs/monitoring/alerts.yml"
-DASHBOARD = json.loads((ROOT / "docs/monitoring/dashboard.json").read_text())
+RULES = ROOT / "docs/operating/monitoring/alerts.yml"
+DASHBOARD = json.loads((ROOT / "docs/operating/monitoring/dashboard.json").read_text())
 PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
 VARIABLES = {"$__rate_interval": "5s", "$__range": "1m", "$job": "quorate", "$instance": ".*", "$node": ".*"}
 ADMIN_TOKEN = "a-long-token-that-only-this-test-knows"
@@ -37,7 +37,7 @@ def rules():
 
 
 def example(language):
-    text = (ROOT / "docs/monitoring.md").read_text()
+    text = (ROOT / "docs/operating/monitoring.md").read_text()
     return re.search(rf"^```{language}\n(.*?)^```\n", text, re.DOTALL | re.MULTILINE)[1]
 
 
@@ -51,7 +51,7 @@ def wait_for(attempt):
 
 
 class Prometheus:
-    """Scrapes the cluster as docs/monitoring.md says, but more often."""
+    """Scrapes the cluster as docs/operating/monitoring.md says, but more often."""
 
     def __init__(self, folder, cluster):
         subprocess.run(["sh", "-ec", example("sh")], cwd=folder, check=True, timeout=TIMEOUT_S, env={
@@ -198,7 +198,7 @@ def test_all_metrics_exist(cluster, prometheus):
     make_traffic(cluster)
     lists = [variable["query"]["query"] for variable in DASHBOARD["templating"]["list"] if variable["type"] == "query"]
     listed = {re.fullmatch(r"label_values\((\w+)(\{.*\})?, \w+\)", query)[1] for query in lists}
-    documented = set(re.findall(r"`(quorate_\w+)`", (ROOT / "docs/monitoring.md").read_text()))
+    documented = set(re.findall(r"`(quorate_\w+)`", (ROOT / "docs/operating/monitoring.md").read_text()))
     queries = [*dashboard_queries(), *(rule["expr"] for rule in rules())]
     named = listed | documented | set().union(*map(names_in, queries))
 

@@ -13,6 +13,6 @@ def test_the_conflict_names_the_field_that_allows_it(server, sql):
     server.must_write({"sql": sql, "params": [5], "allow_no_rows": True})
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/sql.md"])
+@pytest.mark.parametrize("page", ["README.md", "docs/reference/sql.md"])
 def test_the_manual_names_it(page):
     assert "allow_no_rows" in (ROOT / page).read_text()

@@ -1,4 +1,4 @@
-"""The proxies of docs/proxies.md with TLS, configured as it says, in front of a server."""
+"""The proxies of docs/operating/proxies.md with TLS, configured as it says, in front of a server."""
 
 import json
 import re
@@ -12,14 +12,14 @@ import requests
 import proxies
 from conftest import BINARY, ROOT, Server
 
-# Caddy 2.6 sometimes gives up a server that answers at once, and ends the response as if it were whole (docs/proxies.md).
+# Caddy 2.6 sometimes gives up a server that answers at once, and ends the response as if it were whole (docs/operating/proxies.md).
 CUT = "aborting with incomplete response"
 PASSWORD = "correct horse battery staple"
 TOOLS = ROOT / "build/tools/proxies"
 
 
 def example(language):
-    return re.search(rf"^```{language}\n(.*?)^```\n", (ROOT / "docs/proxies.md").read_text(), re.DOTALL | re.MULTILINE)[1]
+    return re.search(rf"^```{language}\n(.*?)^```\n", (ROOT / "docs/operating/proxies.md").read_text(), re.DOTALL | re.MULTILINE)[1]
 
 
 def nginx(folder, upstream, port):

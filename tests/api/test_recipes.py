@@ -8,7 +8,7 @@ import pytest
 from backups import report, wait_until
 from conftest import BINARY, ROOT
 
-PAGE = ROOT / "docs/curl.md"
+PAGE = ROOT / "docs/guides/curl.md"
 GUIDES = ["transactions", "queries", "rows", "loading", "history"]
 DEFAULT_URL = "http://127.0.0.1:8080"
 SEPARATOR = "--- next recipe ---"
@@ -48,7 +48,7 @@ def test_every_recipe(make_server, tmp_path):
 
 @pytest.mark.parametrize("guide", GUIDES)
 def test_the_examples_of_a_guide(guide, make_server, tmp_path):
-    check_recipes(ROOT / f"docs/{guide}.md", make_server(), tmp_path)
+    check_recipes(ROOT / f"docs/guides/{guide}.md", make_server(), tmp_path)
 
 
 def test_the_guide_to_databases(make_server, tmp_path, monkeypatch):
@@ -57,7 +57,7 @@ def test_the_guide_to_databases(make_server, tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
     server = make_server("--backup-to", tmp_path / "backups")
     wait_until(server, lambda: report(server).get("index"))
-    check_recipes(ROOT / "docs/databases.md", server, tmp_path)
+    check_recipes(ROOT / "docs/guides/databases.md", server, tmp_path)
 
 
 def follow(page, server, tmp_path):
@@ -85,7 +85,7 @@ def test_the_readme_from_top_to_bottom(make_server, tmp_path):
 
 
 def test_the_tour_from_top_to_bottom(make_server, tmp_path):
-    answers = follow(ROOT / "docs/tour.md", make_server(), tmp_path)
+    answers = follow(ROOT / "docs/start/tour.md", make_server(), tmp_path)
     assert any('ETag: "3"' in each and '"version":4' in each for each in answers), answers
 
 

@@ -35,7 +35,7 @@ ORDERS = {
 
 
 def value_of(text: str, declared: str) -> Any:
-    """The rule of docs/rows.md."""
+    """The rule of docs/guides/rows.md."""
     return text if "TEXT" in declared or "CHAR" in declared else SPELLINGS.get(text, text)
 
 

@@ -127,7 +127,7 @@ def test_a_restarted_node_is_neither_ready_nor_running_before_it_has_the_rows(ma
 
 
 class Machines:
-    """Runs the loop of docs/upgrading.md. `ssh` sets the URL of a node, and `systemctl` has it restarted here."""
+    """Runs the loop of docs/operating/upgrading.md. `ssh` sets the URL of a node, and `systemctl` has it restarted here."""
 
     def __init__(self, cluster, directory):
         self.cluster, self.directory = cluster, directory
@@ -143,7 +143,7 @@ class Machines:
 
     def upgrade(self, broken=None):
         """Returns the nodes that were restarted."""
-        loop = re.search(r"```sh\n(.*?)```", (ROOT / "docs/upgrading.md").read_text(), re.DOTALL)[1]
+        loop = re.search(r"```sh\n(.*?)```", (ROOT / "docs/operating/upgrading.md").read_text(), re.DOTALL)[1]
         if broken:
             loop = loop.replace("--wait 300", "--wait 10")
         restarted = []

@@ -147,7 +147,7 @@ std::string postgres_server();
 // An empty database on that server.
 std::unique_ptr<TestDatabase> open_postgres_database();
 
-// An empty database of the example in docs/engines.md.
+// An empty database of the example in docs/internals/engines.md.
 std::unique_ptr<TestDatabase> open_example_database();
 
 // Runs the test body with an empty database of every engine.

@@ -1,5 +1,5 @@
 """All that Quorate may refuse although plain SQLite accepts it: the table "SQL that is refused" in
-docs/sql.md, row by row. Of its last row, comparison.py permits the limits on time and result size.
+docs/reference/sql.md, row by row. Of its last row, comparison.py permits the limits on time and result size.
 The grammar stays far below the others."""
 
 import re

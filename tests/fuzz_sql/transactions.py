@@ -64,7 +64,7 @@ def transaction(draw, schema):
     if draw.one_in(10):
         statements = draw.shuffled(statements)
     if draw.is_repeatable and any(each["sql"].startswith("DROP TABLE") for each in statements):
-        # With this PRAGMA, Quorate drops a table as if foreign keys were off (docs/sql.md).
+        # With this PRAGMA, Quorate drops a table as if foreign keys were off (docs/reference/sql.md).
         statements = [each for each in statements if "defer_foreign_keys" not in each["sql"]]
     body = {"statements": statements}
     if draw.one_in(15):

@@ -106,7 +106,7 @@ def test_it_has_the_programs_of_a_mount_and_its_probe(container):
 def test_it_runs_the_tour_and_keeps_the_rows_in_its_volume(container, tmp_path):
     container.serve()
     container.run("health")
-    answers = follow(ROOT / "docs/tour.md", container, tmp_path)
+    answers = follow(ROOT / "docs/start/tour.md", container, tmp_path)
     print(answers[1])
     assert any('"version":4' in each for each in answers), answers
     container.kill()

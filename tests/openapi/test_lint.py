@@ -30,7 +30,7 @@ def test_parameters_and_schemas_have_different_names():
 
 
 def test_a_success_has_one_schema():
-    """As progenitor wants it, but for the operations that docs/sdk/progenitor/build.rs leaves out."""
+    """As progenitor wants it, but for the operations that docs/guides/sdk/progenitor/build.rs leaves out."""
     document = yaml.safe_load((ROOT / "openapi.yaml").read_text())
     for path, operations in document["paths"].items():
         for method, operation in operations.items():

@@ -93,7 +93,7 @@ ExecStartPre=/usr/bin/sqlite3 /mnt/app/app.db "CREATE TABLE IF NOT EXISTS starts
 ExecStart=/bin/sleep infinity
 UNIT
 # As the guide ties it to the mount.
-sed -n '/^\[Unit\]/,/^WantedBy/p' "$(dirname "$0")/../../docs/mount-deploy.md" >>"$system/etc/systemd/system/app.service"
+sed -n '/^\[Unit\]/,/^WantedBy/p' "$(dirname "$0")/../../docs/operating/mount-deploy.md" >>"$system/etc/systemd/system/app.service"
 echo 'MOUNT_OPTIONS=--database app.db --allow-user www-data' >"$system/etc/quorate/mount-app.env"
 has_starts() { inside quorate sql --database app.db "SELECT 'starts=' || count(*) FROM starts" | grep "starts=$1"; }
 inside systemctl enable --quiet app

@@ -1,4 +1,4 @@
-"""The applications on mounts that deploy/*-mount.yaml and docs/mount-deploy.md describe."""
+"""The applications on mounts that deploy/*-mount.yaml and docs/operating/mount-deploy.md describe."""
 
 import json
 import os
@@ -17,7 +17,7 @@ from chaos.hosts import wait_until
 def create_login(node, **environment):
     """Follows the guide, and returns the application's token."""
     assert wait_until(lambda: node.run(*image()["health"]) is not None, PATIENCE_S), node.log()
-    commands = commands_in("mount-deploy.md", "quorate token create")
+    commands = commands_in("operating/mount-deploy.md", "quorate token create")
     token = node.run("sh", "-ec", f"cd /data\n{{\n{commands}}} >&2\ncat app-token", **environment)
     assert token, node.log()
     return token
@@ -91,7 +91,7 @@ def test_kubernetes(start, tmp_path):
     # The pods need their places in the network before the cluster can give out the token.
     (tmp_path / "app-token").touch()
     (tmp_path / "deploy").symlink_to(ROOT / "deploy")
-    pods = mount_pods(tmp_path, follow_kubectl("mount-deploy.md", tmp_path))
+    pods = mount_pods(tmp_path, follow_kubectl("operating/mount-deploy.md", tmp_path))
     start(nodes, later=[each for sidecar, _, application in pods for each in (sidecar, application)])
     node = nodes["quorate-0"]
     client = {"QUORATE_URL": "https://quorate-0.quorate-nodes:8080", "QUORATE_CA": "/secret/ca.crt"}

@@ -1,4 +1,4 @@
-"""How each client is generated from openapi.yaml and built together with its example in docs/sdk, as docs/sdk.md tells
+"""How each client is generated from openapi.yaml and built together with its example in docs/guides/sdk, as docs/guides/sdk.md tells
 users to do it. Everything happens in copies under build/sdk; what is downloaded is kept."""
 
 import os
@@ -126,7 +126,7 @@ def build(name):
     """Returns the command line of the built example, without its arguments."""
     folder = ROOT / "build/sdk" / name
     shutil.rmtree(folder, ignore_errors=True)
-    shutil.copytree(ROOT / "docs/sdk" / name, folder)
+    shutil.copytree(ROOT / "docs/guides/sdk" / name, folder)
     shutil.copy(ROOT / "openapi.yaml", folder)
     if name in OPTIONS:
         generate(name, folder)

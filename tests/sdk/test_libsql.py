@@ -9,7 +9,7 @@ from test_sdk import Example
 
 def test_a_drizzle_application_survives_the_loss_of_the_leader(cluster):
     folder = languages.ROOT / "build/sdk/libsql"
-    shutil.copytree(languages.ROOT / "docs/libsql", folder, dirs_exist_ok=True)
+    shutil.copytree(languages.ROOT / "docs/guides/libsql", folder, dirs_exist_ok=True)
     languages.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline", cwd=folder)
     leader = cluster.leader()
     other = next(node for node in cluster if node is not leader)

@@ -13,7 +13,7 @@ await createClient({ url: `file:${process.argv[1]}`, syncUrl: process.argv[2] })
 
 def test_an_embedded_replica_is_told_why_it_is_refused(cluster, tmp_path):
     folder = languages.ROOT / "build/sdk/libsql_replica"
-    shutil.copytree(languages.ROOT / "docs/libsql", folder, dirs_exist_ok=True)
+    shutil.copytree(languages.ROOT / "docs/guides/libsql", folder, dirs_exist_ok=True)
     languages.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline",
                   cwd=folder)
     command = ["node", "--input-type=module", "--eval", PROGRAM, tmp_path / "replica.db", cluster.leader().url]

@@ -1,4 +1,4 @@
-"""Clients generated from openapi.yaml are worth using: in each language, the example of docs/sdk compiles, and does its
+"""Clients generated from openapi.yaml are worth using: in each language, the example of docs/guides/sdk compiles, and does its
 work on a cluster whose leader dies in the middle."""
 
 import subprocess
@@ -48,7 +48,7 @@ class Example:
 
 
 def test_the_page_shows_the_tested_commands():
-    page = (languages.ROOT / "docs/sdk.md").read_text()
+    page = (languages.ROOT / "docs/guides/sdk.md").read_text()
     assert [command for command in [*languages.OPTIONS.values(), *languages.COMMANDS.values()] if command not in page] == []
 
 

@@ -1,5 +1,5 @@
 // Disks that go back in time: a node's files are replaced with an older copy of themselves. See
-// docs/decisions/0005-members-are-instances.md for what a cluster can survive of that.
+// docs/internals/decisions/0005-members-are-instances.md for what a cluster can survive of that.
 #include <algorithm>
 #include <utility>
 

@@ -1,6 +1,6 @@
 // A snapshot as one file: the pages of a database as all nodes have them, then the state, then a
-// trailer (docs/formats.md). The pages make it a SQLite database, so it is installed by giving it
-// the name of the node's file. Whichever process opens it there next moves the state out of it.
+// trailer (docs/internals/formats.md). The pages make it a SQLite database, so it is installed by
+// renaming it to the node's file. Whichever process opens it there next moves the state out of it.
 //
 // Everything here but read_snapshot_meta() throws SQLite::Exception and ThrownError.
 #pragma once

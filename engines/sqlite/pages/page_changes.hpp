@@ -1,5 +1,5 @@
 // The changes that log entries carry: the bytes that a batch has changed in each page
-// (docs/formats.md). Reading throws SQLite::Exception with SQLITE_CORRUPT if they are malformed.
+// (docs/internals/formats.md). Reading malformed ones throws SQLite::Exception (SQLITE_CORRUPT).
 #pragma once
 
 #include <cstdint>

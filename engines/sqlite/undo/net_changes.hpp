@@ -44,7 +44,7 @@ struct NetChange {
 };
 
 struct RowConflict {
-  // As in docs/undo.md.
+  // As in docs/guides/undo.md.
   std::string reason;
   std::string detail;
 };

@@ -1,5 +1,5 @@
-// Vectors as libSQL stores them in BLOBs and writes them as text. docs/vectors.md has the formats.
-// All errors are sql_error.
+// Vectors as libSQL stores them in BLOBs and writes them as text. docs/guides/vectors.md has the
+// formats. All errors are sql_error.
 #pragma once
 
 #include <cstddef>

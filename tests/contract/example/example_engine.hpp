@@ -1,5 +1,5 @@
-// The example of docs/engines.md: a file of SQLite, as a database that Quorate does not replicate.
-// The contract's tests run with it as with every other engine.
+// The example of docs/internals/engines.md: a file of SQLite, as a database that Quorate does not
+// replicate. The contract's tests run with it as with every other engine.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// Tests what BasicEngine does for every engine, through the example of docs/engines.md.
+// Tests what BasicEngine does for every engine, through the example of docs/internals/engines.md.
 #include <doctest/doctest.h>
 
 #include <fstream>

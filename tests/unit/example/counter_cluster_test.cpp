@@ -1,4 +1,4 @@
-// Runs the engine of docs/engines.md in a cluster of three nodes.
+// Runs the engine of docs/internals/engines.md in a cluster of three nodes.
 #include <doctest/doctest.h>
 
 #include <deque>

@@ -1,5 +1,5 @@
-// The replicated engine of docs/engines.md: named counters in one file. It implements only the
-// required methods of BasicEngine and Reader.
+// The replicated engine of docs/internals/engines.md: named counters in one file. It implements
+// only the required methods of BasicEngine and Reader.
 //
 // It knows two statements. `INCREMENT ?` adds one to the counter of that name and returns the new
 // count. `SELECT * FROM counters` reads them all. The table appears with its first counter.

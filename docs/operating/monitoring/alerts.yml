@@ -1,0 +1,207 @@
+# Alert rules for Prometheus; docs/operating/monitoring.md shows how to load them.
+#
+# critical: wake somebody. Clients are affected, or will be after one more failure.
+# warning: have a look the same day.
+#
+# Each cluster needs a scrape job of its own, whose name begins with "quorate".
+groups:
+  - name: quorate
+    rules:
+      # --- Clients are affected ---
+
+      - alert: QuorateDown
+        expr: max by (job) (up{job=~"quorate.*"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: No process of {{ $labels.job }} responds
+          description: >-
+            Prometheus cannot scrape any process of this cluster. Start the processes that are not running; their logs
+            say why they ended. If they are running, check the network, and whether Prometheus may still log in
+            (docs/operating/monitoring.md).
+
+      # PostgreSQL has its own leader: there, a process has no nodes and writes no log.
+      - alert: QuorateNoLeader
+        expr: |
+          max by (job) (quorate_node_leads or quorate_log_sync_duration_seconds_count > 0)
+            unless on (job) quorate_node_leads == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} has no leader"
+          description: >-
+            Writes fail, and so do all reads but local ones. A leader needs a majority of the nodes. Start those that are
+            down and check the network between them; /readyz of each process says what it lacks. If a majority is lost
+            for good, follow docs/operating/recovery.md.
+
+      - alert: QuorateServerErrors
+        expr: |
+          sum by (job) (rate(quorate_http_requests_total{status="5xx", route!~"/readyz|/healthz|/metrics"}[5m]))
+            / sum by (job) (rate(quorate_http_requests_total{route!~"/readyz|/healthz|/metrics"}[5m])) > 0.05
+          and
+          sum by (job) (rate(quorate_http_requests_total{status="5xx", route!~"/readyz|/healthz|/metrics"}[5m])) > 0.05
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.job }} fail"
+          description: >-
+            These requests get a 5xx response. The server logs each of them with its error code, and /problems/CODE
+            explains the code. Run `quorate status` to see whether a node is down: in dual_write mode, writes need all
+            nodes.
+
+      # --- One more failure may stop the cluster ---
+
+      # A node that is catching up is not running either, but needs no help.
+      - alert: QuorateNodeDown
+        expr: |
+          max by (job, node) (quorate_cluster_node_up) == 0
+            unless on (job, node) quorate_node_applied_index > quorate_node_applied_index offset 1m
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.node }} of {{ $labels.job }} is down
+          description: >-
+            The cluster works without it, but may not survive the next failure. Run `quorate status` to see the node's
+            state. If it is unreachable, start it with its usual command: it catches up by itself. If it is failed or
+            quarantined, its log says why, and docs/operating/recovery.md what to do. If it is repairing or installing, it is
+            copying the data from another node: wait.
+
+      - alert: QuorateDiskAlmostFull
+        expr: quorate_node_disk_free_bytes < 2 * 1024 ^ 3
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of node {{ $labels.node }} has {{ $value | humanize1024 }}B left
+          description: >-
+            A node with a full disk cannot write, and if a majority of the nodes has none left, all writes fail. Free
+            space or enlarge the disk. You can delete files and directories that Quorate has put aside: their names contain
+            `.damaged` or `.before-`. A large `-wal` file shrinks once long streamed results have ended.
+
+      # --- Have a look the same day ---
+
+      - alert: QuorateDiskFillsUp
+        expr: |
+          predict_linear(quorate_node_disk_free_bytes[6h], 24 * 3600) < 0
+            and quorate_node_disk_free_bytes < quorate_node_disk_free_bytes offset 1h
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of node {{ $labels.node }} will be full within a day
+          description: >-
+            It has been filling up at this speed for hours. The dashboard shows whether the database grows or something
+            else does. The log stops growing at --log-retain-bytes. Enlarge the disk, or delete what you no longer need.
+
+      # A node that was removed from the cluster may go on running, and gets no entries.
+      - alert: QuorateNodeLagging
+        expr: |
+          max by (job, node) (quorate_node_applied_index and on (job, node) quorate_cluster_node_up)
+            < on (job) group_left max by (job) (quorate_node_commit_index offset 1m)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node }} of {{ $labels.job }} is more than a minute behind
+          description: >-
+            Local reads from this node are stale, and it could not take over at once. Compare its disk and processor with
+            those of the other nodes: it is probably slower, or busy with something else.
+
+      - alert: QuorateSlowLogSync
+        expr: |
+          histogram_quantile(0.99, sum by (job, instance, le) (rate(quorate_log_sync_duration_seconds_bucket[5m]))) > 0.1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of {{ $labels.instance }} is slow
+          description: >-
+            One in 100 log syncs takes {{ $value | humanizeDuration }} or longer, and writes wait for them. Check whether
+            other programs keep the disk busy, and whether it is failing or throttled. If this node leads, transfer the
+            leadership to another one: POST /v1/cluster/leader.
+
+      - alert: QuorateOverloaded
+        expr: |
+          sum by (job) (rate(quorate_transactions_total{result="overloaded"}[5m]))
+            / sum by (job) (rate(quorate_transactions_total[5m])) > 0.01
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} rejects {{ $value | humanizePercentage }} of the transactions"
+          description: >-
+            More transactions arrive than the cluster can write, so clients get 429 and have to retry. The dashboard shows
+            which statements take the most time. Sending several rows in one transaction helps most.
+
+      - alert: QuorateBackupLate
+        expr: time() - max by (job) (quorate_backup_complete_timestamp_seconds) > 900
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.job }} lacks the last {{ $value | humanizeDuration }}
+          description: >-
+            The leader cannot write to what --backup-to names; its log says why. The backup goes on by itself as soon as it
+            can (docs/operating/recovery.md).
+
+      # A backup that has never been written has no age.
+      - alert: QuorateBackupFails
+        expr: sum by (job) (increase(quorate_backup_failures_total[5m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.job }} keeps failing
+          description: The leader's log says why. Check what --backup-to names (docs/operating/backups.md).
+
+      - alert: QuorateBackupNotRestorable
+        expr: max by (job) (quorate_backup_check_failed) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.job }} could not be restored
+          description: The leader's restore check failed, and `quorate status` says why (docs/operating/backups.md).
+
+      - alert: QuorateCertificateExpires
+        expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate {{ $labels.file }} of {{ $labels.instance }} has less than two weeks left
+          description: Replace the file and its key. The server needs no restart (docs/operating/security.md).
+
+      - alert: QuorateFileDescriptors
+        expr: process_open_fds{job=~"quorate.*"} / process_max_fds{job=~"quorate.*"} > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
+          description: >-
+            Once they run out, new connections are refused. Find the clients that open many connections and do not reuse
+            them, or raise the limit (`LimitNOFILE=` in systemd, `ulimit -n` in a shell) and restart the process.
+
+      - alert: QuorateRestarts
+        expr: resets(quorate_uptime_seconds[1h]) > 3
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times within an hour"
+          description: >-
+            Its log says why it ended each time. If it says nothing, the system may have killed the process for lack of
+            memory: see `journalctl -k`.
+
+      - alert: QuorateNotScraped
+        expr: up{job=~"quorate.*"} == 0 unless on (job) quorate_cluster_node_up == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus gets no metrics from {{ $labels.instance }}
+          description: >-
+            The other processes know of no node that is down. The target's page in Prometheus shows the error: 401 means
+            that its token is missing or has expired (docs/operating/monitoring.md).
