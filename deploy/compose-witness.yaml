@@ -1,4 +1,4 @@
-# Two nodes and a witness, which votes but keeps no data, on one machine: docs/start/install.md.
+# Two nodes and a witness, which votes but keeps no data, on one machine: docs/operating/deployments.md.
 name: quorate-witness
 
 x-node: &node

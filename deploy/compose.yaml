@@ -1,4 +1,4 @@
-# Three nodes on one machine, to try Quorate or to develop with it: docs/start/install.md.
+# Three nodes on one machine, to try Quorate or to develop with it: docs/operating/deployments.md.
 # The image has the health check of each.
 name: quorate
 

@@ -1,4 +1,4 @@
-# Three nodes, each on a machine of its own. docs/start/install.md shows how to make the Secret `quorate` with the certificates
+# Three nodes, each on a machine of its own. docs/operating/deployments.md shows how to make the Secret `quorate` with the certificates
 # and the admin's token.
 apiVersion: v1
 kind: Service

@@ -50,7 +50,7 @@ def follow_kubectl(guide, folder):
 
 
 def cluster_secret(folder):
-    secret = follow_kubectl("start/install.md", folder) / "quorate"
+    secret = follow_kubectl("operating/deployments.md", folder) / "quorate"
     assert not (secret / "ca.key").exists()
     for path in secret.iterdir():
         path.chmod(0o440)

@@ -1,4 +1,4 @@
-"""The clusters that deploy/*.yaml and docs/start/install.md describe: they form, and survive the loss of the leader."""
+"""The clusters that deploy/*.yaml and docs/operating/deployments.md describe: they form, and survive the loss of the leader."""
 
 import json
 
