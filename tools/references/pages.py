@@ -22,11 +22,11 @@ Options override the environment, which overrides the file.
 `QUORATE_DB=a.db,b.db` |
 | TOML file | the name without the leading dashes | `io-threads = 4` | `db = ["a.db", "b.db"]` |
 
-`--config` or `QUORATE_CONFIG` names the file. In the environment and the file, a switch such as `--insecure` takes
+`--config` or `QUORATE_CONFIG` names the file. In the environment and the file, a switch such as `--insecure` is
 `true` or `false`. `BYTES` is a number of bytes, or has a unit such as `MiB`. `MS` is a number of milliseconds."""
 
 COMMANDS_INTRODUCTION = """\
-Every command takes `--help`, and `quorate --version` prints the version. [The command line](../guides/command-line.md) explains
+Every command accepts `--help`, and `quorate --version` prints the version. [The command line](../guides/command-line.md) explains
 how to connect to a server and use the shell."""
 
 ERRORS_INTRODUCTION = """\
@@ -62,7 +62,7 @@ def configuration(all_commands: dict[str, Command], groups: dict[str, list[str]]
     for heading, names in groups.items():
         options = [option for option in all_commands["serve"].options if option.name in names]
         parts += [f"## {heading}", option_table(options)]
-    witness = paragraph(f"`quorate witness` takes only these: {names_of(all_commands['witness'].options)}.")
+    witness = paragraph(f"`quorate witness` accepts only these: {names_of(all_commands['witness'].options)}.")
     return page("Configuration reference", *parts, "## Witnesses", witness)
 
 
@@ -80,9 +80,9 @@ def notes(text: str) -> list[str]:
 
 def link_to_settings(command: Command, settings: list[Option]) -> str:
     if command.name == "serve":
-        return "It takes [all settings](configuration.md)."
+        return "It accepts [all settings](configuration.md)."
     if command.name == "witness":
-        return "It takes [some of the settings](configuration.md#witnesses)."
+        return "It accepts [some of the settings](configuration.md#witnesses)."
     return f"The [configuration reference](configuration.md) describes {names_of(settings)}." if settings else ""
 
 
@@ -93,7 +93,7 @@ def command_section(command: Command, all_settings: list[Option], client: Comman
     shared = settings + (client.options if is_client else [])
     introduction = [prose(command.purpose), link_to_settings(command, settings)]
     if is_client:
-        introduction.append(f"It takes the {link_to_heading('client options', CLIENT_OPTIONS)}.")
+        introduction.append(f"It accepts the {link_to_heading('client options', CLIENT_OPTIONS)}.")
     return [
         f"{'###' if ' ' in command.name else '##'} quorate {command.name}",
         paragraph(" ".join(introduction)),
