@@ -1,0 +1,115 @@
+"""The manual holds together: its links lead somewhere, its index is complete, and it uses the glossary's terms."""
+
+import pathlib
+import re
+import urllib.parse
+
+import pytest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+DOCS = ROOT / "docs"
+DECISIONS = DOCS / "internals/decisions"
+MANUAL = sorted(page for page in DOCS.rglob("*.md") if "node_modules" not in page.parts)
+PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("clients/*/README.md"), *MANUAL])
+MAX_README_LINES = 120
+
+# What to write, and the words that it replaces. Words that also have a correct meaning are left to the reader.
+TERMS = {
+    "leadership transfer": r"hand-?overs?|hand(s|ed)? (over|on) (the )?leadership",
+    "chunk": r"pieces",
+    "directory": r"folders?",
+    "outcome": r"what became of",
+    "retry": r"send (it|them) again",
+    "continue": r"(go|goes|went) on[.,;]",
+    "a client, a user": r"whoever",
+    "write lock": r"takes? turns|(a|its|their|no|lost) turns?\b(?! out)",
+    "permission": r"rights|the right to",
+    "certificate authority, CA": r"(?<!certificate )authority",
+    "point in time, snapshot": r"(any|every|one|its|their) moment",
+    "rebuilt": r"anew",
+    "response": r"answers?|answered",
+}
+
+# Pages that are not checked yet.
+PENDING = ("docs/guides/", "docs/operating/", "docs/start/install.md", "docs/internals/formats.md", "clients/",
+           "docs/reference/commands.md", "docs/reference/configuration.md", "docs/reference/errors.md",
+           "docs/reference/metrics.md")
+
+
+def name(page):
+    return str(page.relative_to(ROOT))
+
+
+def without_blocks(text):
+    return re.sub(r"^ *```.*?^ *```", "", text, flags=re.DOTALL | re.MULTILINE)
+
+
+def without_code(text):
+    return re.sub(r"`[^`]*`", "``", without_blocks(text))
+
+
+def anchors(text):
+    """The ids that GitHub gives to the headings."""
+    found = []
+    for heading in re.findall(r"^#+ (.*)", without_blocks(text), re.MULTILINE):
+        anchor = re.sub(r"[^\w\- ]", "", re.sub(r"\]\(.*?\)", "", heading).lower()).replace(" ", "-")
+        found.append(anchor)
+    return {f"{anchor}-{n}" if (n := found[:i].count(anchor)) else anchor for i, anchor in enumerate(found)}
+
+
+def links(page):
+    """(the link as written, its file, its anchor) for each relative link and picture."""
+    for link in re.findall(r"\]\(([^)\s]+)\)", without_code(page.read_text())):
+        parts = urllib.parse.urlsplit(link)
+        if not parts.scheme:
+            yield link, (page.parent / parts.path).resolve() if parts.path else page, parts.fragment
+
+
+def broken_links(page):
+    return [link for link, file, anchor in links(page)
+            if not file.exists() or (anchor and anchor not in anchors(file.read_text()))]
+
+
+def wrong_terms(text):
+    prose = " ".join(re.sub(r"\]\(.*?\)", "]", without_code(text)).split())
+    return [f'"{found[0]}": write {term}' for term, words in TERMS.items()
+            for found in re.finditer(rf"\b(?:{words})(?!\w)", prose, re.IGNORECASE)]
+
+
+def test_every_link_and_anchor_resolves():
+    broken = [f"{name(page)}: {link}" for page in PAGES for link in broken_links(page)
+              if not link.endswith("three-machines.md") and not name(page).startswith(PENDING)]
+    assert not broken, "\n".join(broken)
+
+
+def test_every_page_is_in_the_index():
+    listed = {file for index in (DOCS, DECISIONS) for _, file, _ in links(index / "README.md")}
+    assert [name(page) for page in MANUAL if page not in listed and page != DOCS / "README.md"
+            and not name(page).startswith(PENDING) and page.name != "three-machines.md"] == []
+
+
+def test_the_readme_is_short():
+    assert len((ROOT / "README.md").read_text().splitlines()) <= MAX_README_LINES
+
+
+def test_no_page_uses_a_wrong_term():
+    wrong = [f"{name(page)}: {each}" for page in PAGES for each in wrong_terms(page.read_text())
+             if not name(page).startswith(PENDING)]
+    assert not wrong, "\n".join(wrong)
+
+
+def test_a_missing_file_or_anchor_is_noticed(tmp_path):
+    (tmp_path / "other.md").write_text("# One `thing`, twice\n\n## One thing, twice\n\n```\n# Comment\n```\n")
+    page = tmp_path / "page.md"
+    page.write_text("# Top\n[a](#top) [b](other.md#one-thing-twice-1) [c](https://example.com/x) `[d](code.md)`\n"
+                    "[e](other.md#comment) ![f](gone.png) [g](#bottom)\n")
+    assert broken_links(page) == ["other.md#comment", "gone.png", "#bottom"]
+
+
+@pytest.mark.parametrize(("text", "count"), [
+    ("It loses its\nturn, and is built anew.", 2),
+    ("The certificate authority turns out to be the right one.", 0),
+    ("Set `rights`, as [permissions](security.md#rights) says.", 0),
+])
+def test_terms_are_found_in_prose_only(text, count):
+    assert len(wrong_terms(text)) == count
