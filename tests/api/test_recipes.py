@@ -5,7 +5,6 @@ import re
 import subprocess
 
 import pytest
-from backups import report, wait_until
 from conftest import BINARY, ROOT
 
 PAGE = ROOT / "docs/guides/curl.md"
@@ -55,9 +54,7 @@ def test_the_guide_to_databases(make_server, tmp_path, monkeypatch):
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin/quorate").symlink_to(BINARY)
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
-    server = make_server("--backup-to", tmp_path / "backups")
-    wait_until(server, lambda: report(server).get("index"))
-    check_recipes(ROOT / "docs/guides/databases.md", server, tmp_path)
+    check_recipes(ROOT / "docs/guides/databases.md", make_server(), tmp_path)
 
 
 def follow(page, server, tmp_path):
