@@ -12,6 +12,7 @@ readonly GENERATOR_SHA256=e03186835022ca02da4aa95e3967b6a3b6d44c2e5f7606e6d5c224
 readonly MAVEN_COPY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
 readonly SPECTRAL=6.15.0
 readonly SCHEMATHESIS=4.32.5
+readonly KUBERNETES_VALIDATE=1.37.0
 readonly PYTHON_LINTERS=(ruff==0.17.5 mypy==2.4.1)
 readonly SCRIPT_LINTERS=(@biomejs/biome@2.6.9 typescript@5.8.3 @types/node@18.19.130)
 readonly SEAWEEDFS=4.18 VERSITYGW=1.8.0 VERSITYGW_GO=1.25.5
@@ -41,6 +42,10 @@ get_spectral() {
 
 get_schemathesis() {
   /usr/bin/python3 -m venv "$1" && "$1/bin/pip" install --disable-pip-version-check "schemathesis==$SCHEMATHESIS"
+}
+
+get_kubernetes_schemas() {
+  /usr/bin/python3 -m venv "$1" && "$1/bin/pip" install --disable-pip-version-check "kubernetes-validate==$KUBERNETES_VALIDATE"
 }
 
 get_matplotlib() {
@@ -142,7 +147,11 @@ install_for_group() {
       install_packages buildah debootstrap
       install_s3_server
       ;;
-    packages) install_packages "${CHAOS_PACKAGES[@]}" systemd ;;
+    packages)
+      install_packages "${CHAOS_PACKAGES[@]}" systemd python3-venv
+      install_tool kubernetes_schemas "$KUBERNETES_VALIDATE" get_kubernetes_schemas
+      install_s3_server
+      ;;
     api)
       install_postgres
       install_packages chromium e2fsprogs

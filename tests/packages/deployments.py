@@ -4,6 +4,8 @@ import os
 import re
 import subprocess
 
+import yaml
+
 from containers import BINARY, ROOT
 from chaos.hosts import wait_until
 
@@ -16,7 +18,9 @@ KUBECTL = """#!/bin/bash
 mkdir -p "sources/$3"
 for option in "${@:4}"; do
   file=${option#--from-file=}
-  if [[ -d $file ]]; then
+  if [[ $option == --from-env-file=* ]]; then
+    while IFS== read -r name value; do printf %s "$value" >"sources/$3/$name"; done <"${option#*=}"
+  elif [[ -d $file ]]; then
     cp "$file"/* "sources/$3"
   elif [[ $file == *=* ]]; then
     cp "${file#*=}" "sources/$3/${file%=*}"
@@ -24,14 +28,14 @@ for option in "${@:4}"; do
     cp "$file" "sources/$3"
   fi
 done
-chmod 644 "sources/$3"/*
+find "sources/$3" -type f -exec chmod 644 {} +
 """
 
 
-def commands_in(guide, words):
-    """The one block of shell commands in docs/GUIDE that has these words."""
+def commands_in(guide, words, language="sh"):
+    """The one block in docs/GUIDE that has these words."""
     text = (ROOT / "docs" / guide).read_text(encoding="utf-8")
-    (commands,) = [block for block in re.findall(r"^```sh\n(.*?)^```\n", text, re.DOTALL | re.MULTILINE)
+    (commands,) = [block for block in re.findall(rf"^```{language}\n(.*?)^```\n", text, re.DOTALL | re.MULTILINE)
                    if words in block]
     return commands
 
@@ -49,12 +53,27 @@ def follow_kubectl(guide, folder):
     return folder / "sources"
 
 
-def cluster_secret(folder):
+def cluster_secret(folder, backup_variables=""):
+    """Returns the directory of the Secret `quorate`. The others are beside it."""
+    (folder / "backup.env").write_text(backup_variables, encoding="utf-8")
     secret = follow_kubectl("operating/deployments.md", folder) / "quorate"
     assert not (secret / "ca.key").exists()
     for path in secret.iterdir():
         path.chmod(0o440)
     return secret
+
+
+def follow_docker(guide, words, folder, logs):
+    """Runs the guide's commands with a `docker` that checks the files and services that they name, and runs the shell
+    command `logs` for the logs. Returns what the commands print."""
+    script = commands_in(guide, words)
+    files = re.findall(r"deploy/[\w-]+\.yaml", script)
+    services = [name for file in files for name in yaml.safe_load((ROOT / file).read_text(encoding="utf-8"))["services"]]
+    for named in re.findall(r" logs -f (.*)", script):
+        assert set(named.split()) <= set(services)
+    docker = 'docker() { [[ " $* " != *" logs "* ]] || eval "$LOGS"; }\n'
+    return subprocess.run(["bash", "-euo", "pipefail", "-c", docker + script], cwd=folder, check=True, text=True,
+                          stdout=subprocess.PIPE, env={"PATH": os.environ["PATH"], "LOGS": logs}).stdout
 
 
 def stop(containers):

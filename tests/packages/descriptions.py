@@ -29,27 +29,45 @@ def compose(name, folder):
     return containers
 
 
+def kubernetes_objects():
+    """Those of deploy/kubernetes.yaml, by kind and name."""
+    objects = yaml.safe_load_all((ROOT / "deploy/kubernetes.yaml").read_text(encoding="utf-8"))
+    return {(each["kind"], each["metadata"]["name"]): each["spec"] for each in objects}
+
+
+def expand(text, environment):
+    return re.sub(r"\$\((\w+)\)", lambda match: environment[match[1]], text)
+
+
+def node_environment(name, container, secrets):
+    environment = {path.name: path.read_text(encoding="utf-8")
+                   for source in container["envFrom"] for path in (secrets / source["secretRef"]["name"]).iterdir()}
+    for variable in container["env"]:
+        if "valueFrom" in variable:
+            assert variable["valueFrom"] == {"fieldRef": {"fieldPath": "metadata.name"}}
+        # Only what comes earlier in the list is replaced.
+        environment[variable["name"]] = expand(variable.get("value", name), environment)
+    return environment
+
+
 def kubernetes(folder, secret):
-    """The pods of deploy/kubernetes.yaml. `secret` is a directory with the files of the Secret."""
-    objects = list(yaml.safe_load_all((ROOT / "deploy/kubernetes.yaml").read_text(encoding="utf-8")))
-    stateful_set = next(each["spec"] for each in objects if each["kind"] == "StatefulSet")
+    """The pods of deploy/kubernetes.yaml. `secret` is a directory with the files of the Secret, beside the others."""
+    stateful_set = kubernetes_objects()["StatefulSet", "quorate"]
     pod = stateful_set["template"]["spec"]
     assert pod["securityContext"]["runAsUser"] == pod["securityContext"]["fsGroup"] == USER
+    assert "initContainers" not in pod
     (container,) = pod["containers"]
     containers = {}
     for number in range(stateful_set["replicas"]):
         name = f"quorate-{number}"
-        environment = {}
-        for variable in container["env"]:
-            if "valueFrom" in variable:
-                assert variable["valueFrom"] == {"fieldRef": {"fieldPath": "metadata.name"}}
-            value = variable.get("value", name)
-            # Only what comes earlier in the list is replaced.
-            environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda match: environment[match[1]], value)
-        sources = {"data": folder / "volumes" / name, "secret": secret}
+        environment = node_environment(name, container, secret.parent)
+        sources = {volume["name"]: secret.parent / volume["secret"]["secretName"] for volume in pod["volumes"]}
+        sources["data"] = folder / "volumes" / name
         sources["data"].mkdir(parents=True)
         sources["data"].chmod(0o770)
-        mounts = {mount["mountPath"]: sources[mount["name"]] for mount in container["volumeMounts"]}
+        mounts = {mount["mountPath"]:
+                  sources[mount["name"]] / mount.get("subPath", expand(mount.get("subPathExpr", ""), environment))
+                  for mount in container["volumeMounts"]}
         for path in sources.values():
             give_to_group(path)
         containers[name] = Container([name, f"{name}.{stateful_set['serviceName']}"],

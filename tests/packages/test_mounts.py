@@ -9,7 +9,7 @@ import signal
 import pytest
 
 from containers import ROOT, image, run
-from deployments import PATIENCE_S, cluster_secret, commands_in, follow_kubectl, printed_token, stop
+from deployments import PATIENCE_S, cluster_secret, commands_in, follow_docker, follow_kubectl, printed_token, stop
 from descriptions import compose, kubernetes, mount_pods
 from chaos.hosts import wait_until
 
@@ -53,7 +53,8 @@ def test_docker_compose(start, tmp_path):
     nodes = compose("compose.yaml", tmp_path)
     applications = list(compose("compose-mount.yaml", tmp_path).values())
     start({"certificates": nodes.pop("certificates"), **nodes}, later=applications)
-    token = create_login(nodes["n1"], QUORATE_TOKEN=printed_token(nodes)).strip()
+    (tmp_path / "app-token").write_text(create_login(nodes["n1"], QUORATE_TOKEN=printed_token(nodes)), encoding="utf-8")
+    token = follow_docker("operating/mount-deploy.md", "docker compose", tmp_path, logs="printenv APP_TOKEN").strip()
     for application in applications:
         assert application.environment["QUORATE_TOKEN"].startswith("${APP_TOKEN:")
         application.environment["QUORATE_TOKEN"] = token
