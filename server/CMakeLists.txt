@@ -267,6 +267,7 @@ add_library(quorate_server STATIC
   history/webhooks/webhook_target.cpp
   health/cluster_verdicts.cpp
   health/health.cpp
+  health/health_notifier.cpp
   health/planned_stop.cpp
   health/verdict.cpp
   http/accepted_media.cpp
@@ -462,6 +463,7 @@ add_library(quorate_server STATIC
   telemetry/logging.cpp
   telemetry/otlp_client.cpp
   telemetry/otlp_json.cpp
+  telemetry/service_manager.cpp
   telemetry/trace_exporter.cpp
   tls/certificates.cpp
   tls/received_bytes.cpp

@@ -29,6 +29,7 @@
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
 #include "server/csv/csv_compat.hpp"
+#include "server/health/health_notifier.hpp"
 #include "server/health/planned_stop.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
@@ -208,6 +209,7 @@ void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& s
 }  // namespace
 
 int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
+  const ServiceManager manager = ServiceManager::take_from_environment();
   ServeConfig& config = loaded.config;
   set_up_logging(config.log_level, config.log_format);
   for (const std::string& warning : loaded.warnings) spdlog::warn("{}", warning);
@@ -294,13 +296,19 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
       create_first_admin(process.cluster, stop, announce_admin);
     });
   }
-  wait_for_ending_signal([&] { reload(read_config, loaded.given, settings, activities); });
+  HealthNotifier notifier(manager, services);
+  wait_for_ending_signal([&] {
+    manager.report_reloading();
+    reload(read_config, loaded.given, settings, activities);
+    manager.report_reloaded();
+  });
   first_admin = {};
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
       !config.cluster.member.id.empty() || loaded.given.contains("shutdown-delay-ms");
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
+  notifier.stop();
   shut_down(services, history.get(), **server, delay, config.http.timeouts.shutdown);
   // Requests for metrics used it until now, and it uses the cluster.
   services.backup_keeper.reset();

@@ -1,5 +1,5 @@
 // The one judgement of a process's health. /readyz, GET /v1/cluster and the metrics only display
-// it, and so do `quorate status` and the console.
+// it, and so do `quorate status`, the console and systemd.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

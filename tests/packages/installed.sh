@@ -63,13 +63,18 @@ within() {
   done
 }
 
+guides=$(dirname "$0")/../../docs/operating
+# block GUIDE WORDS: prints the guide's block that has these words.
+block() { awk -v words="$2" -v RS='```' 'NR % 2 == 0 && index($0, words) { sub(/^[a-z]*\n/, ""); print }' "$guides/$1"; }
+shows() { inside systemctl show -p StatusText --value "$1" | grep "$2"; }
+
 within 30 inside systemctl is-active multi-user.target
 echo "- installed, and not started"
 [[ $(inside systemctl is-enabled quorate) == disabled && $(inside systemctl is-active quorate) == inactive ]]
 
 echo "- started, it keeps what is written"
-inside systemctl enable --quiet --now quorate
-within 10 inside quorate health
+inside bash -ec "$(block deployments.md 'enable --now')" >/dev/null
+shows quorate '^Serving' >/dev/null
 inside quorate sql "CREATE TABLE t (id INTEGER PRIMARY KEY)" >/dev/null
 inside quorate sql "INSERT INTO t VALUES (4711)" >/dev/null
 inside quorate sql "SELECT id FROM t" | grep -q 4711
@@ -85,6 +90,27 @@ inside bash -c "kill -9 $killed"
 within 15 inside bash -c "systemctl show -p MainPID --value quorate | grep -vx '0\|$killed' && quorate health"
 inside quorate sql "SELECT id FROM t" | grep -q 4711
 
+echo "- hanging, it is killed and comes back"
+mkdir "$system/etc/systemd/system/quorate.service.d"
+printf '[Service]\nWatchdogSec=5\n' >"$system/etc/systemd/system/quorate.service.d/watchdog.conf"
+inside bash -ec 'systemctl daemon-reload; systemctl restart quorate'
+hung=$(inside systemctl show -p MainPID --value quorate)
+sleep 8
+inside bash -c "kill -STOP $hung"
+within 30 inside bash -c "systemctl show -p MainPID --value quorate | grep -vx '0\|$hung' && quorate health"
+rm "$system/etc/systemd/system/quorate.service.d/watchdog.conf"
+
+echo "- it writes a backup that restores, and writes elsewhere only if allowed"
+inside install -d -o quorate /disk1
+block deployments.md ReadWritePaths >"$system/etc/systemd/system/quorate.service.d/override.conf"
+inside systemctl daemon-reload
+inside bash -ec "$(block deployments.md backup-to)"
+within 60 inside bash -c 'quorate status | grep "Backup: up to date"'
+inside quorate restore --from /mnt/backups --db /root/restored.db >/dev/null
+[[ $(inside sqlite3 /root/restored.db 'SELECT id FROM t') == 4711 ]]
+sandbox=$(inside systemctl show -p MainPID --value quorate)
+inside nsenter --target "$sandbox" --mount test -w /disk1 -a ! -w /mnt
+
 echo "- an application starts after its mount, and restarts with it"
 cat >"$system/etc/systemd/system/app.service" <<'UNIT'
 [Service]
@@ -93,7 +119,7 @@ ExecStartPre=/usr/bin/sqlite3 /mnt/app/app.db "CREATE TABLE IF NOT EXISTS starts
 ExecStart=/bin/sleep infinity
 UNIT
 # As the guide ties it to the mount.
-sed -n '/^\[Unit\]/,/^WantedBy/p' "$(dirname "$0")/../../docs/operating/mount-deploy.md" >>"$system/etc/systemd/system/app.service"
+block mount-deploy.md BindsTo >>"$system/etc/systemd/system/app.service"
 echo 'MOUNT_OPTIONS=--database app.db --allow-user www-data' >"$system/etc/quorate/mount-app.env"
 has_starts() { inside quorate sql --database app.db "SELECT 'starts=' || count(*) FROM starts" | grep "starts=$1"; }
 inside systemctl enable --quiet app
@@ -111,37 +137,44 @@ inside systemctl start --no-block quorate-mount@lost
 within 90 inside bash -c 'systemctl show -p NRestarts --value quorate-mount@lost | grep -vx 0'
 inside systemctl stop quorate-mount@lost
 
-echo "- a standby's unit waits until the owner's is stopped"
+echo "- a standby with a command is active, and mounts once the owner is stopped"
 for name in owner standby; do
   echo 'MOUNT_OPTIONS=--exclusive --database app.db --allow-user www-data -- runuser -u www-data -- sleep infinity' \
     >"$system/etc/quorate/mount-$name.env"
 done
 inside systemctl start quorate-mount@owner
-inside systemctl start --no-block quorate-mount@standby
-within 10 inside bash -c "journalctl -u quorate-mount@standby | grep 'Standing by'"
-[[ $(inside systemctl is-active quorate-mount@standby) == activating ]]
+inside systemctl start quorate-mount@standby
+shows quorate-mount@standby '^Standing by' >/dev/null
 inside systemctl stop quorate-mount@owner
 [[ $(inside systemctl is-active quorate-mount@owner) == inactive ]]
-within 10 inside systemctl is-active quorate-mount@standby
+within 10 shows quorate-mount@standby '^Mounted'
+
+echo "- a standby without a command is not active until then"
+echo 'MOUNT_OPTIONS=--exclusive --database app.db' >"$system/etc/quorate/mount-plain.env"
+inside systemctl start --no-block quorate-mount@plain
+within 10 shows quorate-mount@plain '^Standing by'
+[[ $(inside systemctl is-active quorate-mount@plain) == activating ]]
 inside systemctl stop quorate-mount@standby
+within 10 inside systemctl is-active quorate-mount@plain
+inside systemctl stop quorate-mount@plain
 
 echo "- a mistake in the configuration stops it for good"
 inside bash -c 'echo "nothing = 1" >> /etc/quorate/quorate.toml'
-inside systemctl restart quorate
+if inside systemctl restart quorate 2>/dev/null; then exit 1; fi
 within 5 inside systemctl is-failed quorate
 inside journalctl -u quorate | grep -q 'nothing is no setting'
 inside sed -i '/^nothing/d' /etc/quorate/quorate.toml
 
-echo "- a witness needs a configuration"
+echo "- a witness needs a configuration, and starts without its cluster"
 if inside systemctl start quorate-witness 2>/dev/null; then exit 1; fi
 inside bash -c 'printf "peer-listen = \"127.0.0.1:7100\"\njoin = [\"127.0.0.1:7101\"]\n" > /etc/quorate/witness.toml'
 inside systemctl start quorate-witness
-within 10 inside quorate health
+inside quorate health
+shows quorate-witness '^Cannot read' >/dev/null
 inside systemctl stop quorate-witness
 
 echo "- removed, it leaves the data"
 inside systemctl start quorate
-within 10 inside quorate health
 inside systemctl start quorate-mount@app
 inside apt-get -qq purge -y quorate >/dev/null 2>&1
 [[ $(inside systemctl is-active quorate) == inactive && -f $system/var/lib/quorate/n1/data.db ]]

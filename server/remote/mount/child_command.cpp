@@ -13,6 +13,8 @@
 #include <fstream>
 #include <system_error>
 
+#include "server/telemetry/service_manager.hpp"
+
 namespace quorate::mount {
 namespace {
 
@@ -24,8 +26,9 @@ std::vector<std::string> first_environment() {
   std::ifstream file("/proc/self/environ");
   std::vector<std::string> variables;
   for (std::string variable; std::getline(file, variable, '\0');) {
-    // The command has no use for the mount's login.
-    if (!variable.starts_with("QUORATE_TOKEN=")) variables.push_back(variable);
+    // The command has no use for the mount's login, and must not report in its name.
+    if (!variable.starts_with("QUORATE_TOKEN=") && !ServiceManager::is_own_variable(variable))
+      variables.push_back(variable);
   }
   return variables;
 }

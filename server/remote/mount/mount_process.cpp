@@ -14,6 +14,7 @@
 #include "server/remote/mount/child_command.hpp"
 #include "server/remote/mount/fuse_mount.hpp"
 #include "server/remote/mount/mount_cache.hpp"
+#include "server/telemetry/service_manager.hpp"
 
 namespace quorate::mount {
 namespace {
@@ -47,8 +48,9 @@ void catch_signals() {
 
 class MountProcess {
  public:
-  MountProcess(const ApiClient& server, MountOptions options)
+  MountProcess(const ApiClient& server, MountOptions options, const ServiceManager& manager)
       : options_(std::move(options)),
+        manager_(manager),
         link_(server.options, server.urls(), signals().is_cancelled),
         lease_(link_, options_.lease),
         bare_directory_(options_.directory),
@@ -108,7 +110,9 @@ class MountProcess {
     signals().cancels = false;
     if (auto mounted = fuse_.start(files_); !mounted) return mounted;
     is_serving_ = true;
-    spdlog::info("Mounted on {}", options_.directory.string());
+    const std::string status = "Mounted on " + options_.directory.string();
+    spdlog::info("{}", status);
+    manager_.report_ready(status);
     if (options_.command.empty() || signals().last != 0 || lease_.is_lost()) return {};
     return command_.start(options_.command, open_files);
   }
@@ -158,8 +162,7 @@ class MountProcess {
       const bool has_owner = error.reason == ErrorReason::database_owned;
       if (!has_owner && !may_pass(error))
         return fail(error.code, (*next)->client().name() + ": " + error.message);
-      if (has_owner && !std::exchange(is_told, true))
-        spdlog::info("Standing by. {}", error.message);
+      if (has_owner && !std::exchange(is_told, true)) announce_standby(error);
       if (has_owner && Clock::now() > next_prefetch && !options_.databases.empty()) {
         // A failure that lasts will show when the database is opened.
         for (const auto& entry : entries) [[maybe_unused]]
@@ -169,6 +172,18 @@ class MountProcess {
       std::this_thread::sleep_for(kOwnerPause);
     }
     return {};
+  }
+
+  // A standby that runs the application itself is ready, or the machine would never finish booting.
+  // Otherwise, the units that are ordered after it must find the directory mounted.
+  void announce_standby(const Error& owned) const {
+    const std::string status = "Standing by. " + owned.message;
+    spdlog::info("{}", status);
+    if (options_.command.empty()) {
+      manager_.report_status(status);
+    } else {
+      manager_.report_ready(status);
+    }
   }
 
   static Error lease_has_ended() {
@@ -195,6 +210,7 @@ class MountProcess {
 
   void stop() {
     command_.kill();
+    manager_.report_stopping();
     signals().cancels = true;
     signals().is_cancelled = false;
     const std::vector<MountDirectory::Entry> entries = directory_.entries();
@@ -215,6 +231,7 @@ class MountProcess {
   }
 
   const MountOptions options_;
+  const ServiceManager& manager_;
   ClusterLink link_;
   MountLease lease_;
   HelperPool helpers_;
@@ -231,6 +248,7 @@ class MountProcess {
 }  // namespace
 
 void run_mount(ApiClient& server, MountOptions options) {
+  const ServiceManager manager = ServiceManager::take_from_environment();
   // Threads of libfuse may wait in the kernel for ever, so nothing is destroyed.
   const auto exit_unless = [](const auto& result) {
     if (!result) std::_Exit(report_failure(result.error().message));
@@ -243,7 +261,7 @@ void run_mount(ApiClient& server, MountOptions options) {
   options.directory = *directory;
   options.cache = cache->path;
   catch_signals();
-  MountProcess process(server, std::move(options));
+  MountProcess process(server, std::move(options), manager);
   std::_Exit(process.run());
 }
 

@@ -1,0 +1,36 @@
+// Shows the judgement of health to the service manager, from a thread of its own. The reports also
+// feed its watchdog, so only a process that cannot judge any more is killed, never one that lacks a
+// leader.
+//
+// The process is ready once it can read, or has listened for a few seconds. To wait longer would
+// deadlock whoever starts the nodes one after another: the first cannot read without the others.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <stop_token>
+#include <thread>
+
+#include "server/api/cluster_services.hpp"
+#include "server/telemetry/service_manager.hpp"
+
+namespace quorate {
+
+// Create it once the server listens. It must outlive the cluster, whose late responses it receives.
+class HealthNotifier {
+ public:
+  HealthNotifier(const ServiceManager& manager, const ClusterServices& services);
+
+  // Reports that the process is stopping, and no longer uses the services. Waits for a judgement
+  // that is under way.
+  void stop();
+
+ private:
+  void run(const std::stop_token& stop);
+
+  const ServiceManager& manager_;
+  const ClusterServices& services_;
+  boost::asio::io_context context_;
+  std::jthread thread_;
+};
+
+}  // namespace quorate
