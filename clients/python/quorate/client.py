@@ -3,42 +3,29 @@
 from __future__ import annotations
 
 import base64
-import contextlib
 import copy
 import datetime
 import json
+import os
 import ssl
-import threading
-import uuid
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple, TypeVar
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, TypeVar
 
+from .calls import Calls, post_of, server_timeout_ms
 from .databases import PAGE_DATABASES, Database, checked_name, data_prefix, database_path, to_database, to_point_in_time
 from .errors import Error, error_of
 from .history import Event, Filters, Undo, as_list, changes_path, to_conditions, to_event, to_undo
-from .nodes import Deadline, Method, Node, Response
-from .retries import Retries, is_repeated
+from .nodes import Deadline, Method, Node, split_urls
+from .retries import Retries
 from .subscription import SILENCE_S, Feed, Subscription
-from .values import Result, Row, Rows, check_columns, from_column, from_json, to_json
+from .tables import Table
+from .transactions import ATTEMPTS, Transaction, run_with_retries
+from .values import Params, Result, Row, Rows, from_column, to_json, to_result, unique_names
 
 T = TypeVar("T")
-Params = Sequence[Any] | Mapping[str, Any] | None
 
 # Servers keep idempotency keys for a day unless told otherwise. After that, a repeated write would be a new one.
 MAX_TIMEOUT_S = 3600.0
-# The server gets a little less time than the client waits, because it can say what was wrong.
-SERVER_MS_PER_S = 900
-MAX_SERVER_MS = 120_000
-
-
-class Call(NamedTuple):
-    path: str
-    body: Mapping[str, Any]
-    parse: Callable[[bytes], Any] = from_json
-
-
-# Changes nothing, and takes an idempotency key.
-NOTHING = Call("/v1/transactions", {"statements": [{"sql": "SELECT 1"}]})
 PUT = Method("PUT", 201)
 DELETE = Method("DELETE", 204)
 
@@ -46,7 +33,8 @@ DELETE = Method("DELETE", 204)
 class Client:
     """Reads and writes on whichever node can serve it. Thread-safe: one is enough for a program.
 
-    urls               those of all nodes
+    urls               those of all nodes, as a list or with commas between them. Without them, the client reads
+                       QUORATE_URL, and then QUORATE_TOKEN, QUORATE_CA and QUORATE_DATABASE for omitted options
     database           the one to read and write, instead of "main". It adds /db/NAME to the URLs
     token              to log in, or else `user` and `password`
     timeout_s          of a call with all its attempts: at most an hour, and less than the server's --key-retention-ms
@@ -56,32 +44,32 @@ class Client:
     ca                 a file with the certificates of the authorities to trust, instead of the system's
     """
 
-    def __init__(self, urls: str | Iterable[str], *, token: str | None = None, user: str | None = None,
+    def __init__(self, urls: str | Iterable[str] | None = None, *, token: str | None = None, user: str | None = None,
                  password: str = "", timeout_s: float = 30.0, attempt_timeout_s: float = 10.0,
                  consistency: str = "linearizable", ca: str | None = None, database: str | None = None) -> None:
         if not 0 < timeout_s <= MAX_TIMEOUT_S:
             raise ValueError(f"timeout_s must be above 0 and at most {MAX_TIMEOUT_S:.0f}")
+        if urls is None:
+            urls = os.environ.get("QUORATE_URL", "")
+            token = _variable("QUORATE_TOKEN") if token is None and user is None else token
+            ca = _variable("QUORATE_CA") if ca is None else ca
+            database = _variable("QUORATE_DATABASE") if database is None else database
         tls = ssl.create_default_context(cafile=ca)
-        self._prefix = "" if database is None else data_prefix(database)
-        self._nodes = [Node(url, tls) for url in as_list(urls)]
+        self._nodes = [Node(url, tls) for url in split_urls(urls)]
         if not self._nodes:
-            raise ValueError("urls must name at least one node")
-        self._retries = Retries(self._nodes, attempt_timeout_s)
-        self._timeout_s = timeout_s
-        self._attempt_timeout_s = attempt_timeout_s
-        self._consistency = consistency
-        self._headers = {"Content-Type": "application/json"}
+            raise ValueError("urls must name at least one node. Pass them, or set QUORATE_URL")
+        headers = {"Content-Type": "application/json"}
         if token is not None:
-            self._headers["Authorization"] = f"Bearer {token.strip()}"
+            headers["Authorization"] = f"Bearer {token.strip()}"
         elif user is not None:
-            self._headers["Authorization"] = f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
-        self._lock = threading.Lock()
-        self._index = 0
+            headers["Authorization"] = f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
+        self._calls = Calls(Retries(self._nodes, attempt_timeout_s), headers, timeout_s=timeout_s,
+                            attempt_timeout_s=attempt_timeout_s, consistency=consistency,
+                            prefix="" if database is None else data_prefix(database))
 
     def query(self, sql: str, params: Params = None) -> Rows:
         """The rows of a SELECT, at most 100,000. `stream` has no limit."""
-        answer = self._call(Call("/v1/query", self._reading(sql, params)), Deadline(self._timeout_s))
-        return _whole_rows(answer, "Use stream().")
+        return _whole_rows(self._calls.send(post_of("/v1/query", self._reading(sql, params))).body, "Use stream().")
 
     def stream(self, sql: str, params: Params = None) -> Iterator[Row]:
         """The rows of a SELECT of any size, as they arrive. Raises an Error if the result is cut off."""
@@ -91,12 +79,12 @@ class Client:
             lines = self._lines(node, request, deadline)
             return next(lines), lines
 
-        head, lines = self._retries.run(begin, Deadline(self._timeout_s))
-        self._remember(head["index"])
-        check_columns(head["columns"])
+        head, lines = self._calls.retries.run(begin, self._calls.deadline())
+        self._calls.remember(head["index"])
+        columns = unique_names(head["columns"])
         for count, line in enumerate(lines):
             if isinstance(line, list):
-                yield dict(zip(head["columns"], line))
+                yield dict(zip(columns, line))
             elif "error" in line:
                 raise error_of(line["error"]["status"], line["error"])
             elif line["rows"] == count:
@@ -117,11 +105,29 @@ class Client:
         However often it has to be sent, a transaction takes effect once. With a `key` of your own, this also holds for
         further calls with the same key, for as long as the server keeps it.
         """
-        answer = self._write_once(Call("/v1/transactions", {**options, "statements": list(statements)}), key)
-        index = answer["index"]
-        return [Result(each["rows_affected"], each["last_insert_id"],
-                       Rows(each.get("columns", ()), each.get("rows", ()), index), index, answer["transaction_id"])
-                for each in answer["results"]]
+        call = post_of("/v1/transactions", {**options, "statements": list(statements)})
+        receipt = self._calls.write_once(call, key).body
+        return [to_result(each, receipt["index"], receipt["transaction_id"]) for each in receipt["results"]]
+
+    def begin(self, *, read_only: bool = False, foreign_keys: str | None = None) -> Transaction:
+        """An interactive transaction, for `with`. From its first statement to its end, other writes wait.
+
+        One that is `read_only` reads a snapshot instead, and nobody waits.
+        """
+        return Transaction(self._calls, read_only=read_only, foreign_keys=foreign_keys)
+
+    def run_transaction(self, work: Callable[[Transaction], T], *, read_only: bool = False,
+                        foreign_keys: str | None = None, attempts: int = ATTEMPTS) -> T:
+        """Calls `work` as the body of `with self.begin()`, and returns its result.
+
+        After a SerializationConflict, and no other error, it calls `work` again in a new transaction, up to `attempts`
+        times in all. So `work` must have no other effects that cannot be repeated.
+        """
+        return run_with_retries(lambda: self.begin(read_only=read_only, foreign_keys=foreign_keys), work, attempts)
+
+    def table(self, name: str) -> Table:
+        """The rows of a table, without SQL. It sends no request."""
+        return Table(self._calls, name)
 
     def subscribe(self, tables: str | Iterable[str] | None = None, *, filters: Filters | None = None,
                   after: str | int | None = None, rows: bool = False,
@@ -140,11 +146,11 @@ class Client:
         def take(event: Any) -> Event:
             nonlocal after
             after = event.get("position", after)
-            self._remember(event.get("index", 0))
+            self._calls.remember(event.get("index", 0))
             return to_event(event)
 
         def request(_: Deadline) -> tuple[str, None]:
-            return self._prefix + changes_path(names, conditions, after, rows), None
+            return self._calls.prefix + changes_path(names, conditions, after, rows), None
 
         return self._follow(Feed(request, take), silence_s)
 
@@ -156,7 +162,7 @@ class Client:
             nonlocal last
             if event["type"] != "result":
                 return None
-            self._remember(event["index"])
+            self._calls.remember(event["index"])
             # Each new connection begins with the result, changed or not.
             text = json.dumps([event["columns"], event["rows"]])
             if text == last:
@@ -165,7 +171,7 @@ class Client:
             return _whole_rows({**event, "rows": [map(from_column, row) for row in event["rows"]]}, "Add a LIMIT.")
 
         def request(deadline: Deadline) -> tuple[str, bytes]:
-            return self._prefix + "/v1/live", _to_body(self._reading(sql, params), deadline)
+            return self._calls.prefix + "/v1/live", _to_body(self._reading(sql, params), deadline)
 
         return self._follow(Feed(request, take), silence_s)
 
@@ -180,13 +186,14 @@ class Client:
         body = {"transaction_id": transaction_id, "dry_run": dry_run, "skip_conflicts": skip_conflicts}
         if trust_keys:
             body["trust_keys"] = True
-        request = Call("/v1/undo", body if index is None else {**body, "index": index}, json.loads)
-        return to_undo(self._call(request, Deadline(self._timeout_s)) if dry_run else self._write_once(request, key))
+        call = post_of("/v1/undo", body if index is None else {**body, "index": index}, json.loads)
+        return to_undo((self._calls.send(call) if dry_run else self._calls.write_once(call, key)).body)
 
     def for_database(self, name: str) -> Client:
         """A client of another database, which shares the connections and options of this one. It sends no request."""
         other = copy.copy(self)
-        other._prefix = data_prefix(name)
+        other._calls = copy.copy(self._calls)
+        other._calls.prefix = data_prefix(name)
         return other
 
     def list_databases(self) -> list[Database]:
@@ -228,9 +235,15 @@ class Client:
                 raise
 
     def close(self) -> None:
-        """Closes idle connections, which otherwise happens by itself."""
+        """Closes idle connections, which otherwise happens by itself. Leaving `with` calls it."""
         for node in self._nodes:
             node.close()
+
+    def __enter__(self) -> Client:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
     def _manage(self, path: str, change: Method | None = None, fields: Mapping[str, Any] | None = None,
                 attempt_timeout_s: float | None = None) -> Any:
@@ -238,77 +251,34 @@ class Client:
 
         def attempt(node: Node, deadline: Deadline) -> Any:
             own = deadline if attempt_timeout_s is None else Deadline(attempt_timeout_s)
-            with node.post(path, self._headers, body, own, change=change) as response:
+            with node.post(path, self._calls.headers, body, own, change=change) as response:
                 return response.json(bytes if change == DELETE else json.loads)
 
-        return self._retries.run(attempt, Deadline(self._timeout_s))
+        return self._calls.retries.run(attempt, self._calls.deadline())
 
     def _follow(self, feed: Feed[T], silence_s: float) -> Subscription[T]:
-        return Subscription(feed, self._retries, self._headers, timeout_s=self._timeout_s,
-                            attempt_timeout_s=self._attempt_timeout_s, silence_s=silence_s)
-
-    def _write_once(self, request: Call, key: str | None) -> Any:
-        deadline = Deadline(self._timeout_s)
-        return self._write_with_new_key(request, deadline) if key is None else self._write(request, key, deadline)
-
-    def _write_with_new_key(self, request: Call, deadline: Deadline) -> Any:
-        key = str(uuid.uuid4())
-        try:
-            return self._write(request, key, deadline)
-        except Error as error:
-            if error.outcome != "unknown" or is_repeated(error):
-                raise
-            refusal = error
-        # The last attempt was refused, but an earlier one may still be under way, such as in a node that hangs. Once
-        # another transaction has the key, that attempt can no longer take effect.
-        try:
-            self._write(NOTHING, key, deadline)
-            refusal.outcome = "not_applied"
-        except Error as error:
-            if error.code == "idempotency_key_reused":
-                return self._write(request, key, deadline)
-        raise refusal
-
-    def _write(self, request: Call, key: str, deadline: Deadline) -> Any:
-        try:
-            return self._call(request, deadline, {"Idempotency-Key": key})
-        except Error as error:
-            error.key = key
-            raise
+        calls = self._calls
+        return Subscription(feed, calls.retries, calls.headers, timeout_s=calls.timeout_s,
+                            attempt_timeout_s=calls.attempt_timeout_s, silence_s=silence_s)
 
     def _reading(self, sql: str, params: Params) -> Mapping[str, Any]:
-        own_writes = {} if self._consistency == "linearizable" else {"min_index": self._index}
-        return {"sql": sql, "params": params, "consistency": self._consistency, **own_writes}
-
-    def _call(self, request: Call, deadline: Deadline, headers: Mapping[str, str] = {}) -> Any:
-        def attempt(node: Node, attempt_deadline: Deadline) -> Any:
-            with self._post(node, request.path, request.body, headers, attempt_deadline) as response:
-                return response.json(request.parse)
-
-        answer = self._retries.run(attempt, deadline)
-        self._remember(answer["index"])
-        return answer
+        return {"sql": sql, "params": params, **self._calls.read_options()}
 
     def _lines(self, node: Node, request: Mapping[str, Any], deadline: Deadline) -> Iterator[Any]:
-        with self._post(node, "/v1/query", request, {"Accept": "application/x-ndjson"}, deadline) as response:
-            yield from response.lines(self._attempt_timeout_s)
+        headers = {**self._calls.headers, "Accept": "application/x-ndjson"}
+        with node.post(self._calls.prefix + "/v1/query", headers, _to_body(request, deadline), deadline) as response:
+            yield from response.lines(self._calls.attempt_timeout_s)
 
-    def _post(self, node: Node, path: str, request: Mapping[str, Any], headers: Mapping[str, str],
-              deadline: Deadline) -> contextlib.AbstractContextManager[Response]:
-        return node.post(self._prefix + path, {**self._headers, **headers}, _to_body(request, deadline), deadline)
 
-    def _remember(self, index: int) -> None:
-        with self._lock:
-            self._index = max(self._index, index)
+def _variable(name: str) -> str | None:
+    return os.environ.get(name) or None
 
 
 def _to_body(request: Mapping[str, Any], deadline: Deadline) -> bytes:
-    timeout_ms = min(int(deadline.remaining_s() * SERVER_MS_PER_S) + 1, MAX_SERVER_MS)
-    return to_json({**request, "timeout_ms": timeout_ms})
+    return to_json({**request, "timeout_ms": server_timeout_ms(deadline)})
 
 
 def _whole_rows(answer: Mapping[str, Any], advice: str) -> Rows:
     if answer["truncated"]:
         raise Error("result_too_large", f"The result has more than 100,000 rows. {advice}")
-    check_columns(answer["columns"])
     return Rows(answer["columns"], answer["rows"], answer["index"])

@@ -54,5 +54,5 @@ def to_point_in_time(at: str | int | datetime.datetime | None) -> str | int | No
     if not isinstance(at, datetime.datetime):
         return at
     if at.utcoffset() is None:
-        raise ValueError("at must have a time zone")
+        raise ValueError("a point in time must have a time zone")
     return at.astimezone(datetime.timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")

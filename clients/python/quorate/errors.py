@@ -26,6 +26,7 @@ class Error(Exception):
     oldest_index  of "history_gone": the oldest position that can be used, or None
     request_id    the request's name in the server's log, or None
     key           of a write: its Idempotency-Key
+    state         in an interactive transaction: where it continues, which the client does for you
     """
 
     def __init__(self, code: str, detail: str, *, outcome: str = "not_applied", retryable: bool = False,
@@ -47,6 +48,7 @@ class Error(Exception):
         self.request_id = request_id
         self.oldest_index = oldest_index
         self.key: str | None = None
+        self.state: str | None = None
         self.retry_after_s = 0
 
     def __str__(self) -> str:
@@ -58,6 +60,14 @@ class Error(Exception):
 
 class VersionConflict(Error):
     """An UPDATE or DELETE matched no row, because the row has changed since it was read."""
+
+
+class SerializationConflict(VersionConflict):
+    """An interactive transaction is rolled back, because data that it read has changed. It is safe to run it again."""
+
+
+class PreconditionFailed(Error):
+    """The row no longer has the `etag` or version that `if_match` names."""
 
 
 class ConstraintFailed(Error):
@@ -83,9 +93,12 @@ def error_of(status: int, problem: Any, retry_after_s: int = 0) -> Error:
     if isinstance(problem, dict) and "code" in problem:
         known = ("code", "detail", "outcome", "retryable", "status", "statement", "params_index",
                  "constraint", "table", "columns", "request_id", "oldest_index", "reason")
-        error = KINDS.get(problem["code"], Error)(**{name: problem[name] for name in known if name in problem})
+        # The code "precondition_failed" also stands for a database that exists, with 409.
+        kind = PreconditionFailed if status == 412 else KINDS.get(problem["code"], Error)
+        error = kind(**{name: problem[name] for name in known if name in problem})
         if isinstance(error, UndoConflict):
             error.conflicts, error.conflicts_total = problem["conflicts"], problem["conflicts_total"]
+        error.state = problem.get("state")
     else:
         detail = f"A proxy responded with status {status}: {str(problem)[:MOST_SHOWN].strip()}"
         error = Error("http_error", detail, status=status,

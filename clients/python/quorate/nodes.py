@@ -7,21 +7,29 @@ import contextlib
 import http.client
 import json
 import os
+import re
 import socket
 import ssl
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 from .errors import UNTRUSTED, Error, error_of
-from .history import to_conflicts
+from .history import as_list, to_conflicts
 from .values import from_json
 
 CHUNK_BYTES = 1 << 16
 DATA = b"data:"
 # Servers close a connection that has been idle for a minute.
 MAX_IDLE_S = 30.0
+# Any other comma belongs to a path.
+URL_SEPARATOR = re.compile(r",(?=\s*(?:https?://|,|$))", re.IGNORECASE)
+
+
+def split_urls(urls: str | Iterable[str]) -> list[str]:
+    """Each text may be a list with commas, as in QUORATE_URL."""
+    return [url.strip() for text in as_list(urls) for url in URL_SEPARATOR.split(text) if url.strip()]
 
 
 class Method(NamedTuple):
@@ -58,6 +66,9 @@ class Response:
         self._next_timeout_s = deadline.next_timeout_s
         self.status = self._response.status
         self.is_read = False
+
+    def header(self, name: str) -> str | None:
+        return self._response.getheader(name)
 
     def json(self, parse: Callable[[bytes], Any] = from_json) -> Any:
         return parse(b"".join(self._chunks()))

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import base64
 import dataclasses
+import datetime
+import decimal
 import json
 import math
 import re
+import uuid
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from .errors import Error
-
 Row = dict[str, Any]
+Params = Sequence[Any] | Mapping[str, Any] | None
 
 BASE64 = re.compile(r"[A-Za-z0-9+/]*={0,2}")
 
@@ -21,8 +23,8 @@ class Rows(list[Row]):
     """Rows by column name, with the `columns`, and the index in the replicated log at which they were read."""
 
     def __init__(self, columns: Sequence[str], rows: Iterable[Sequence[Any]], log_index: int) -> None:
-        super().__init__(dict(zip(columns, row)) for row in rows)
-        self.columns = list(columns)
+        self.columns = unique_names(columns)
+        super().__init__(dict(zip(self.columns, row)) for row in rows)
         self.log_index = log_index
 
 
@@ -39,11 +41,38 @@ class Result:
     """The transaction's id, which `undo` takes."""
 
 
-def check_columns(columns: Sequence[str]) -> None:
-    """Error: malformed_request, if two have the same name, for a row would lose one of them."""
-    twice = next((name for name in columns if columns.count(name) > 1), None)
-    if twice is not None:
-        raise Error("malformed_request", f'The result has two columns "{twice}". Rename one with AS.')
+def to_result(result: Mapping[str, Any], log_index: int, transaction_id: str) -> Result:
+    rows = Rows(result.get("columns", ()), result.get("rows", ()), log_index)
+    return Result(result["rows_affected"], result["last_insert_id"], rows, log_index, transaction_id)
+
+
+def unique_names(columns: Sequence[str]) -> list[str]:
+    """Of several columns `id`, the last keeps its name, as in a dict. The others become `id:1`, `id:2` and so on."""
+    last = {name: position for position, name in enumerate(columns)}
+    names = list(columns)
+    numbers: dict[str, int] = {}
+    for position, name in enumerate(columns):
+        while last.get(names[position], position) != position:
+            numbers[name] = numbers.get(name, 0) + 1
+            names[position] = f"{name}:{numbers[name]}"
+    return names
+
+
+def to_text(value: Any) -> str:
+    """The text that stands for a value in SQL. Raises TypeError if there is none."""
+    if isinstance(value, str):
+        return value
+    # With a space, it compares correctly with what SQLite's datetime() and CURRENT_TIMESTAMP return.
+    if isinstance(value, datetime.datetime):
+        return value.isoformat(" ")
+    if isinstance(value, (datetime.date, datetime.time)):
+        return value.isoformat()
+    if isinstance(value, decimal.Decimal) and not value.is_finite():
+        raise ValueError(f"{value!r} is not an SQL value")
+    if isinstance(value, (decimal.Decimal, uuid.UUID)):
+        return str(value)
+    raise TypeError(f"{type(value).__name__} is not an SQL value: use None, bool, int, float, str, bytes, "
+                    "date, datetime, time, Decimal or UUID")
 
 
 def to_json(request: Mapping[str, Any]) -> bytes:
@@ -73,10 +102,10 @@ def from_column(value: Any) -> Any:
     return _decode(value) if is_bytes or value in ({"real": "Infinity"}, {"real": "-Infinity"}) else value
 
 
-def _encode(value: Any) -> Mapping[str, str]:
+def _encode(value: Any) -> Mapping[str, str] | str:
     if isinstance(value, (bytes, bytearray, memoryview)):
         return {"base64": base64.b64encode(value).decode()}
-    raise TypeError(f"{type(value).__name__} is not an SQL value: use None, bool, int, float, str or bytes")
+    return to_text(value)
 
 
 def _name_infinities(value: Any) -> Any:
@@ -84,7 +113,7 @@ def _name_infinities(value: Any) -> Any:
         return {name: _name_infinities(member) for name, member in value.items()}
     if isinstance(value, (list, tuple)):
         return [_name_infinities(member) for member in value]
-    if value in (math.inf, -math.inf):
+    if isinstance(value, float) and math.isinf(value):
         return {"real": "Infinity" if value > 0 else "-Infinity"}
     return value
 
