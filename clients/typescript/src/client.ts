@@ -1,3 +1,4 @@
+import { Calls, postOf } from './calls.js';
 import { checkedName, type CreateOptions, type Database, databasePath, dataPrefix, type ForkOptions } from './databases.js';
 import { QuorateError } from './errors.js';
 import {
@@ -5,28 +6,21 @@ import {
   type UndoOptions,
 } from './history.js';
 import { post, postForLines, type Request } from './http.js';
-import { Deadline, isRepeated, Retries } from './retries.js';
-import { checkColumns, type Rows, toRow, toRows } from './rows.js';
+import { Retries } from './retries.js';
+import { type Rows, toRow, toRows, uniqueNames } from './rows.js';
+import { type Receipt, type Result, type Statement, toResult } from './statements.js';
 import { type Feed, type FollowOptions, Subscription } from './subscription.js';
-import { fromJson, fromJsonWithRows, fromObject, type Params, type Row, toBase64, toJson } from './values.js';
+import { Table } from './tables.js';
+import { type BeginOptions, type RunOptions, Transaction } from './transactions.js';
+import { splitUrls, variable } from './urls.js';
+import { fromJsonWithRows, fromObject, type Params, type Row, toBase64 } from './values.js';
 
 // Servers keep idempotency keys for a day unless told otherwise. After that, a repeated write would be a new one.
 const MAX_TIMEOUT_MS = 3_600_000;
-// The server gets a little less time than the client waits, because it can say what was wrong.
-const SERVER_SHARE = 0.9;
-const MAX_SERVER_MS = 120_000;
-// Changes nothing, and takes an idempotency key.
-const NOTHING = { path: '/v1/transactions', body: { statements: [{ sql: 'SELECT 1' }] } };
 const EVENTS = { Accept: 'text/event-stream' };
 const PUT = { method: 'PUT', status: 201 };
 const DELETE = { method: 'DELETE', status: 204 };
 const PAGE_DATABASES = 1000;
-
-interface Call {
-  path: string;
-  body: object;
-  parse?: typeof fromJson;
-}
 
 export interface Options {
   /** The one to read and write, instead of 'main'. It adds /db/NAME to the URLs. */
@@ -46,15 +40,6 @@ export interface Options {
   consistency?: 'linearizable' | 'leader' | 'local';
 }
 
-/** A statement of a transaction. The server's /openapi.yaml explains its members. */
-export interface Statement {
-  sql: string;
-  params?: Params;
-  params_batch?: readonly Params[];
-  expect_rows?: number;
-  allow_no_rows?: boolean;
-}
-
 export interface TransactionOptions {
   /** Makes all calls with this key take effect once together, for as long as the server keeps it. */
   key?: string;
@@ -62,70 +47,57 @@ export interface TransactionOptions {
   foreign_keys?: 'enforce' | 'check_at_end';
 }
 
-/** What one statement did. `rows` are those of SELECT and RETURNING. */
-export interface Result<T = Row> {
-  rows_affected: number;
-  last_insert_id: number | bigint;
-  rows: Rows<T>;
-  /** The transaction's index in the replicated log. */
-  log_index: number;
-  /** The transaction's id, which `undo` takes. */
-  transaction_id: string;
-}
-
 /** Reads and writes on whichever node can serve it. One is enough for a program. */
 export class Client {
-  readonly #options: Options;
-  #retries: Retries;
-  #prefix: string;
-  readonly #headers: Record<string, string> = { 'Content-Type': 'application/json' };
-  readonly #timeoutMs: number;
-  readonly #attemptTimeoutMs: number;
-  readonly #consistency: string;
-  #index = 0;
+  #calls: Calls;
+  readonly #subscriptions = new Set<{ close(): void }>();
 
-  /** @param urls those of all nodes */
-  constructor(urls: string | readonly string[], options: Options = {}) {
-    const { token, user, password = '', timeoutMs = 30_000, attemptTimeoutMs = 10_000 } = options;
+  /**
+   * @param urls those of all nodes, as an array or with commas between them. Without them, the client reads QUORATE_URL,
+   * and then QUORATE_TOKEN and QUORATE_DATABASE for omitted options.
+   */
+  constructor(urls?: string | readonly string[], options: Options = {}) {
+    const inherited = (name: string) => (urls === undefined ? variable(name) : undefined);
+    const { user, password = '', timeoutMs = 30_000, attemptTimeoutMs = 10_000 } = options;
+    const { token = user === undefined ? inherited('QUORATE_TOKEN') : undefined } = options;
+    const { database = inherited('QUORATE_DATABASE') } = options;
     if (!(timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS)) {
       throw new RangeError(`timeoutMs must be above 0 and at most ${MAX_TIMEOUT_MS}`);
     }
-    const origins = [urls].flat().map((url) => new URL(url).href.replace(/\/$/, ''));
-    if (origins.length === 0) throw new RangeError('urls must name at least one node');
-    this.#options = { ...options, database: undefined };
-    this.#prefix = options.database === undefined ? '' : dataPrefix(options.database);
-    this.#retries = new Retries(origins, attemptTimeoutMs);
-    this.#timeoutMs = timeoutMs;
-    this.#attemptTimeoutMs = attemptTimeoutMs;
-    this.#consistency = options.consistency ?? 'linearizable';
-    if (token !== undefined) this.#headers.Authorization = `Bearer ${token}`;
+    const retries = new Retries(splitUrls(urls ?? inherited('QUORATE_URL') ?? []), attemptTimeoutMs);
+    const headers: Record<string, string> = { 'Content-Type': 'application/json' };
+    if (token !== undefined) headers.Authorization = `Bearer ${token}`;
     else if (user !== undefined) {
-      this.#headers.Authorization = `Basic ${toBase64(new TextEncoder().encode(`${user}:${password}`))}`;
+      headers.Authorization = `Basic ${toBase64(new TextEncoder().encode(`${user}:${password}`))}`;
     }
+    const prefix = database === undefined ? '' : dataPrefix(database);
+    const consistency = options.consistency ?? 'linearizable';
+    this.#calls = new Calls({ retries, headers, prefix, timeoutMs, attemptTimeoutMs, consistency });
   }
 
   /** The rows of a SELECT, at most 100,000. `stream` has no limit. */
   async query<T = Row>(sql: string, params?: Params): Promise<Rows<T>> {
-    const request = { path: '/v1/query', body: this.#reading(sql, params) };
-    return wholeRows(await this.#call(request, new Deadline(this.#timeoutMs)), 'Use stream().');
+    const { body } = await this.#calls.send(postOf('/v1/query', this.#reading(sql, params)));
+    return wholeRows(body, 'Use stream().');
   }
 
   /** The rows of a SELECT of any size, as they arrive. Throws a QuorateError if the result is cut off. */
   async *stream<T = Row>(sql: string, params?: Params): AsyncGenerator<T, void> {
-    const request = this.#reading(sql, params);
-    const { head, lines } = await this.#retries.run(new Deadline(this.#timeoutMs), async (url, timeoutMs) => {
+    const call = postOf('/v1/query', this.#reading(sql, params));
+    const { retries, attemptTimeoutMs } = this.#calls.settings;
+    const { head, lines } = await retries.run(this.#calls.deadline(), async (url, timeoutMs) => {
       const accept = { Accept: 'application/x-ndjson' };
-      const lines = postForLines(this.#request(url, '/v1/query', request, timeoutMs, accept), this.#attemptTimeoutMs);
+      const lines = postForLines(this.#calls.request(call, url, timeoutMs, accept), attemptTimeoutMs);
       return { head: (await lines.next()).value, lines };
     });
-    this.#remember(head.index);
+    this.#calls.remember(head.index);
     try {
-      checkColumns(head.columns);
+      const columns = uniqueNames(head.columns);
       let count = 0;
       for await (const line of lines) {
         if (Array.isArray(line)) {
           count++;
-          yield toRow<T>(head.columns, line);
+          yield toRow<T>(columns, line);
         } else if (line.error) {
           throw new QuorateError(line.error);
         } else if (line.rows === count) {
@@ -153,15 +125,28 @@ export class Client {
    */
   async transaction(statements: readonly Statement[], options: TransactionOptions = {}): Promise<Result[]> {
     const { key, ...more } = options;
-    const request = { path: '/v1/transactions', body: { statements, ...more } };
-    const { results, index, transaction_id } = await this.#writeOnce(request, key);
-    return results.map((result: any) => ({
-      rows_affected: result.rows_affected,
-      last_insert_id: result.last_insert_id,
-      rows: toRows(result, index),
-      log_index: index,
-      transaction_id,
-    }));
+    const { body } = await this.#calls.writeOnce(postOf<Receipt>('/v1/transactions', { statements, ...more }), key);
+    return body.results.map((result) => toResult(result, body.index, body.transaction_id));
+  }
+
+  /** An interactive transaction, for `await using`. From its first statement to its end, other writes wait. */
+  begin(options: BeginOptions = {}): Transaction {
+    return new Transaction(this.#calls, options);
+  }
+
+  /**
+   * Calls `work` in an interactive transaction, commits, and returns its result. If `work` throws, it rolls back.
+   *
+   * After a serialization conflict, and no other error, it calls `work` again in a new transaction. So `work` must have
+   * no other effects that cannot be repeated.
+   */
+  runTransaction<T>(work: (tx: Transaction) => T | Promise<T>, options: RunOptions = {}): Promise<T> {
+    return Transaction.run(this.#calls, work, options);
+  }
+
+  /** The rows of a table, without SQL. It sends no request. */
+  table<T = ChangeRow>(name: string): Table<T> {
+    return new Table(this.#calls, name);
   }
 
   /**
@@ -170,12 +155,13 @@ export class Client {
    */
   subscribe<T = ChangeRow>(options: SubscribeOptions = {}): Subscription<ChangeEvent<T>> {
     let after = options.after;
+    const { prefix, headers } = this.#calls.settings;
     return this.#follow(options, {
       request: (url, timeoutMs) =>
-        ({ url: url + this.#prefix + changesPath(options, after), headers: { ...this.#headers, ...EVENTS }, timeoutMs }),
+        ({ url: url + prefix + changesPath(options, after), headers: { ...headers, ...EVENTS }, timeoutMs }),
       take: (event) => {
         after = event.position ?? after;
-        this.#remember(event.index ?? 0);
+        this.#calls.remember(event.index ?? 0);
         return toEvent<T>(event);
       },
     });
@@ -185,11 +171,12 @@ export class Client {
   live<T = Row>(sql: string, params?: Params, options: FollowOptions = {}): Subscription<Rows<T>> {
     let last: string | undefined;
     return this.#follow(options, {
-      request: (url, timeoutMs) => this.#request(url, '/v1/live', this.#reading(sql, params), timeoutMs, EVENTS),
+      request: (url, timeoutMs) =>
+        this.#calls.request(postOf('/v1/live', this.#reading(sql, params)), url, timeoutMs, EVENTS),
       take: (event) => {
         if (event.type !== 'result') return undefined;
         const { index, columns, rows } = event as RawResult;
-        this.#remember(index);
+        this.#calls.remember(index);
         // Each new connection begins with the result, changed or not.
         const text = JSON.stringify([columns, rows]);
         if (text === last) return undefined;
@@ -205,17 +192,14 @@ export class Client {
    */
   async undo(transactionId: string, options: UndoOptions = {}): Promise<Undo> {
     const { key, ...more } = options;
-    const request = { path: '/v1/undo', body: { transaction_id: transactionId, ...more }, parse: fromJsonWithRows };
-    if (more.dry_run) return toUndo(await this.#call(request, new Deadline(this.#timeoutMs)));
-    return toUndo(await this.#writeOnce(request, key));
+    const call = postOf<Undo>('/v1/undo', { transaction_id: transactionId, ...more }, fromJsonWithRows);
+    return toUndo((await (more.dry_run ? this.#calls.send(call) : this.#calls.writeOnce(call, key))).body);
   }
 
   /** A client of another database, with the nodes and options of this one. It sends no request. */
   forDatabase(name: string): Client {
-    const other = new Client(this.#retries.urlsInOrder(), this.#options);
-    other.#prefix = dataPrefix(name);
-    other.#retries = this.#retries;
-    other.#index = this.#index;
+    const other = new Client(this.#calls.settings.retries.urlsInOrder());
+    other.#calls = this.#calls.withPrefix(dataPrefix(name));
     return other;
   }
 
@@ -262,62 +246,28 @@ export class Client {
     }
   }
 
-  #manage(path: string, request: Partial<Request> = {}, parse: typeof fromJson = JSON.parse): Promise<any> {
-    return this.#retries.run(new Deadline(this.#timeoutMs), (url, timeoutMs) =>
-      post({ url: url + path, headers: this.#headers, timeoutMs, ...request }, parse));
+  /** Ends its running subscriptions, which would keep the program alive. The runtime closes idle connections. */
+  close(): void {
+    for (const subscription of this.#subscriptions) subscription.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  async #manage(path: string, request: Partial<Request> = {}, parse: (text: string) => any = JSON.parse): Promise<any> {
+    const { retries, headers } = this.#calls.settings;
+    const { body } = await retries.run(this.#calls.deadline(), (url, timeoutMs) =>
+      post({ url: url + path, headers, timeoutMs, ...request }, parse));
+    return body;
   }
 
   #follow<T>({ silenceMs }: FollowOptions, feed: Feed<T>): Subscription<T> {
-    return new Subscription(feed, this.#retries, this.#timeoutMs, this.#attemptTimeoutMs, silenceMs);
-  }
-
-  #writeOnce(request: Call, key: string | undefined): Promise<any> {
-    const deadline = new Deadline(this.#timeoutMs);
-    return key === undefined ? this.#writeWithNewKey(request, deadline) : this.#write(request, key, deadline);
-  }
-
-  async #writeWithNewKey(request: Call, deadline: Deadline): Promise<any> {
-    const key = newKey();
-    try {
-      return await this.#write(request, key, deadline);
-    } catch (error) {
-      if (!(error instanceof QuorateError) || error.outcome !== 'unknown' || isRepeated(error)) throw error;
-      // The last attempt was refused, but an earlier one may still be under way, such as in a node that hangs. Once
-      // another transaction has the key, that attempt can no longer take effect.
-      const reason = await this.#write(NOTHING, key, deadline).then(() => undefined, (reason) => reason.code);
-      if (reason === 'idempotency_key_reused') return this.#write(request, key, deadline);
-      throw reason === undefined ? error.with({ outcome: 'not_applied' }) : error;
-    }
-  }
-
-  async #write(request: Call, key: string, deadline: Deadline): Promise<any> {
-    try {
-      return await this.#call(request, deadline, { 'Idempotency-Key': key });
-    } catch (error) {
-      throw error instanceof QuorateError ? error.with({ key }) : error;
-    }
+    return new Subscription(feed, this.#calls.settings, this.#subscriptions, silenceMs);
   }
 
   #reading(sql: string, params?: Params): object {
-    const ownWrites = this.#consistency === 'linearizable' ? {} : { min_index: this.#index };
-    return { sql, params, consistency: this.#consistency, ...ownWrites };
-  }
-
-  async #call({ path, body, parse }: Call, deadline: Deadline, headers: Record<string, string> = {}): Promise<any> {
-    const answer = await this.#retries.run(deadline, (url, timeoutMs) =>
-      post(this.#request(url, path, body, timeoutMs, headers), parse));
-    this.#remember(answer.index);
-    return answer;
-  }
-
-  #request(url: string, path: string, request: object, timeoutMs: number, headers: Record<string, string>): Request {
-    const timeout_ms = Math.min(Math.ceil(timeoutMs * SERVER_SHARE), MAX_SERVER_MS);
-    const body = toJson({ ...request, timeout_ms });
-    return { url: url + this.#prefix + path, headers: { ...this.#headers, ...headers }, body, timeoutMs };
-  }
-
-  #remember(index: number): void {
-    this.#index = Math.max(this.#index, index);
+    return { sql, params, ...this.#calls.readOptions() };
   }
 }
 
@@ -326,11 +276,5 @@ function wholeRows<T>(answer: any, advice: string): Rows<T> {
     const detail = `The result has more than 100,000 rows. ${advice}`;
     throw new QuorateError({ code: 'result_too_large', detail, outcome: 'not_applied', retryable: false });
   }
-  checkColumns(answer.columns);
   return toRows(answer, answer.index);
-}
-
-/** Unique, but no secret. Node.js 18, and pages without HTTPS, have no randomUUID. */
-function newKey(): string {
-  return globalThis.crypto?.randomUUID?.() ?? [Date.now(), Math.random(), Math.random(), Math.random()].join('-');
 }

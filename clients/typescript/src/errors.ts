@@ -37,6 +37,8 @@ export interface Problem {
   request_id?: string;
   /** Of a write: its Idempotency-Key. */
   key?: string;
+  /** In an interactive transaction: where it continues, which the client does for you. */
+  state?: string;
 }
 
 export interface QuorateError extends Readonly<Problem> {}

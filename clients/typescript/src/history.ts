@@ -5,6 +5,9 @@ export type Json = null | boolean | string | number | bigint | Json[] | { [name:
 /** A row by column name. In a column that is declared as JSON, an object or an array is parsed. */
 export type ChangeRow = Record<string, Value | Json>;
 
+/** Conditions by column, as in the rows API. */
+export type Filters = Readonly<Record<string, string | readonly string[]>>;
+
 /** What a transaction did to one row. `old_key` is there if an update changed the key. */
 export type Change<T = ChangeRow> = { table: string; key: ChangeRow; old_key?: ChangeRow } & (
   | { op: 'insert'; before: null; after: T }
@@ -67,7 +70,7 @@ export interface SubscribeOptions extends FollowOptions {
   /** Unless given, all that have a history and that you may read. */
   tables?: string | readonly string[];
   /** For one table, conditions by column as in the rows API: `{ status: 'eq.open', total: ['gte.10', 'lt.100'] }`. */
-  filters?: Readonly<Record<string, string | readonly string[]>>;
+  filters?: Filters;
   /** The `position` of an event, or the `log_index` of a read or a write. It wins over `rows`. */
   after?: string | number;
   /** Begins with the current rows. */
@@ -134,12 +137,14 @@ export interface RawResult extends RawEvent {
 export function changesPath({ tables, filters = {}, rows }: SubscribeOptions, after?: string | number): string {
   const query = new URLSearchParams();
   if (tables !== undefined) query.set('tables', [tables].flat().join(','));
-  for (const [column, conditions] of Object.entries(filters)) {
-    for (const condition of [conditions].flat()) query.append('where', `${column}.${condition}`);
-  }
+  for (const condition of toConditions(filters)) query.append('where', condition);
   if (after !== undefined) query.set('after', String(after));
   else if (rows) query.set('rows', 'true');
   return String(query) === '' ? '/v1/changes' : `/v1/changes?${query}`;
+}
+
+export function toConditions(filters: Filters): string[] {
+  return Object.entries(filters).flatMap(([column, conditions]) => [conditions].flat().map((each) => `${column}.${each}`));
 }
 
 export function toEvent<T>(event: RawEvent): ChangeEvent<T> {

@@ -12,15 +12,26 @@ export interface Request {
   change?: { method: string; status: number };
 }
 
+/** A successful response. `index` is 0 if it has none. */
+export interface Reply<T> {
+  body: T;
+  index: number;
+  etag: string | null;
+}
+
 const IS_ABOUT_CERTIFICATE = /CERT|SIGNATURE/;
 const DATA = 'data:';
 const MOST_SHOWN = 200; // characters of a response that is not Quorate's
 const NOT_CONNECTED = ['ECONNREFUSED', 'ENOTFOUND', 'UND_ERR_CONNECT_TIMEOUT'];
 
 /** The JSON of a response with status 200. Any other one, and none, is a QuorateError. */
-export function post(request: Request, parse = fromJson): Promise<any> {
+export function post<T>(request: Request, parse: (text: string) => T): Promise<Reply<T>> {
   const abort = new AbortController();
-  return finish(request, request.timeoutMs, abort, async () => parse(await (await send(request, abort)).text()));
+  return finish(request, request.timeoutMs, abort, async () => {
+    const response = await send(request, abort);
+    const { headers } = response;
+    return { body: parse(await response.text()), index: Number(headers.get('Quorate-Index')), etag: headers.get('ETag') };
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 import { QuorateError, UNTRUSTED } from './errors.js';
 
-const PAUSE_STEP_MS = 100;
-const LONGEST_PAUSE_MS = 1000;
+export const PAUSE_STEP_MS = 100;
+export const LONGEST_PAUSE_MS = 1000;
 const OVERLOADED = 429;
 
 /** The end of a call. It also draws nearer while the machine sleeps, because idempotency keys expire meanwhile. */
@@ -62,6 +62,13 @@ export class Retries {
         if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
       }
     }
+  }
+
+  /** Begins with the same node, and moves to others by itself. */
+  copy(): Retries {
+    const other = new Retries(this.#urls, this.#attemptTimeoutMs);
+    other.#preferred = this.#preferred;
+    return other;
   }
 
   /** All URLs, beginning with the one that last worked. */

@@ -1,7 +1,8 @@
+import type { Settings } from './calls.js';
 import { QuorateError, UNTRUSTED } from './errors.js';
 import type { RawEvent } from './history.js';
 import { type Request, readEvents } from './http.js';
-import { Deadline, isRepeated, type Retries } from './retries.js';
+import { Deadline, isRepeated } from './retries.js';
 
 const SILENCE_MS = 15_000;
 // A stream that ends sooner counts as a failed attempt, so that a node which drops every stream is not flooded.
@@ -32,9 +33,10 @@ export class Subscription<T> implements AsyncIterableIterator<T> {
   /** Ends the request or the pause that is under way. */
   #interrupt = () => {};
 
-  constructor(feed: Feed<T>, retries: Retries, timeoutMs: number, attemptTimeoutMs: number, silenceMs = SILENCE_MS) {
+  /** It is in `running` from the first request for an item until it ends. */
+  constructor(feed: Feed<T>, settings: Settings, running: Set<{ close(): void }>, silenceMs = SILENCE_MS) {
     if (!(silenceMs > 0)) throw new RangeError('silenceMs must be above 0');
-    this.#items = this.#follow(feed, retries, timeoutMs, attemptTimeoutMs, silenceMs);
+    this.#items = this.#register(running, this.#follow(feed, settings, silenceMs));
   }
 
   /** Closes the connection. A loop that waits for the next item ends. */
@@ -56,8 +58,21 @@ export class Subscription<T> implements AsyncIterableIterator<T> {
     return this;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  async *#register(running: Set<{ close(): void }>, items: AsyncGenerator<T, void>): AsyncGenerator<T, void> {
+    running.add(this);
+    try {
+      yield* items;
+    } finally {
+      running.delete(this);
+    }
+  }
+
   async *#follow(
-    feed: Feed<T>, retries: Retries, timeoutMs: number, attemptTimeoutMs: number, silenceMs: number,
+    feed: Feed<T>, { retries, timeoutMs, attemptTimeoutMs }: Settings, silenceMs: number,
   ): AsyncGenerator<T, void> {
     const urls = retries.urlsInOrder();
     let deadline: Deadline | undefined = new Deadline(timeoutMs);

@@ -15,17 +15,30 @@ const DOCUMENT_OBJECTS = /^\{"integer":"-?\d{16,}"\}$/;
 const COLUMN_OBJECTS = /^\{(?:"base64":"[\w+/]*=*"(?:,"text":true)?|"integer":"-?\d{16,}"|"real":"-?Infinity")\}$/;
 
 /** Like JSON.stringify, but bytes, bigints and infinities are what Quorate takes for them. */
-export function toJson(request: object): string {
+export function toJson(request: unknown): string {
   return JSON.stringify(request, function (this: any, name, json) {
     const value = this[name];
     if (value instanceof Uint8Array) return { base64: toBase64(value) };
     if (typeof value === 'bigint') return { integer: String(value) };
     if (value === Infinity || value === -Infinity) return { real: String(value) };
-    if (Number.isNaN(value) || (value === undefined && Array.isArray(this))) {
+    // JSON would make null of an invalid Date.
+    if (Number.isNaN(value instanceof Date ? value.getTime() : value) || (value === undefined && Array.isArray(this))) {
       throw new TypeError(`${value} is not an SQL value. Use null for NULL.`);
     }
     return json;
   });
+}
+
+/** Like `toJson`, but a bigint is a number with all its digits, because a JSON column would store the object. */
+export function toJsonWithRows(value: unknown): string {
+  if (typeof value === 'bigint') return String(value);
+  if (Array.isArray(value)) return `[${Array.from(value, toJsonWithRows).join(',')}]`;
+  const isPlain = typeof value === 'object' && value !== null && !(value instanceof Uint8Array)
+    && typeof (value as { toJSON?: unknown }).toJSON !== 'function';
+  // In an array, undefined is refused.
+  if (!isPlain) return toJson([value]).slice(1, -1);
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${toJsonWithRows(field)}`).join(',')}}`;
 }
 
 /** Like JSON.parse, but keeps all digits of integers, and returns bytes and infinities. */
