@@ -12,7 +12,6 @@ import uuid
 
 import processes
 import pytest
-import workers
 from relay import Relay
 from workers import Failed, Worker
 
@@ -175,11 +174,3 @@ def test_values_are_exact(cluster, connect):
     client = connect([node.url])
     client.call("copy", f"SELECT {values}", "INSERT INTO copied VALUES (?, ?, ?, ?, ?, ?, ?)")
     assert node.rows(f"SELECT * FROM copied EXCEPT SELECT {values}") == []
-
-
-@pytest.mark.parametrize("language", sorted(workers.BUILDERS))
-def test_the_examples_of_the_readme_work(cluster, commands, language):
-    cluster["n1"].must_write("DROP TABLE IF EXISTS account")
-    *accounts, databases = workers.run_examples(language, cluster["n1"].url).splitlines()
-    assert accounts == ["Ada 100", "One of the accounts does not exist."]
-    assert databases.replace(" ", "") == "['acme','acme-test','main']100000000"

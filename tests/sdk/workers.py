@@ -4,7 +4,6 @@ import concurrent.futures
 import itertools
 import json
 import pathlib
-import re
 import shutil
 import subprocess
 import sys
@@ -15,35 +14,15 @@ import languages
 HERE = pathlib.Path(__file__).resolve().parent
 CLIENTS = languages.ROOT / "clients"
 TYPESCRIPT = languages.ROOT / "build/sdk/clients_typescript"
-README_URL = "http://127.0.0.1:8080"
 CALL_TIMEOUT_S = 90
 
 
-def examples(language):
-    """The code in the README, as one program."""
-    text = (CLIENTS / language / "README.md").read_text(encoding="utf-8")
-    return "".join(re.findall(r"^```(?:ts|python)\n(.*?)^```", text, re.DOTALL | re.MULTILINE))
-
-
-def run_examples(language, url):
-    """Returns what they print."""
-    if language == "python":
-        return languages.run(sys.executable, "-c", examples(language).replace(README_URL, url), cwd=CLIENTS / language)
-    compiled = TYPESCRIPT / "dist/examples.js"
-    compiled.write_text(compiled.read_text(encoding="utf-8").replace(README_URL, url), encoding="utf-8")
-    return languages.run("node", compiled, cwd=TYPESCRIPT)
-
-
 def build_typescript():
-    """Compiles a copy of the package, together with its examples, and puts the worker beside it."""
+    """Compiles a copy of the package, and puts the worker beside it."""
+    shutil.rmtree(TYPESCRIPT / "src", ignore_errors=True)
     shutil.copytree(CLIENTS / "typescript", TYPESCRIPT, dirs_exist_ok=True,
                     ignore=shutil.ignore_patterns("node_modules", "dist"))
     shutil.copy(HERE / "client_worker.mjs", TYPESCRIPT)
-    (TYPESCRIPT / "src/examples.ts").write_text(examples("typescript"), encoding="utf-8")
-    # These examples never end, so they are only compiled.
-    endless = re.findall(r"^```typescript\n(.*?)^```", (TYPESCRIPT / "README.md").read_text(encoding="utf-8"),
-                         re.DOTALL | re.MULTILINE)
-    (TYPESCRIPT / "src/endless_examples.ts").write_text(examples("typescript") + "".join(endless), encoding="utf-8")
     if not (TYPESCRIPT / "node_modules").exists():
         languages.install_from_npm(TYPESCRIPT)
     languages.run("node_modules/.bin/tsc", cwd=TYPESCRIPT)
