@@ -17,8 +17,11 @@ namespace {
 // Everything below runs in a signal handler: no allocation, no locks, no library code that may use
 // them.
 
-constexpr std::size_t kPageBytes = 4096;
 constexpr std::size_t kMaxDetached = 4096;
+constexpr std::size_t kMaxPathBytes = 4096;
+
+// Kernels for arm64 have pages of 4, 16 or 64 KiB.
+const auto kPageBytes = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
 
 std::atomic_flag is_detaching;
 // Guarded by is_detaching. Pages that have been replaced.
@@ -54,8 +57,8 @@ bool is_index_at(const char* line, std::uintptr_t page) {
 bool belongs_to_index(std::uintptr_t page) {
   const int maps = ::open("/proc/self/maps", O_RDONLY | O_CLOEXEC);
   if (maps < 0) return false;
-  // Longer than any line, because a path has at most 4096 bytes.
-  char text[2 * kPageBytes];
+  // Longer than any line.
+  char text[2 * kMaxPathBytes];
   std::size_t size = 0;
   bool is_found = false;
   while (!is_found) {
@@ -80,8 +83,9 @@ bool belongs_to_index(std::uintptr_t page) {
 bool copy_page(const void* from, void* to) {
   int pipe[2];
   if (::pipe2(pipe, O_CLOEXEC | O_NONBLOCK) != 0) return false;
-  const bool is_copied = ::write(pipe[1], from, kPageBytes) == ssize_t{kPageBytes} &&
-                         ::read(pipe[0], to, kPageBytes) == ssize_t{kPageBytes};
+  const auto whole = static_cast<ssize_t>(kPageBytes);
+  const bool is_copied =
+      ::write(pipe[1], from, kPageBytes) == whole && ::read(pipe[0], to, kPageBytes) == whole;
   ::close(pipe[0]);
   ::close(pipe[1]);
   return is_copied;

@@ -13,7 +13,8 @@
 namespace quorate::testing {
 namespace {
 
-constexpr std::size_t kPages = 3 * 4096;
+const auto kMemoryPage = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+const std::size_t kPages = 3 * kMemoryPage;
 
 struct Mapping {
   explicit Mapping(const std::filesystem::path& path)
@@ -33,26 +34,26 @@ TEST_CASE("sqlite: a page of the log's index can be detached from a file system 
   const Mapping index(directory.path() / "data.db-shm");
   REQUIRE(index.is_sized);
   std::memset(index.bytes, 'a', kPages);
-  REQUIRE(detach_page(index.bytes + 4096 + 17));
-  CHECK(index.bytes[4096] == 'a');
-  index.bytes[4096] = 'b';
+  REQUIRE(detach_page(index.bytes + kMemoryPage + 17));
+  CHECK(index.bytes[kMemoryPage] == 'a');
+  index.bytes[kMemoryPage] = 'b';
   index.bytes[0] = 'b';
   // Another thread may have met the same page.
-  REQUIRE(detach_page(index.bytes + 4096));
-  CHECK(index.bytes[4096] == 'b');
+  REQUIRE(detach_page(index.bytes + kMemoryPage));
+  CHECK(index.bytes[kMemoryPage] == 'b');
   std::string stored;
   REQUIRE(read_at(index.file, 0, kPages, stored));
-  CHECK(stored[4096] == 'a');
+  CHECK(stored[kMemoryPage] == 'a');
   CHECK(stored[0] == 'b');
 
   // The next connection may map the index at the same address.
   void* const again = ::mmap(index.bytes, kPages, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED,
                              index.file.descriptor(), 0);
   REQUIRE(again == index.bytes);
-  REQUIRE(detach_page(index.bytes + 4096));
-  index.bytes[4096] = 'c';
+  REQUIRE(detach_page(index.bytes + kMemoryPage));
+  index.bytes[kMemoryPage] = 'c';
   REQUIRE(read_at(index.file, 0, kPages, stored));
-  CHECK(stored[4096] == 'a');
+  CHECK(stored[kMemoryPage] == 'a');
 }
 
 TEST_CASE("sqlite: other mappings are not detached") {
