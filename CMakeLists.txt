@@ -33,9 +33,9 @@ find_package(nlohmann_json 3.11 REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(doctest REQUIRED)
-find_package(Boost 1.83 REQUIRED CONFIG COMPONENTS url)
+find_package(Boost 1.83 REQUIRED CONFIG COMPONENTS url)  # or later
 # Debian 12 has its shared library in backports only, which a machine that runs Quorate should not need.
-find_library(BOOST_URL_ARCHIVE libboost_url.a REQUIRED)
+find_library(BOOST_URL_ARCHIVE libboost_url.a HINTS ${Boost_DIR}/../.. REQUIRED)
 set_target_properties(Boost::url PROPERTIES IMPORTED_LOCATION_RELEASE ${BOOST_URL_ARCHIVE})
 find_package(OpenSSL 3 REQUIRED)
 find_package(PkgConfig REQUIRED)

@@ -2,10 +2,20 @@
 # Installs Debian's packages, unless they are there. The Dockerfile runs `./dev setup build` with no
 # other file of tools/.
 
+# CMake accepts Boost 1.83 or later. The packages of two versions conflict, so one that is installed stays.
+boost_version() {
+  {
+    echo 1.83
+    dpkg-query -W -f='${db:Status-Status} ${Package}\n' 'libboost1.*-dev' 2>/dev/null |
+      sed -n 's/^installed libboost\([0-9.]*\)-dev$/\1/p' || true
+  } | sort -V | tail -n 1
+}
+BOOST=$(boost_version)
+
 # What it takes to build and run. CMake configures the tests too, hence doctest.
 readonly BUILD_PACKAGES=(
   clang-19 lld-19 ccache ninja-build cmake pkg-config make patch curl
-  libboost1.83-dev libboost-url1.83-dev libsqlitecpp-dev libsqlite3-dev nlohmann-json3-dev libspdlog-dev libfmt-dev
+  "libboost$BOOST-dev" "libboost-url$BOOST-dev" libsqlitecpp-dev libsqlite3-dev nlohmann-json3-dev libspdlog-dev libfmt-dev
   libcli11-dev libtomlplusplus-dev libxxhash-dev libzstd-dev libgoogle-perftools-dev libcurl4-gnutls-dev libsodium-dev
   libcjose-dev libjansson-dev zlib1g-dev libssl-dev libedit-dev libpq-dev libre2-dev libexpat1-dev libfuse3-dev doctest-dev
   ca-certificates

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/version.hpp>
 #include <string_view>
 
 #include "config/http_options.hpp"
@@ -46,6 +47,9 @@ class RequestParser final : public boost::beast::http::basic_parser<true> {
   void on_response_impl(int, Text, int, ErrorCodeRef) override {}
   void on_field_impl(boost::beast::http::field field, Text name, Text value,
                      ErrorCodeRef code) override;
+#if BOOST_VERSION >= 109000
+  void on_trailer_field_impl(boost::beast::http::field, Text, Text, ErrorCodeRef) override {}
+#endif
   void on_header_impl(ErrorCodeRef code) override;
   void on_body_init_impl(boost::optional<std::uint64_t> const& length, ErrorCodeRef code) override;
   std::size_t on_body_impl(Text body, ErrorCodeRef code) override;
