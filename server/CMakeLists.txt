@@ -288,6 +288,7 @@ add_library(quorate_server STATIC
   http/session.cpp
   http/session_output.cpp
   http/session_web_socket.cpp
+  http/system_ca_file.cpp
   http/url_text.cpp
   json/base64.cpp
   json/json_column.cpp

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "core/util/version.hpp"
+#include "server/http/system_ca_file.hpp"
 
 namespace quorate {
 namespace {
@@ -93,6 +94,8 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
     set(CURLOPT_CAINFO, request.authorities.c_str());
     // Else those that the system trusts would count as well.
     set(CURLOPT_CAPATH, nullptr);
+  } else if (const char* const file = system_ca_file()) {
+    set(CURLOPT_CAINFO, file);
   }
   if (!request.client_certificate.empty()) set(CURLOPT_SSLCERT, request.client_certificate.c_str());
   if (!request.client_key.empty()) set(CURLOPT_SSLKEY, request.client_key.c_str());

@@ -6,6 +6,7 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
+#include "server/http/system_ca_file.hpp"
 
 namespace quorate {
 namespace {
@@ -104,8 +105,11 @@ boost::asio::awaitable<Result<ReceiverResponse>> WebhookPoster::post(
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_NOPROXY, "*");
   // The system's directory of certificates still counts.
-  if (!options_.webhook_authorities.empty())
+  if (!options_.webhook_authorities.empty()) {
     set(CURLOPT_CAINFO, options_.webhook_authorities.c_str());
+  } else if (const char* const file = system_ca_file()) {
+    set(CURLOPT_CAINFO, file);
+  }
   set(CURLOPT_HTTPHEADER, list.get());
   set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
   set(CURLOPT_POST, 1L);
