@@ -1,6 +1,7 @@
 # The Debian package: `./dev package` builds the target package_files, and then the package from what is installed here.
 include(GNUInstallDirs)
 set(FILES ${CMAKE_CURRENT_BINARY_DIR})
+add_subdirectory(archive)
 
 # Libraries have other versions in each release of Debian, and a later release's package has the higher version.
 cmake_host_system_information(RESULT DEBIAN QUERY DISTRIB_VERSION_ID)
@@ -25,7 +26,8 @@ add_custom_command(
   COMMAND quorate completion bash > ${FILES}/quorate.bash
   COMMAND quorate completion zsh > ${FILES}/_quorate
   COMMAND quorate completion fish > ${FILES}/quorate.fish
-  DEPENDS quorate ${PROJECT_SOURCE_DIR}/CHANGELOG.md VERBATIM)
+  COMMAND ${PROJECT_SOURCE_DIR}/tools/components.sh ${CMAKE_BINARY_DIR} > ${FILES}/components.tsv
+  DEPENDS quorate ${PROJECT_SOURCE_DIR}/CHANGELOG.md licences.tsv VERBATIM)
 add_custom_target(package_files DEPENDS ${FILES}/quorate.1.gz)
 
 # The example is the configuration, but for where it keeps its data.
@@ -70,14 +72,15 @@ install(FILES ${FILES}/quorate.1.gz DESTINATION share/man/man1)
 install(FILES ${FILES}/quorate.bash DESTINATION share/bash-completion/completions RENAME quorate)
 install(FILES ${FILES}/_quorate DESTINATION share/zsh/vendor-completions)
 install(FILES ${FILES}/quorate.fish DESTINATION share/fish/vendor_completions.d)
-install(FILES ${FILES}/copyright ${FILES}/changelog.gz ${FILES}/changelog.Debian.gz DESTINATION share/doc/quorate)
+install(FILES ${FILES}/copyright ${FILES}/components.tsv ${FILES}/changelog.gz ${FILES}/changelog.Debian.gz
+        DESTINATION share/doc/quorate)
 install(FILES ${FILES}/quorate.toml DESTINATION /etc/quorate)
 
 set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "replicated SQL database with an HTTP and JSON API")
-set(CPACK_PACKAGE_DESCRIPTION "Quorate writes each transaction to several SQLite databases,
-to all of them or to none, and keeps serving when one of them fails.
-It runs as one process or as a cluster of several.")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "replicated SQLite service")
+set(CPACK_PACKAGE_DESCRIPTION "Quorate commits each transaction to a majority of its nodes with Raft,
+and keeps serving while a majority runs. Unchanged SQLite applications
+use it through a mount, and other clients through an HTTP and JSON API.")
 set(CPACK_SET_DESTDIR ON)
 set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)

@@ -33,13 +33,32 @@ command_demo() {
   exec build/release/quorate demo "$@"
 }
 
-# Leaves one package in build/packages.
-command_package() {
+# build_package DIRECTORY: its path must be absolute.
+build_package() {
   install_packages "${PACKAGE_PACKAGES[@]}"
   build release package_files
+  (cd build/release && cpack -B "$1") >"$(log_file package)" 2>&1 || { tail -n 40 "$(log_file package)" >&2; die "cpack failed"; }
+  rm -r "$1/_CPack_Packages"
+}
+
+# build_image CODENAME: afterwards, buildah finds it as localhost/quorate:CODENAME.
+build_image() {
+  local storage=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/image driver=vfs
+  install_for_build buildah debootstrap
+  # The kernel cannot put one overlay on another.
+  mkdir -p "$storage/tmp"
+  if grep -qw overlay /proc/filesystems && [[ $(stat -f -c %T "$storage") != overlayfs ]]; then driver=overlay; fi
+  printf '[storage]\ndriver = "%s"\ngraphroot = "%s"\nrunroot = "%s"\n' "$driver" "$storage/$driver" "$storage/run" \
+    >"$storage/storage.conf"
+  export CONTAINERS_STORAGE_CONF=$storage/storage.conf BUILDAH_ISOLATION=chroot
+  log_file image >/dev/null
+  TMPDIR=$storage/tmp flock "$storage" tools/image.sh "$1"
+}
+
+# Leaves one package in build/packages.
+command_package() {
   rm -rf build/packages
-  (cd build/release && cpack -B ../packages) >"$(log_file package)" 2>&1 || { tail -n 40 "$(log_file package)" >&2; die "cpack failed"; }
-  rm -r build/packages/_CPack_Packages
+  build_package "$PWD/build/packages"
   ls build/packages/*.deb
   if [[ ${1:-} == --test ]]; then
     install_packages debootstrap iproute2

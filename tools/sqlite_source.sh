@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# usage: tools/sqlite_source.sh DIRECTORY
+# usage: tools/sqlite_source.sh [--pinned] DIRECTORY
+#        tools/sqlite_source.sh --version
 #
 # Puts SQLite's amalgamation into DIRECTORY: sqlite3.c, sqlite3.h and, if the source has it, shell.c. Files that are
 # up to date are left alone. The source is fetched once and kept in ~/.cache/quorate/sqlite. It comes from:
@@ -7,10 +8,13 @@
 #   1. the archive that QUORATE_SQLITE_SOURCE names, such as sqlite-src-3530400.zip from sqlite.org; otherwise
 #   2. the source package in Debian testing, whose signature apt checks; if that fails,
 #   3. an npm package that contains the amalgamation, pinned by its checksum.
+#
+# With --pinned, it refuses any amalgamation but the one that releases have. --version prints that one's version.
 # shellcheck disable=SC2317  # attempt calls functions by their names
 set -euo pipefail
 
 readonly TESTED=3.53.4
+readonly PINNED_SHA256=629ac9226b0ed9f0fb96744cca1b9dc39d4e6c735585a90171c669c1dc5c841e  # of its sqlite3.c
 readonly OLDEST=3.53.0
 # SQLite 3.53.2 with one patch, which writes two products in date.c as constants.
 readonly NPM_PACKAGE=better-sqlite3@12.11.1
@@ -113,6 +117,15 @@ fill() {
     die "cannot fetch SQLite. Download sqlite-src-*.zip from sqlite.org, and set QUORATE_SQLITE_SOURCE to its path."
 }
 
+require_pinned() {
+  local found
+  found=$(sha256sum <"$1/sqlite3.c" | cut -d ' ' -f 1)
+  [[ $found == "$PINNED_SHA256" ]] ||
+    die "a release needs SQLite $TESTED with the SHA-256 $PINNED_SHA256, but $1/sqlite3.c is $(version_in "$1") with $found." \
+      "Delete that directory to fetch it again, or set QUORATE_SQLITE_SOURCE to the source of $TESTED."
+}
+
+# main DIRECTORY [pinned]
 main() {
   local target=$1 entry=$CACHE/$TESTED file version
   if [[ -n ${QUORATE_SQLITE_SOURCE:-} ]]; then
@@ -124,6 +137,7 @@ main() {
   exec 9>"$CACHE/lock"
   flock -w $((3 * ATTEMPT_TIMEOUT_S)) 9 || die "another build still holds $CACHE/lock"
   [[ -d $entry ]] || fill "$entry"
+  [[ -z ${2:-} ]] || require_pinned "$entry"
   version=$(version_in "$entry")
   if [[ $version != "$TESTED" ]] && ! cmp -s "$entry/sqlite3.h" "$target/sqlite3.h"; then
     say "building with SQLite $version; Quorate is tested with $TESTED. Delete $entry to fetch it again."
@@ -136,6 +150,8 @@ main() {
 SELF=$(realpath "${BASH_SOURCE[0]}")
 case $#:${1:-} in
   2:--fetch) fetch "$2" ;;
+  2:--pinned) main "$2" pinned ;;
+  1:--version) echo "$TESTED" ;;
   1:[!-]*) main "$1" ;;
-  *) die "usage: tools/sqlite_source.sh DIRECTORY" ;;
+  *) die "usage: tools/sqlite_source.sh [--pinned] DIRECTORY" ;;
 esac

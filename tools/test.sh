@@ -113,6 +113,7 @@ prepare() {
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
     if [[ $preset == release && $group != image ]] && has_python_tests "$group"; then targets+=(quorate); fi
     if [[ $group == mount ]]; then targets+=(sqlite_shared); fi
+    if [[ $group == packages ]]; then targets+=(package_files archive_launcher archive_isolation); fi
   done
   if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"; fi
   for group in "$@"; do install_for_group "$group"; done
@@ -168,20 +169,14 @@ command_prepare() {
 
 # image [RELEASE] [--build-only]
 command_image() {
-  local release=trixie storage=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/image driver=vfs
+  local release=trixie
   if [[ ${1:-} == [!-]* ]]; then
     release=$1
     shift
   fi
   prepare release image
-  # The kernel cannot put one overlay on another.
-  mkdir -p "$storage/tmp"
-  if grep -qw overlay /proc/filesystems && [[ $(stat -f -c %T "$storage") != overlayfs ]]; then driver=overlay; fi
-  printf '[storage]\ndriver = "%s"\ngraphroot = "%s"\nrunroot = "%s"\n' "$driver" "$storage/$driver" "$storage/run" \
-    >"$storage/storage.conf"
-  export CONTAINERS_STORAGE_CONF=$storage/storage.conf BUILDAH_ISOLATION=chroot QUORATE_TEST_IMAGE=localhost/quorate:$release
-  log_file image >/dev/null
-  TMPDIR=$storage/tmp flock "$storage" tools/image.sh "$release"
+  build_image "$release"
+  export QUORATE_TEST_IMAGE=localhost/quorate:$release
   [[ ${1:-} == --build-only ]] || run_tests release image
 }
 

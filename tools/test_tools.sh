@@ -15,8 +15,9 @@ readonly SCHEMATHESIS=4.32.5
 readonly KUBERNETES_VALIDATE=1.37.0
 readonly PYTHON_LINTERS=(ruff==0.17.5 mypy==2.4.1)
 readonly SCRIPT_LINTERS=(@biomejs/biome@2.6.9 typescript@5.8.3 @types/node@18.19.130)
-readonly SEAWEEDFS=4.18 VERSITYGW=1.8.0 VERSITYGW_GO=1.25.5
+readonly SEAWEEDFS=4.18 VERSITYGW=1.8.0 GO_TOOLCHAIN=1.25.5
 readonly WRANGLER=3.114.14 ATLAS=1.1.0  # wrangler 4 needs a later Node.js than Debian 12 has
+readonly HATCHLING=1.27.0 ACTIONLINT=1.7.12
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
 # install_tool NAME VERSION FUNCTION: calls the function to fill build/tools/NAME, unless this version is there.
@@ -74,11 +75,9 @@ get_prometheus() {
 }
 
 get_seaweedfs() { micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "seaweedfs=$SEAWEEDFS" && ln -s root/bin "$1/bin"; }
-# Debian's Go is too old for it, but fetches a later one.
-get_versitygw() {
-  GOTOOLCHAIN=go$VERSITYGW_GO GOBIN=$PWD/$1/bin CGO_ENABLED=0 \
-    "/usr/lib/go-$(debian_go)/bin/go" install "github.com/versity/versitygw/cmd/versitygw@v$VERSITYGW"
-}
+# go_install FOLDER PACKAGE: Debian's Go is too old, but fetches a later one.
+go_install() { GOTOOLCHAIN=go$GO_TOOLCHAIN GOBIN=$PWD/$1/bin CGO_ENABLED=0 "/usr/lib/go-$(debian_go)/bin/go" install "$2"; }
+get_versitygw() { go_install "$1" "github.com/versity/versitygw/cmd/versitygw@v$VERSITYGW"; }
 debian_go() { if (($(debian_version) > 12)); then echo 1.24; else echo 1.23; fi; }
 
 # An S3 server that checks signatures. Debian has none, and building one takes minutes.
@@ -100,6 +99,22 @@ install_migration_tools() {
   install_packages sql-migrate
   install_tool wrangler "$WRANGLER" get_wrangler
   if command -v micromamba >/dev/null; then install_tool atlas "$ATLAS" get_atlas; fi
+}
+
+get_hatchling() { /usr/bin/python3 -m venv "$1" && "$1/bin/pip" install --disable-pip-version-check "hatchling==$HATCHLING"; }
+
+install_packaging_tools() {
+  install_commands node=nodejs npm=npm
+  install_packages python3-venv
+  install_tool hatchling "$HATCHLING" get_hatchling
+}
+
+get_actionlint() {
+  if command -v micromamba >/dev/null; then
+    micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "actionlint=$ACTIONLINT" && ln -s root/bin "$1/bin"
+  else
+    install_packages "golang-$(debian_go)-go" && go_install "$1" "github.com/rhysd/actionlint/cmd/actionlint@v$ACTIONLINT"
+  fi
 }
 
 # Unless told otherwise, Debian's package starts a server.
@@ -148,9 +163,11 @@ install_for_group() {
       install_s3_server
       ;;
     packages)
-      install_packages "${CHAOS_PACKAGES[@]}" systemd python3-venv
+      install_packages "${CHAOS_PACKAGES[@]}" systemd python3-venv dpkg-dev file
       install_tool kubernetes_schemas "$KUBERNETES_VALIDATE" get_kubernetes_schemas
       install_s3_server
+      install_packaging_tools
+      install_tool actionlint "$ACTIONLINT" get_actionlint
       ;;
     api)
       install_postgres

@@ -31,7 +31,7 @@ TERMS = {
 }
 
 # Pages that are not checked yet.
-PENDING = ("docs/guides/", "docs/operating/", "docs/start/install.md", "docs/internals/formats.md", "clients/",
+PENDING = ("docs/guides/", "docs/operating/", "docs/internals/formats.md", "clients/",
            "docs/reference/commands.md", "docs/reference/configuration.md", "docs/reference/errors.md",
            "docs/reference/metrics.md")
 

@@ -1,0 +1,16 @@
+"""The release's archive, built on this machine, on the image's release of Debian."""
+
+import pathlib
+import subprocess
+
+from test_image import ROOT, container, follow  # noqa: F401  (a fixture)
+
+
+def test_the_archive_runs_the_tour_and_the_demo(container, tmp_path):  # noqa: F811
+    subprocess.run([ROOT / "dev", "release", "--out", tmp_path / "dist", "archive"], check=True)
+    (archive,) = pathlib.Path(tmp_path, "dist").glob("*.tar.gz")
+    subprocess.run(["tar", "-xf", archive, "-C", container.data, "--strip-components", "1"], check=True)
+    container.settings["Entrypoint"] = ["/data/bin/quorate"]
+    assert "Ada has 70" in container.run("demo")
+    container.serve()
+    assert any('"version":4' in each for each in follow(ROOT / "docs/start/tour.md", container, tmp_path))
