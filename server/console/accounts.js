@@ -24,16 +24,16 @@ function TableRights({ rights, tables, onChange }) {
   const set = (i, next) => onChange(rights.map((right, j) => (i === j ? next : right)));
   return html`
     <fieldset>
-      <legend>Other rights to single tables of main</legend>
+      <legend>Other permissions for single tables of main</legend>
       ${rights.map(([table, right], i) => html`
         <div class="pair">
           <input aria-label="Table" list="tables" value=${table} required
                  onInput=${(event) => set(i, [event.target.value, right])} />
-          <select aria-label=${`Right to ${table}`} value=${right}
+          <select aria-label=${`Permission for ${table}`} value=${right}
                   onChange=${(event) => set(i, [table, event.target.value])}>
             ${RIGHTS.map((name) => html`<option>${name}</option>`)}
           </select>
-          <button type="button" aria-label=${`Drop the right to ${table}`}
+          <button type="button" aria-label=${`Remove the permission for ${table}`}
                   onClick=${() => onChange(rights.filter((_, j) => i !== j))}>✕</button>
         </div>`)}
       <datalist id="tables">${tables.map((name) => html`<option value=${name} />`)}</datalist>
@@ -169,7 +169,7 @@ export function Accounts({ session, onLogin }) {
   return html`
     <h1>Users</h1>
     ${isFirst ? html`<${Note}>There are no users yet.<//>` : html`
-      <${Listing} label="Users" titles=${["Name", "Rights", "Password"]}>
+      <${Listing} label="Users" titles=${["Name", "Permissions", "Password"]}>
         ${users.map((user) => html`
           <tr>
             <th scope="row">${user.name}</th><td>${rightsText(user)}</td><td>${user.has_password ? "yes" : "none"}</td>

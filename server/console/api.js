@@ -187,8 +187,11 @@ export const writeScript = (sql, signal) =>
     body: sql, headers: { "Content-Type": "application/sql" }, signal,
   });
 
+export const writeStatements = (statements, signal) =>
+  write("POST", "/v1/transactions", { json: { statements, timeout_ms: MAX_SQL_TIME_MS }, signal });
+
 // The file is for a spreadsheet, which must not run a text as a formula.
-export async function saveCsv(sql, name, signal) {
+export async function saveCsv(query, name, signal) {
   const headers = { Accept: "text/csv", "Content-Type": "application/json" };
-  await saveAs(await send("POST", "/v1/query?formulas=escape", { headers, body: toJson({ sql }), signal }), name);
+  await saveAs(await send("POST", "/v1/query?formulas=escape", { headers, body: toJson(query), signal }), name);
 }

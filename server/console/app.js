@@ -12,12 +12,14 @@ import { History } from "./history.js";
 import { Overview } from "./overview.js";
 import { clearHistory, Sql } from "./sql.js";
 import { Tables } from "./tables.js";
+import { Webhooks } from "./webhooks.js";
 
 const PAGES = [
   { path: "overview", title: "Overview", page: Overview },
   { path: "tables", title: "Tables", page: Tables },
   { path: "sql", title: "SQL", page: Sql },
   { path: "history", title: "History", page: History, needs: (session) => !session.isPostgres },
+  { path: "webhooks", title: "Webhooks", page: Webhooks, needs: (session) => session.isAdmin && !session.isPostgres },
   { path: "users", title: "Users", page: Accounts, needs: (session) => session.isAdmin && !session.isPostgres },
   { path: "backup", title: "Backup", page: Backup, needs: (session) => !session.isPostgres },
   // The switcher in the header leads there.

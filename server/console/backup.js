@@ -24,7 +24,7 @@ function Download({ session }) {
   return html`
     <section class="card">
       <h2>Back up</h2>
-      <p>Saves all tables of ${database} as one SQLite file, as of one moment. Writes continue meanwhile.</p>
+      <p>Saves all tables of ${database} as one SQLite file, from one snapshot. Writes continue meanwhile.</p>
       <div class="actions">
         ${session.login ? html`
           <button type="button" class="is-main" onClick=${download}
@@ -33,7 +33,7 @@ function Download({ session }) {
         ${isBusy && html`<button type="button" onClick=${stop}>Stop</button><span role="status">Downloading…</span>`}
       </div>
       <${ProblemBox} problem=${problem} />
-      <p class="quiet">A server with <code>--backup-to</code> keeps every moment. To get one back, run
+      <p class="quiet">A server with <code>--backup-to</code> can restore any point in time. To do so, run${" "}
         <code>quorate restore --from … --to TIME --db restored.db</code>.</p>
     </section>`;
 }
@@ -64,7 +64,7 @@ function Restore() {
       <${FormDialog} title=${`Replace everything in ${database}?`} action="Replace everything" isDangerous
                      phrase="replace" onSubmit=${restore} onClose=${() => setAsking(false)}>
         <p>${nameTables(value.tables)}</p>
-        <p>Their place is taken by ${file.name} (${formatBytes(file.size)}). Users and tokens stay.</p>
+        <p>They are replaced with ${file.name} (${formatBytes(file.size)}). Users and tokens stay.</p>
         <p>${database === MAIN ? "All nodes stop serving for about a second." : "The other databases keep serving."}</p>
         <p>Download a backup first if you may want to go back.</p>
       <//>`}`;

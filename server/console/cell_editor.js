@@ -4,6 +4,7 @@ import { Problem, write } from "./api.js";
 import { fieldOf, readField } from "./field_values.js";
 import { FieldInput } from "./fields.js";
 import { readRowIfThere } from "./row_editor.js";
+import { RowPicker } from "./row_picker.js";
 import { html, useAction } from "./ui.js";
 import { isSame, valueText } from "./values.js";
 
@@ -27,10 +28,10 @@ function conflict(seen, now) {
 
 /**
  * `onClose` returns the focus to the cell; after `onLeave`, it is elsewhere already.
- * @param {{path: string, row: Row, column: Column, onClose: () => void, onLeave: () => void, onChanged: () => void,
- *          onProblem: (problem: unknown) => void}} properties
+ * @param {{path: string, row: Row, column: Column, isPostgres: boolean, onClose: () => void, onLeave: () => void,
+ *          onChanged: () => void, onProblem: (problem: unknown) => void}} properties
  */
-export function CellEditor({ path, row, column, onClose, onLeave, onChanged, onProblem }) {
+export function CellEditor({ path, row, column, isPostgres, onClose, onLeave, onChanged, onProblem }) {
   const { name } = column;
   const form = useRef(null);
   // The row that the last conflict has told the user about.
@@ -74,6 +75,11 @@ export function CellEditor({ path, row, column, onClose, onLeave, onChanged, onP
     });
     if (isSaved) onClose();
   };
+  /** @param {Field} picked */
+  const pick = (picked) => {
+    setField(picked);
+    save(picked);
+  };
   const cancel = () => {
     if (isBusy) return;
     if (problem) onChanged();
@@ -104,6 +110,7 @@ export function CellEditor({ path, row, column, onClose, onLeave, onChanged, onP
     <form class="cell-editor" ref=${form} aria-busy=${isBusy} data-changed=${field !== first} onSubmit=${onSubmit}
           onKeyDown=${onKeyDown} onFocusOut=${onFocusOut}>
       <${FieldInput} aria-label=${`New value of ${name}`} column=${column} field=${field} onChange=${setField} />
+      <${RowPicker} column=${column} isPostgres=${isPostgres} onPick=${pick} />
       ${!column.not_null && html`
         <button type="button" aria-label="Set to NULL" onClick=${() => save({ kind: "null", text: "" })}>NULL</button>`}
       <button class="is-main" aria-label="Save" title="Save (Enter)">✓</button>

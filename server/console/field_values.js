@@ -4,7 +4,7 @@ import { isBlob, isNumber, parseJson, toJson, valueText } from "./values.js";
 
 /**
  * @import { Column } from "./schema.js"
- * @typedef {{kind: string, text: string, file?: File}} Field
+ * @typedef {{kind: string, text: string, file?: File, value?: unknown}} Field `value` was picked from a list.
  */
 
 /** @type {Record<string, string>} `keep` stands for a value that has no form as text. */
@@ -88,7 +88,7 @@ function readTime(name, { kind, text }, before) {
  */
 export async function readField(name, field, before) {
   const { kind, text, file } = field;
-  if (kind === "keep") return before;
+  if (kind === "keep") return field.value ?? before;
   if (kind === "file") {
     if (!file) throw refuse(name, "Choose a file.");
     return { base64: await base64Of(file) };

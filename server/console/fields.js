@@ -1,5 +1,6 @@
 // The inputs for values, which follow the type of their column.
 import { KINDS, pickerType, usualKind } from "./field_values.js";
+import { RowPicker } from "./row_picker.js";
 import { html } from "./ui.js";
 
 /**
@@ -36,8 +37,8 @@ export function FieldInput({ column, field, onChange, ...attributes }) {
               spellcheck=${false} placeholder=${blank} value=${value} onInput=${set}></textarea>`;
 }
 
-/** @param {FieldProperties & {isNew: boolean}} properties */
-function LabelledField({ column, field, isNew, onChange }) {
+/** @param {FieldProperties & {isNew: boolean, isPostgres: boolean}} properties */
+function LabelledField({ column, field, isNew, isPostgres, onChange }) {
   const { name, type, not_null, references } = column;
   const id = `field-${name}`;
   const kinds = new Set([usualKind(column), "text", "number", "json", "file", "null", field.kind]);
@@ -50,7 +51,10 @@ function LabelledField({ column, field, isNew, onChange }) {
   return html`
     <div class="field">
       <label for=${id}>${name} <span class="quiet small">${notes.join(" · ")}</span></label>
-      <${FieldInput} id=${id} column=${column} field=${field} onChange=${onChange} />
+      <div class="pair">
+        <${FieldInput} id=${id} column=${column} field=${field} onChange=${onChange} />
+        <${RowPicker} column=${column} isPostgres=${isPostgres} onPick=${onChange} />
+      </div>
       <select aria-label=${`Kind of ${name}`} value=${field.kind} onChange=${setKind}>
         ${[...kinds].map((kind) => html`<option key=${kind} value=${kind}>${KINDS[kind]}</option>`)}
       </select>
@@ -58,9 +62,10 @@ function LabelledField({ column, field, isNew, onChange }) {
 }
 
 /**
- * @param {{columns: Column[], fields: Record<string, Field>, isNew: boolean,
+ * @param {{columns: Column[], fields: Record<string, Field>, isNew: boolean, isPostgres: boolean,
  *          onChange: (fields: Record<string, Field>) => void}} properties
  */
-export const Fields = ({ columns, fields, isNew, onChange }) => columns.map((column) => html`
+export const Fields = ({ columns, fields, isNew, isPostgres, onChange }) => columns.map((column) => html`
   <${LabelledField} key=${column.name} column=${column} field=${fields[column.name]} isNew=${isNew}
+                    isPostgres=${isPostgres}
                     onChange=${(/** @type {Field} */ next) => onChange({ ...fields, [column.name]: next })} />`);

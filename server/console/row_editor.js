@@ -2,8 +2,10 @@
 // conflict, the user sees both rows.
 import { useState } from "./preact_hooks.js";
 import { Problem, send, write } from "./api.js";
+import { Consequences, useConsequences } from "./consequences.js";
 import { fieldOf, readField } from "./field_values.js";
 import { Fields } from "./fields.js";
+import { withKeysOf } from "./row_query.js";
 import { RowVersions } from "./row_versions.js";
 import { addressOfRows, isChangeable, referencesTo, writableColumns } from "./schema.js";
 import { FormDialog, html, Value } from "./ui.js";
@@ -22,7 +24,7 @@ async function changesOf(fields, first, row) {
 
 // --- inserting ---
 
-function NewRow({ table, onClose, onChanged }) {
+function NewRow({ session, table, onClose, onChanged }) {
   const columns = writableColumns(table);
   const [fields, setFields] =
     useState(() => Object.fromEntries(columns.map(({ name }) => [name, { kind: "default", text: "" }])));
@@ -36,7 +38,7 @@ function NewRow({ table, onClose, onChanged }) {
     <${FormDialog} title=${`New row in ${table.name}`} action="Insert" size="wide" onSubmit=${insert}
                    onClose=${onClose}>
       <p class="quiet">Fields that you leave alone get their default.</p>
-      <${Fields} columns=${columns} fields=${fields} isNew onChange=${setFields} />
+      <${Fields} columns=${columns} fields=${fields} isNew isPostgres=${session.isPostgres} onChange=${setFields} />
     <//>`;
 }
 
@@ -101,7 +103,19 @@ function Related({ table, tables, row, onClose }) {
       <a href=${link.address} onClick=${onClose}>${link.table} (${link.column})</a>`)}</p>`;
 }
 
-function ExistingRow({ table, tables, path, label, read, hasVersions, onClose, onChanged, onTakeTheirs }) {
+function DeleteRow({ session, table, label, row, isGone, onDelete, onClose, children }) {
+  const found =
+    useConsequences(session.isPostgres, [{ kind: "delete", table: table.name, where: withKeysOf(table, [row]) }], row);
+  return html`
+    <${FormDialog} title=${`Delete row ${label}?`} action=${isGone ? null : "Delete"} isDangerous
+                   isReady=${found !== null} onSubmit=${onDelete} onClose=${onClose}>
+      <p>The row is removed from ${table.name} on all nodes.</p>
+      <${Consequences} lines=${found?.[0]} />
+      ${children}
+    <//>`;
+}
+
+function ExistingRow({ session, table, tables, path, label, read, hasVersions, onClose, onChanged, onTakeTheirs }) {
   const { row } = read;
   const columns = writableColumns(table).filter((column) => isChangeable(table, column));
   const [first] =
@@ -135,9 +149,8 @@ function ExistingRow({ table, tables, path, label, read, hasVersions, onClose, o
     <${Comparison} table=${table} before=${row} mine=${conflict.mine} theirs=${conflict.theirs.row} />`;
 
   if (isDeleting) return html`
-    <${FormDialog} title=${`Delete row ${label}?`} action=${isGone ? null : "Delete"} isDangerous onClose=${onClose}
-                   onSubmit=${(signal) => change("DELETE", {}, { signal })}>
-      <p>The row is removed from ${table.name} on all nodes.</p>
+    <${DeleteRow} session=${session} table=${table} label=${label} row=${conflict?.theirs?.row ?? row} isGone=${isGone}
+                  onDelete=${(signal) => change("DELETE", {}, { signal })} onClose=${onClose}>
       ${comparison}
     <//>`;
   const others = conflict
@@ -147,7 +160,7 @@ function ExistingRow({ table, tables, path, label, read, hasVersions, onClose, o
     <${FormDialog} title=${`Row ${label} of ${table.name}`} size="wide" others=${others}
                    action=${isGone ? null : conflict ? "Save mine" : "Save"} onSubmit=${save} onClose=${onClose}>
       ${conflict ? comparison : html`
-        <${Fields} columns=${columns} fields=${fields} onChange=${setFields} />
+        <${Fields} columns=${columns} fields=${fields} isPostgres=${session.isPostgres} onChange=${setFields} />
         <${Related} table=${table} tables=${tables} row=${row} onClose=${onClose} />
         ${hasVersions && html`<${RowVersions} path=${path} />`}`}
     <//>`;

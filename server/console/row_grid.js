@@ -2,11 +2,13 @@
 import { useEffect, useRef, useState } from "./preact_hooks.js";
 import { CellEditor } from "./cell_editor.js";
 import { fieldOf, usualKind } from "./field_values.js";
+import { RowCheck, useSelected } from "./row_checks.js";
 import { addressOfRows, isChangeable, visibleColumns } from "./schema.js";
-import { html, isAboveNumbers, ProblemBox, Value } from "./ui.js";
+import { Selection } from "./selection.js";
+import { html, isAboveNumbers, Line, ProblemBox } from "./ui.js";
 import { isNumber, isSame, keyColumns, rowPath, valueText } from "./values.js";
 
-/** @import { Column, Row, Table } from "./schema.js" */
+/** @import { Column, Row, Session, Table } from "./schema.js" */
 
 /** @type {Record<string, [number, number] | undefined>} */
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
@@ -48,8 +50,8 @@ function CellValue({ column, value }) {
   const isBoolean = usualKind(column) === "boolean" && (value === 0 || value === 1);
   const label = address && `Go to ${references.table} ${valueText(value)}`;
   return html`
-    <div>
-      ${isBoolean ? String(value === 1) : html`<${Value} value=${value} />`}
+    <div class="line">
+      <${Line} value=${isBoolean ? String(value === 1) : value} />
       ${address && html`<a class="follow" href=${address} aria-label=${label} title=${label}>→</a>`}
     </div>`;
 }
@@ -88,11 +90,11 @@ function useHighlights(body, table, rows, query) {
 
 /**
  * `query` tells which rows these are. `onEdit` opens the form for a whole row.
- * @param {{table: Table, rows: Row[], query: string, order: string | null, canEdit: boolean,
+ * @param {{session: Session, table: Table, rows: Row[], query: string, order: string | null, canEdit: boolean,
  *          onOrder: (order: string | null) => void, onEdit: (path: string, label: string) => void,
  *          onChanged: () => void}} properties
  */
-export function RowGrid({ table, rows: latest, query, order, canEdit, onOrder, onEdit, onChanged }) {
+export function RowGrid({ session, table, rows: latest, query, order, canEdit, onOrder, onEdit, onChanged }) {
   const body = useRef(null);
   // {path, name} of the cell that is edited, with the `query` and its `rows` at that time.
   const [editing, setEditing] = useState(null);
@@ -103,6 +105,7 @@ export function RowGrid({ table, rows: latest, query, order, canEdit, onOrder, o
   }, [query]);
   useHighlights(body, table, rows, query);
   const [problem, setProblem] = useState(null);
+  const selected = useSelected(table, rows, query);
   const columns = shownColumns(table);
   /** @type {(y: number, x: number) => void} */
   const focus = (y, x) => body.current?.rows[y]?.querySelectorAll("td[tabindex]")[x]?.focus();
@@ -140,7 +143,7 @@ export function RowGrid({ table, rows: latest, query, order, canEdit, onOrder, o
         <${CellValue} column=${column} value=${value} />
         ${isEdited && html`
           <${CellEditor} path=${path} row=${row} column=${column} onClose=${close} onChanged=${onChanged}
-                         onLeave=${leave} onProblem=${setProblem} />`}
+                         isPostgres=${session.isPostgres} onLeave=${leave} onProblem=${setProblem} />`}
       </td>`;
   };
   /** @type {(row: Row, y: number) => unknown} */
@@ -148,21 +151,26 @@ export function RowGrid({ table, rows: latest, query, order, canEdit, onOrder, o
     const path = rowPath(table, row);
     const label = keyColumns(table).map((/** @type {string} */ name) => valueText(row[name] ?? null)).join(", ");
     return html`
-      <tr key=${path ?? y}>
-        ${canEdit && html`
-          <td class="edit">${path && html`
+      <tr key=${path ?? y} class=${selected.rows.includes(row) ? "is-selected" : ""}>
+        <td class="edit">
+          ${path && html`<${RowCheck} label=${`Select row ${label}`} selected=${selected} rows=${[row]} />`}
+          ${path && canEdit && html`
             <button type="button" aria-label=${`Edit row ${label}`} onClick=${() => onEdit(path, label)}>Edit</button>`}
-          </td>`}
+        </td>
         ${columns.map((column, x) => renderCell({ row, path, label, y }, column, x))}
       </tr>`;
   };
   return html`
     <${ProblemBox} problem=${problem} />
-    <div class="scroll grid" role="region" aria-label=${`Rows of ${table.name}`}>
+    <${Selection} session=${session} table=${table} rows=${selected.rows} order=${order} canWrite=${canEdit}
+                  onClear=${() => selected.set(rows, false)} onChanged=${onChanged} />
+    <div class="scroll grid rows" role="region" aria-label=${`Rows of ${table.name}`}>
       <table>
         <thead>
           <tr>
-            ${canEdit && html`<th scope="col" class="edit"><span class="hidden">Edit</span></th>`}
+            <th scope="col" class="edit">
+              <${RowCheck} label="Select all rows of the page" selected=${selected} rows=${selected.selectable} />
+            </th>
             ${columns.map((column) => html`
               <${HeaderCell} column=${column} order=${order} onOrder=${onOrder}
                              isNumeric=${usualKind(column) !== "boolean" && isAboveNumbers(rows, column.name)} />`)}

@@ -12,8 +12,9 @@ import { isNumber, valueText } from "./values.js";
  * @property {boolean} hidden
  * @property {{table: string, column: string}} [references]
  *
- * @typedef {{name: string, kind: string, versioned: boolean, columns: Column[]}} Table
+ * @typedef {{name: string, kind: string, versioned: boolean, without_rowid: boolean, columns: Column[]}} Table
  * @typedef {Record<string, unknown>} Row
+ * @typedef {{sql: string, params?: unknown[]}} Query A statement or a condition.
  * @typedef {object} Session
  * @property {boolean} isAdmin Of the cluster.
  * @property {boolean} isDatabaseAdmin Of the chosen database.

@@ -2,7 +2,9 @@
 import { useEffect, useRef, useState } from "./preact_hooks.js";
 import { get, Problem, readQuery, saveCsv, writeScript } from "./api.js";
 import { Plan, readPlan } from "./plan.js";
-import { FormDialog, html, Loading, Note, plural, ProblemBox, ResultTable, useAction, useLoaded } from "./ui.js";
+import { SavedQueries } from "./saved_queries.js";
+import { Warning } from "./sql_warning.js";
+import { html, Loading, Note, plural, ProblemBox, ResultTable, useAction, useLoaded } from "./ui.js";
 
 const MAX_ROWS = 1_000;
 const MAX_HISTORY = 50;
@@ -86,18 +88,13 @@ function useEditor(host, options) {
   return { editor, problem };
 }
 
-const Warning = ({ statements, onRun, onClose }) => html`
-  <${FormDialog} title="Change every row?" action="Run anyway" isDangerous onSubmit=${onRun} onClose=${onClose}>
-    <p>Without WHERE, a DELETE or UPDATE affects all rows of its table.</p>
-    <pre>${statements.join("\n")}</pre>
-  <//>`;
-
 export function Sql({ session, address }) {
   const host = useRef(null);
   const [history, setHistory] = useState(readHistory);
   const [outcome, setOutcome] = useState(null);
   // {sql, statements} while the user is asked.
   const [warning, setWarning] = useState(null);
+  const [saving, setSaving] = useState(null);
   const { run, problem, isBusy, isStopped, stop } = useAction();
   const { editor, problem: editorProblem } = useEditor(host, {
     text: address.options.get("sql") ?? history[0] ?? "SELECT 1 + 1 AS two",
@@ -125,13 +122,13 @@ export function Sql({ session, address }) {
   };
   const execute = () => {
     const sql = editor.chosenText();
-    const statements = editor.findUnlimited(sql);
+    const statements = editor.findDestructive(sql);
     if (statements.length > 0) setWarning({ sql, statements });
     else start(runAndRemember);
   };
   const explain = () => start(async (sql, signal) => ({ plan: await readPlan(sql, session.isPostgres, signal) }));
   const download = () =>
-    start((sql, signal) => saveCsv(sql, "result.csv", signal).then(() => ({ note: "Downloaded" })));
+    start((sql, signal) => saveCsv({ sql }, "result.csv", signal).then(() => ({ note: "Downloaded" })));
   const isOff = isBusy || !editor;
 
   return html`
@@ -141,14 +138,16 @@ export function Sql({ session, address }) {
     <div class="editor" ref=${host}>${!editor && html`<${Loading} what="the editor" />`}</div>
     <${ProblemBox} problem=${editorProblem} onRetry=${() => location.reload()} />
     ${warning && html`
-      <${Warning} statements=${warning.statements} onClose=${() => setWarning(null)}
+      <${Warning} isPostgres=${session.isPostgres} statements=${warning.statements} onClose=${() => setWarning(null)}
                   onRun=${() => { start(runAndRemember, warning.sql); }} />`}
     <div class="actions">
       <button type="button" class="is-main" onClick=${execute} disabled=${isOff}>Run <kbd>Ctrl Enter</kbd></button>
       <button type="button" onClick=${explain} disabled=${isOff}>Show plan</button>
       <button type="button" onClick=${download} disabled=${isOff}>Download CSV</button>
+      <button type="button" onClick=${() => setSaving(editor.chosenText() || null)} disabled=${!editor}>Save…</button>
       ${isBusy && html`<button type="button" class="is-dangerous" onClick=${stop}>Stop</button>`}
     </div>
+    <${SavedQueries} saving=${saving} onSaveClosed=${() => setSaving(null)} onChoose=${(sql) => editor?.setText(sql)} />
     <${History} history=${history} onClear=${() => { clearHistory(); setHistory([]); }}
                 onChoose=${(sql) => editor?.setText(sql)} />
     <${ProblemBox} problem=${problem} />

@@ -7,7 +7,8 @@ import { bracketMatching, HighlightStyle, syntaxHighlighting } from "./codemirro
 import { Compartment } from "./codemirror_state.js";
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from "./codemirror_view.js";
 import { tags } from "./lezer_highlight.js";
-import { findUnlimited, sqlLanguage } from "./sql_language.js";
+import { findDestructive } from "./sql_destructive.js";
+import { sqlLanguage } from "./sql_language.js";
 
 // The colours are those of console.css.
 const THEME = EditorView.theme({
@@ -105,8 +106,8 @@ export class SqlEditor {
   }
 
   /** @param {string} text */
-  findUnlimited(text) {
-    return findUnlimited(text, this.#isPostgres);
+  findDestructive(text) {
+    return findDestructive(text, this.#isPostgres);
   }
 
   focus() {

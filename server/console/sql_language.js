@@ -29,11 +29,14 @@ const SQLITE = SQLDialect.define({
 const dialectOf = (isPostgres) => (isPostgres ? PostgreSQL : SQLITE);
 
 /** @type {(node: Node) => Node[]} */
-function childrenOf(node) {
+export function childrenOf(node) {
   const children = [];
   for (let child = node.firstChild; child; child = child.nextSibling) children.push(child);
   return children.filter(({ name }) => !name.endsWith("Comment"));
 }
+
+/** @type {(text: string, node: Node) => string[]} */
+const wordsOf = (text, node) => childrenOf(node).map(({ from, to }) => text.slice(from, to).toLowerCase());
 
 /**
  * Returns the editor's extensions for highlighting and completion.
@@ -70,28 +73,32 @@ export function sqlLanguage(isPostgres, tables) {
 }
 
 /**
+ * The statements of a script, without those in the body of a trigger, which do not run now.
+ * @type {(text: string, isPostgres: boolean) => Node[]}
+ */
+export function statementsOf(text, isPostgres) {
+  let isInTrigger = false;
+  return childrenOf(dialectOf(isPostgres).language.parser.parse(text).topNode).filter((statement) => {
+    const words = wordsOf(text, statement);
+    const runs = !isInTrigger;
+    isInTrigger = isInTrigger ? words[0] !== "end"
+      : words[0] === "create" && words.slice(1, 3).includes("trigger") && words.includes("begin");
+    return runs;
+  });
+}
+
+/**
  * Returns the text of each DELETE and UPDATE that has no WHERE of its own.
  * @type {(text: string, isPostgres: boolean) => string[]}
  */
 export function findUnlimited(text, isPostgres) {
-  /** @type {(node: Node) => string[]} */
-  const wordsOf = (node) => childrenOf(node).map(({ from, to }) => text.slice(from, to).toLowerCase());
   // PostgreSQL also changes rows in the parentheses of a WITH.
   /** @type {(node: Node) => boolean} */
   const isUnlimited = (node) => {
-    const words = wordsOf(node).filter((word) => word !== "(");
+    const words = wordsOf(text, node).filter((word) => word !== "(");
     const verb = words[0] === "with" ? words.find((word) => VERB.test(word)) : words[0];
     if ((verb === "delete" || verb === "update") && !words.includes("where")) return true;
     return words[0] === "with" && childrenOf(node).some((child) => child.name === "Parens" && isUnlimited(child));
   };
-  const found = [];
-  // The statements in the body of a trigger do not run now.
-  let isInTrigger = false;
-  for (const statement of childrenOf(dialectOf(isPostgres).language.parser.parse(text).topNode)) {
-    const words = wordsOf(statement);
-    if (isInTrigger) isInTrigger = words[0] !== "end";
-    else if (words[0] === "create") isInTrigger = words.slice(1, 3).includes("trigger") && words.includes("begin");
-    else if (isUnlimited(statement)) found.push(text.slice(statement.from, statement.to));
-  }
-  return found;
+  return statementsOf(text, isPostgres).filter(isUnlimited).map(({ from, to }) => text.slice(from, to));
 }

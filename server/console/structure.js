@@ -1,11 +1,13 @@
 // The columns and the indexes of a table.
 import { useState } from "./preact_hooks.js";
+import { AddColumn, ChangeColumn, Drop, RenameTable } from "./alter_table.js";
 import { readQuery, writeScript } from "./api.js";
 import { addressOf, referencesTo, visibleColumns } from "./schema.js";
+import { readIndexSizes } from "./sizes.js";
 import { FormDialog, html, Loading, ProblemBox, useLoaded } from "./ui.js";
-import { quoted } from "./values.js";
+import { formatBytes, quoted } from "./values.js";
 
-/** @import { Session, Table } from "./schema.js" */
+/** @import { Column, Session, Table } from "./schema.js" */
 
 // Both return the name, whether it is unique, its columns, whether a constraint made it, and its definition.
 const SQLITE_INDEXES = `
@@ -20,20 +22,32 @@ const POSTGRES_INDEXES = `
          EXISTS (SELECT FROM pg_constraint WHERE conindid = c.oid AND conrelid = i.indrelid), pg_get_indexdef(c.oid)
   FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid WHERE i.indrelid = to_regclass(quote_ident(?)) ORDER BY 1`;
 
+const ACTIONS = html`<span class="hidden">Actions</span>`;
+
 /** @param {{label: string, titles: unknown[], children: unknown}} properties */
 const Listing = ({ label, titles, children }) => html`
-  <div class="scroll grid" role="region" aria-label=${label} tabindex="0">
+  <div class="scroll grid structure" role="region" aria-label=${label} tabindex="0">
     <table>
       <thead><tr>${titles.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
       <tbody>${children}</tbody>
     </table>
   </div>`;
 
-/** @param {{table: Table, tables: Table[]}} properties */
-export function Columns({ table, tables }) {
+/**
+ * @param {{session: Session, table: Table, tables: Table[], canWrite: boolean,
+ *          onAltered: (name: string | null) => void}} properties
+ */
+export function Columns({ session, table, tables, canWrite, onAltered }) {
   const incoming = referencesTo(table, tables);
+  // {dialog, column} while one is open.
+  const [open, setOpen] = useState(null);
+  /** @type {(text: string, dialog: unknown, column: Column) => unknown} */
+  const button = (text, dialog, column) => html`
+    <button type="button" aria-label=${`${text} the column ${column.name}`}
+            onClick=${() => setOpen({ dialog, column })}>${text}…</button>`;
+  const titles = ["Column", "Type", "Key", "NULL", "Default", "Refers to"];
   return html`
-    <${Listing} label=${`Columns of ${table.name}`} titles=${["Column", "Type", "Key", "NULL", "Default", "Refers to"]}>
+    <${Listing} label=${`Columns of ${table.name}`} titles=${canWrite ? [...titles, ACTIONS] : titles}>
       ${table.columns.map((column) => html`
         <tr>
           <th scope="row">${column.name}</th>
@@ -44,8 +58,19 @@ export function Columns({ table, tables }) {
           <td>${column.references && html`
             <a href=${addressOf(column.references.table)}>${column.references.table}</a>
             ${` (${column.references.column})`}`}</td>
+          ${canWrite && html`
+            <td class="edit">${button("Change", ChangeColumn, column)}${button("Drop", Drop, column)}</td>`}
         </tr>`)}
     <//>
+    ${canWrite && html`
+      <div class="actions">
+        <button type="button" onClick=${() => setOpen({ dialog: AddColumn })}>Add a column…</button>
+        <button type="button" onClick=${() => setOpen({ dialog: RenameTable })}>Rename the table…</button>
+        <button type="button" class="is-dangerous" onClick=${() => setOpen({ dialog: Drop })}>Drop the table…</button>
+      </div>`}
+    ${open && html`
+      <${open.dialog} session=${session} table=${table} tables=${tables} column=${open.column} onAltered=${onAltered}
+                      onClose=${() => setOpen(null)} />`}
     ${incoming.length > 0 && html`
       <p class="related">Referred to by ${incoming.map((each) => html`
         <a href=${addressOf(each.table)}>${each.table} (${each.column})</a>`)}</p>`}`;
@@ -80,6 +105,8 @@ export function Indexes({ session, table, canWrite }) {
   const sql = session.isPostgres ? POSTGRES_INDEXES : SQLITE_INDEXES;
   const { value, problem, reload } =
     useLoaded((/** @type {AbortSignal} */ signal) => readQuery({ sql, params: [table.name] }, signal), [table.name]);
+  const sizes = useLoaded(async (/** @type {AbortSignal} */ signal) =>
+    value && readIndexSizes(session, table, signal), [value]);
   const [isCreating, setCreating] = useState(false);
   const [dropped, setDropped] = useState(null);
   if (problem) return html`<${ProblemBox} problem=${problem} onRetry=${reload} />`;
@@ -89,12 +116,13 @@ export function Indexes({ session, table, canWrite }) {
   return html`
     ${indexes.length === 0 ? html`
       <p class="quiet">This table has no indexes. Rows are found quickly only by their key.</p>` : html`
-      <${Listing} label=${`Indexes of ${table.name}`} titles=${["Index", "Columns", "Unique", "Definition"]}>
+      <${Listing} label=${`Indexes of ${table.name}`} titles=${["Index", "Columns", "Unique", "Size", "SQL"]}>
         ${indexes.map(([name, isUnique, columns, isConstraint, definition]) => html`
           <tr>
             <th scope="row">${name}</th>
             <td>${columns}</td>
             <td>${isUnique ? "yes" : "no"}</td>
+            <td class="is-number">${sizes.value?.get(name) ? formatBytes(sizes.value.get(name)) : ""}</td>
             <td class="definition">${isConstraint ? html`
               <span class="quiet">Part of the table's constraints</span>` : html`
               <code>${definition}</code>
@@ -112,5 +140,6 @@ export function Indexes({ session, table, canWrite }) {
                      onSubmit=${(/** @type {AbortSignal} */ signal) =>
                        writeScript(`DROP INDEX ${quoted(dropped)}`, signal).then(reload)}>
         <p>No rows are lost. Queries that use it get slower, and a unique index no longer prevents duplicates.</p>
+        <pre>DROP INDEX ${quoted(dropped)}</pre>
       <//>`}`;
 }

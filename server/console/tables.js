@@ -1,14 +1,17 @@
 // The list of tables, and the rows of one.
 import { useEffect, useState } from "./preact_hooks.js";
-import { get, readQuery, request, saveCsv } from "./api.js";
+import { get, readQuery, request } from "./api.js";
 import { CsvImport } from "./csv_import.js";
+import { useExport } from "./export.js";
 import { Filters } from "./filters.js";
 import { hasHistory, readSettings, TableHistory } from "./history_settings.js";
 import { changesOfTable, LiveMark, Unreachable, useLive, useRefreshed } from "./live.js";
 import { NewTable } from "./new_table.js";
 import { readRow, RowEditor } from "./row_editor.js";
 import { RowGrid } from "./row_grid.js";
+import { matching, selectRows } from "./row_query.js";
 import { addressOf, visibleColumns } from "./schema.js";
+import { Sizes } from "./sizes.js";
 import { Columns, Indexes } from "./structure.js";
 import { html, Loading, plural, ProblemBox, ResultTable, useAction, useLoaded } from "./ui.js";
 import { keyColumns, quoted, tablePath } from "./values.js";
@@ -89,8 +92,8 @@ function Rows({ session, table, tables, rights, hasVersions, options, onChange, 
     <${ProblemBox} problem=${problem} onRetry=${reload} />
     <${ProblemBox} problem=${opening.problem}><p>Reload to see the present rows.</p><//>
     ${value && !problem && html`
-      <${RowGrid} key=${cursors.length} table=${table} rows=${value.rows} query=${value.query} order=${order}
-                  canEdit=${canWrite} onEdit=${edit} onChanged=${reload}
+      <${RowGrid} key=${cursors.length} session=${session} table=${table} rows=${value.rows} query=${value.query}
+                  order=${order} canEdit=${canWrite} onEdit=${edit} onChanged=${reload}
                   onOrder=${(next) => onChange("order", next ? [next] : [])} />`}
     <div class="actions pager">
       <span><${Total} table=${table} filters=${filters} round=${round} live=${live} /></span>
@@ -105,8 +108,9 @@ function Rows({ session, table, tables, rights, hasVersions, options, onChange, 
               onClick=${() => isLoading || setCursors([...cursors, value.next_cursor])}>→</button>
     </div>
     ${editing && html`
-      <${RowEditor} table=${table} tables=${tables} ...${editing} onClose=${() => setEditing(null)} onChanged=${reload}
-                    hasVersions=${hasVersions} onTakeTheirs=${(read) => setEditing({ ...editing, read })} />`}`;
+      <${RowEditor} session=${session} table=${table} tables=${tables} ...${editing} onChanged=${reload}
+                    hasVersions=${hasVersions} onClose=${() => setEditing(null)}
+                    onTakeTheirs=${(read) => setEditing({ ...editing, read })} />`}`;
 }
 
 // For views and other tables whose rows have no key.
@@ -129,12 +133,11 @@ function FirstRows({ session, table }) {
 
 // --- the page ---
 
-function Table({ session, table, tables, options, onImport, onRedefined }) {
+function Table({ session, table, tables, options, onImport, onRedefined, onAltered }) {
   const view = options.get("view") ?? "rows";
   const rights = useLoaded((signal) => readRights(session, table, signal), []).value;
   const canHaveHistory = !session.isPostgres && table.kind === "table";
   const history = useLoaded(async (signal) => (canHaveHistory ? readSettings(signal) : null), []);
-  const download = useAction();
   const change = (name, values) => {
     const next = new URLSearchParams(options);
     next.delete(name);
@@ -145,7 +148,9 @@ function Table({ session, table, tables, options, onImport, onRedefined }) {
   const tab = (name, title) => html`
     <button type="button" aria-pressed=${view === name}
             onClick=${() => change("view", name === "rows" ? [] : [name])}>${title}</button>`;
-  const save = () => download.run((signal) => saveCsv(selectAll(table), `${table.name}.csv`, signal));
+  const filters = hasKey && view === "rows" ? options.getAll("where") : [];
+  const exporting = useExport(table.name, filters.length > 0 ? "all rows that match the filters" : "all rows", () =>
+    hasKey ? selectRows(table, matching(table, filters), options.get("order")) : { sql: selectAll(table) });
   return html`
     <div class="table-head">
       <h1>${table.name}</h1>
@@ -158,12 +163,13 @@ function Table({ session, table, tables, options, onImport, onRedefined }) {
                            onChanged=${history.reload} />`}
         ${rights?.canWrite && table.kind === "table" && html`
           <button type="button" onClick=${onImport}>Import rows…</button>`}
-        <button type="button" title="All rows, whatever the filters" onClick=${download.isBusy ? download.stop : save}>
-          ${download.isBusy ? "Stop the export" : "Export CSV"}</button>
+        ${exporting.buttons}
       </div>
     </div>
-    <${ProblemBox} problem=${download.problem} />
-    ${view === "columns" ? html`<${Columns} table=${table} tables=${tables} />`
+    ${exporting.problem}
+    ${view === "columns" ? html`
+        <${Columns} session=${session} table=${table} tables=${tables} onAltered=${onAltered}
+                    canWrite=${rights?.canWrite && table.kind === "table"} />`
       : view === "indexes" ? html`<${Indexes} session=${session} table=${table} canWrite=${rights?.canWrite} />`
       : hasKey ? html`
         <${Rows} session=${session} table=${table} tables=${tables} rights=${rights} options=${options}
@@ -184,6 +190,10 @@ export function Tables({ session, address }) {
   const show = (name) => {
     location.hash = addressOf(name);
     setChanges((former) => former + 1);
+    reload();
+  };
+  const showAltered = (name) => {
+    location.hash = name === null ? "#/tables" : addressOf(name, new URLSearchParams({ view: "columns" }));
     reload();
   };
   const missing = isLoading ? "Loading…" : `There is no table "${address.name}", or you may not read it.`;
@@ -207,9 +217,12 @@ export function Tables({ session, address }) {
         ${table ? html`
           <a class="back" href="#/tables">← All tables</a>
           <${Table} key=${`${changes} ${table.name}`} session=${session} table=${table} tables=${tables}
-                    options=${address.options} onRedefined=${reload}
+                    options=${address.options} onRedefined=${reload} onAltered=${showAltered}
                     onImport=${() => setDialog({ kind: "import", into: table.name })} />`
-        : html`<h1>Tables</h1><p>${address.name ? missing : advice}</p>`}
+        : html`
+          <h1>Tables</h1>
+          <p>${address.name ? missing : advice}</p>
+          ${!address.name && tables.length > 0 && html`<${Sizes} session=${session} tables=${tables} />`}`}
       </section>
     </div>
     ${dialog?.kind === "import" && html`

@@ -1,6 +1,6 @@
 // Parts that all pages are made of.
 import { h } from "./preact.js";
-import { useCallback, useEffect, useId, useRef, useState } from "./preact_hooks.js";
+import { useCallback, useEffect, useId, useLayoutEffect, useRef, useState } from "./preact_hooks.js";
 import htm from "./htm.js";
 import { isBlob, isNumber, valueText } from "./values.js";
 
@@ -92,7 +92,7 @@ export function FormDialog({
   const id = useId();
   const { run, problem, isBusy, isStopped, stop } = useAction();
   const [typed, setTyped] = useState("");
-  useEffect(() => {
+  useLayoutEffect(() => {
     const element = dialog.current;
     // The browser keeps the focus inside, closes it with Escape, and gives the focus back at the end.
     element.showModal();
@@ -152,8 +152,19 @@ export function Value({ value }) {
     </details>`;
 }
 
+const MAX_LINE_CHARACTERS = 40;
+
+// A value on one line, so that all rows have one height. A click unfolds a text that may not fit.
+export function Line({ value }) {
+  const text = value === undefined || isBlob(value) ? "" : valueText(value);
+  const start = text.slice(0, MAX_CELL_CHARACTERS).replace(/\r\n|[\r\n]/g, " ↵ ");
+  if (start === text && text.length <= MAX_LINE_CHARACTERS)
+    return html`<span title=${text.length > MAX_LINE_CHARACTERS / 2 ? text : undefined}><${Value} value=${value} /></span>`;
+  return html`<details><summary>${start}</summary>${text}</details>`;
+}
+
 export const Cell = ({ value }) => html`
-  <td class=${isNumber(value) ? "is-number" : ""}><div><${Value} value=${value} /></div></td>`;
+  <td class=${isNumber(value) ? "is-number" : ""}><div class="line"><${Line} value=${value} /></div></td>`;
 
 // Whether a column's title stands above numbers, which are aligned to the right.
 export const isAboveNumbers = (rows, name) => isNumber(rows.find((row) => row[name] !== null)?.[name]);
