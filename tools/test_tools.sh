@@ -154,6 +154,7 @@ install_for_group() {
   case $1 in
     contract) install_postgres ;;
     chaos) install_patroni ;;
+    cluster) install_packages "${CHAOS_PACKAGES[@]}" ;;
     mount)
       install_postgres
       install_packages "${CHAOS_PACKAGES[@]}" python3-psycopg2

@@ -280,6 +280,11 @@ void MultiDbCoordinator::Routing::on_answer(Request request, Result<CallResponse
   const bool time_left = options.executor.now_us() < request.deadline_us;
   if (!answer && answer.error().outcome == Outcome::unknown)
     request.in_doubt = may_change(request.body);
+  // The earlier attempt has removed it.
+  const auto* const member = std::get_if<MemberCall>(&request.body);
+  if (!answer && request.in_doubt && member != nullptr && member->remove &&
+      answer.error().code == ErrorCode::not_found)
+    answer = IndexAnswer{.index = known_commit()};
   if (!answer && request.in_doubt && !is_conclusive(answer.error().code)) {
     if (!time_left) return request.done(fail(unanswered()));
     answer.error().outcome = Outcome::unknown;
