@@ -99,11 +99,21 @@ class Tenants:
                 rows = self.send("POST", path, query, node=node).json()["rows"]
                 assert rows == [[name, number] for number in range(count)], f"{name} on {node.name}"
 
+    def compare_copies(self, name: str) -> Any:
+        """For up to a second after a repair, the leader may still believe that a node has no copy."""
+        reports = []
+
+        def has_all() -> bool:
+            reports.append(self.send("POST", f"/db/{name}/v1/cluster/verify", {}).json())
+            return not any("has no copy" in node.get("not_compared", "") for node in reports[-1]["nodes"])
+        wait_until(has_all, PATIENCE_S)
+        return reports[-1]
+
     def check_equal(self) -> None:
         """As check(), and all copies are equal page by page."""
         self.check()
         for name in self.counts:
-            report = self.send("POST", f"/db/{name}/v1/cluster/verify", {}).json()
+            report = self.compare_copies(name)
             assert report["equal"] is True and len(report["nodes"]) == len(self.cluster.nodes), report
 
     # --- The files of a node ---
