@@ -4532,8 +4532,9 @@ paths:
       summary: Take a node out of the cluster
       description: |
         The node takes no part any more: it neither votes nor counts. This may be any node, also the leader, and also one that
-        is dead for good. It is refused if too few of the remaining nodes can be reached to decide anything. To let the node
-        join again, stop its process, delete its files and start it with `--join`.
+        is dead for good. It is refused if too few of the remaining nodes can be reached to decide anything. With TLS between
+        the nodes, its certificate is refused from then on. To let the machine join again, stop its process, delete its
+        files, and give it a new certificate or join token, or add it with `POST /v1/cluster/nodes`.
       parameters:
         - name: id
           in: path
@@ -4565,6 +4566,151 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/cluster/ca:
+    get:
+      tags: [Cluster]
+      operationId: getClusterCa
+      x-permission: none
+      security: []
+      summary: Get the certificate of the cluster's CA
+      description: |
+        Compare its fingerprint with one that you got another way, such as in a join token, before you trust it. A node
+        without `--ca-key` responds with 501.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The certificate.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterCa'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/cluster/join-tokens:
+    post:
+      tags: [Cluster]
+      operationId: postJoinToken
+      x-permission: admin
+      summary: Create a token with which one machine can join
+      description: |
+        The token works once, and is shown only here. Its holder gets all data and the CA's key. `DELETE /v1/tokens/{id}`
+        revokes it. A node without `--ca-key` responds with 501.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/JoinTokenRequest'
+            example:
+              replaces: n3
+      responses:
+        '201':
+          description: The token.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/CreatedJoinToken'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NodeInUse'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/cluster/join:
+    post:
+      tags: [Cluster]
+      operationId: postClusterJoin
+      x-permission: none
+      security: []
+      summary: Exchange a join token for a node's certificate
+      description: |
+        `quorate cluster join` sends this, once it has checked the server's CA. The node becomes a member when it connects
+        to the peers with that certificate. A token that is unknown, used or expired gets 403. A retry with the same
+        `attempt` and `public_key` succeeds until the token expires.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/JoinRequest'
+      responses:
+        '201':
+          description: The cluster accepts this key for the node.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/JoinedNode'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NodeInUse'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
         '429':
           $ref: '#/components/responses/Overloaded'
         '500':
@@ -7656,6 +7802,96 @@ components:
           description: The node's id.
         index:
           $ref: '#/components/schemas/Index'
+    ClusterCa:
+      type: object
+      description: The CA that certifies the nodes.
+      required: [certificate, fingerprint]
+      properties:
+        certificate:
+          type: string
+          description: In PEM format.
+        fingerprint:
+          type: string
+          description: The SHA-256 of the certificate, in hexadecimal digits.
+    JoinTokenRequest:
+      type: object
+      description: The join token to create.
+      additionalProperties: false
+      properties:
+        expires_in_s:
+          type: integer
+          minimum: 1
+          maximum: 2592000
+          default: 3600
+          description: After how many seconds it expires.
+        replaces:
+          type: string
+          description: The new machine takes the place and the id of this node, which must be down.
+    CreatedJoinToken:
+      type: object
+      description: A new join token.
+      required: [id, expires_ms, token]
+      properties:
+        id:
+          type: string
+          description: Names the token, also in the audit log.
+        expires_ms:
+          type: integer
+          format: int64
+          description: When it expires, as Unix time in milliseconds.
+        replaces:
+          type: string
+          description: The node whose place the new machine takes.
+        token:
+          type: string
+          description: For `quorate cluster join --token`. It contains the CA's fingerprint.
+    JoinRequest:
+      type: object
+      description: A machine that wants to become a node.
+      required: [token, attempt, public_key]
+      additionalProperties: false
+      properties:
+        token:
+          type: string
+          description: The join token.
+        attempt:
+          type: string
+          minLength: 20
+          description: A random secret of this machine, with which it can retry.
+        public_key:
+          type: string
+          description: The key to certify, in PEM format.
+        hosts:
+          type: array
+          maxItems: 16
+          description: The host names and IP addresses for the certificate.
+          items:
+            type: string
+        node:
+          type: string
+          description: The node's id. By default, the first of n1, n2 and so on that no node has had.
+        witness:
+          type: boolean
+          description: Whether the node will be a witness.
+    JoinedNode:
+      type: object
+      description: What a new node needs to connect.
+      required: [node, peers, certificate, ca_key]
+      properties:
+        node:
+          type: string
+          description: The node's id.
+        peers:
+          type: array
+          description: The peer addresses of the members, for `--join`.
+          items:
+            type: string
+        certificate:
+          type: string
+          description: The node's certificate, in PEM format.
+        ca_key:
+          type: string
+          description: The CA's private key, in PEM format, with which the node renews its certificate.
     VacuumRequest:
       type: object
       description: What else to change while the database is rebuilt.

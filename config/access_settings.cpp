@@ -123,6 +123,10 @@ void add_access_settings(std::vector<Setting>& settings) {
   settings.push_back(text(
       "peer-ca", group, "FILE", [](ServeConfig& c) -> auto& { return c.cluster.member.authority; },
       "The authority that certifies all nodes (PEM)."));
+  settings.push_back(text(
+      "ca-key", group, "FILE", [](ServeConfig& c) -> auto& { return c.authority_key_file; },
+      "The private key of --peer-ca (PEM). With it, this node renews its certificates, and new "
+      "nodes need a join token. `quorate cluster init` and `join` set it."));
   settings.push_back({.name = "trusted-proxies",
                       .group = group,
                       .value_name = "IP,...",

@@ -50,6 +50,8 @@ struct ServeConfig {
   bool legacy_roles = false;
   // File with a token that is always an admin's. Empty if there is none.
   std::string admin_token_file;
+  // File with the private key of the nodes' CA. Empty if this node does not have it.
+  std::string authority_key_file;
   JwtOptions jwt;
   // Empty: the server's own log.
   std::string audit_log;

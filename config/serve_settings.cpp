@@ -360,7 +360,7 @@ void add_http_settings(std::vector<Setting>& settings) {
 // Returns true if the setting applies to a witness, which has no database and takes no part in
 // dual_write.
 bool is_for_witness(const Setting& setting) {
-  constexpr std::array<std::string_view, 27> kNames{"listen",
+  constexpr std::array<std::string_view, 28> kNames{"listen",
                                                     "legacy-roles",
                                                     "tls-cert",
                                                     "tls-key",
@@ -368,6 +368,7 @@ bool is_for_witness(const Setting& setting) {
                                                     "peer-cert",
                                                     "peer-key",
                                                     "peer-ca",
+                                                    "ca-key",
                                                     "insecure",
                                                     "admin-token-file",
                                                     "data-dir",

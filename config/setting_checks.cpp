@@ -140,6 +140,8 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
                          static_cast<int>(!member.authority.empty());
   if (peer_files != 0 && peer_files != 3)
     errors.push_back("--peer-cert, --peer-key and --peer-ca need each other.");
+  if (!config.authority_key_file.empty() && (peer_files == 0 || !is_member))
+    errors.push_back("--ca-key needs --node-id, --peer-cert, --peer-key and --peer-ca.");
   const auto is_elsewhere = [](const std::string& address) {
     const Parsed<ListenAddress> parsed = parse_listen_address(address);
     return parsed && !is_loopback(parsed->host);

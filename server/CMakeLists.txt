@@ -62,9 +62,11 @@ add_library(quorate_server STATIC
   api/admin/handle_databases.cpp
   api/admin/handle_grants.cpp
   api/admin/handle_health.cpp
+  api/admin/handle_join.cpp
   api/admin/handle_metrics.cpp
   api/admin/handle_vacuum.cpp
   api/admin/mount_metrics.cpp
+  api/admin/node_admission.cpp
   api/admin/pending_base.cpp
   api/active_transactions.cpp
   api/database_activities.cpp
@@ -108,6 +110,7 @@ add_library(quorate_server STATIC
   app/api.cpp
   app/database_address.cpp
   app/history_services.cpp
+  app/node_credentials.cpp
   app/page_origin.cpp
   app/request_log.cpp
   app/request_span.cpp
@@ -157,6 +160,12 @@ add_library(quorate_server STATIC
   cli/backup_source.cpp
   cli/certs_command.cpp
   cli/cli.cpp
+  cli/cluster_commands.cpp
+  cli/cluster_init.cpp
+  cli/cluster_join.cpp
+  cli/node_service.cpp
+  cli/node_setup.cpp
+  cli/own_address.cpp
   cli/config_command.cpp
   cli/demo_command.cpp
   cli/file_limit.cpp
@@ -181,6 +190,7 @@ add_library(quorate_server STATIC
   cluster/former_log.cpp
   cluster/local_copy.cpp
   cluster/local_nodes.cpp
+  cluster/member_admission.cpp
   cluster/member_endpoint.cpp
   cluster/node_databases.cpp
   cluster/offline_replay.cpp
@@ -290,6 +300,10 @@ add_library(quorate_server STATIC
   http/session_web_socket.cpp
   http/system_ca_file.cpp
   http/url_text.cpp
+  joining/admission_records.cpp
+  joining/invitations.cpp
+  joining/join_token.cpp
+  joining/node_gate.cpp
   json/base64.cpp
   json/json_column.cpp
   json/json_pointer.cpp
@@ -356,6 +370,8 @@ add_library(quorate_server STATIC
   remote/commands/migrate_command.cpp
   remote/commands/migrate_preview.cpp
   remote/commands/migration_run.cpp
+  remote/commands/join_tokens.cpp
+  remote/commands/node_commands.cpp
   remote/commands/sql_command.cpp
   remote/commands/undo_preview.cpp
   remote/commands/vacuum_command.cpp
@@ -466,7 +482,10 @@ add_library(quorate_server STATIC
   telemetry/otlp_json.cpp
   telemetry/service_manager.cpp
   telemetry/trace_exporter.cpp
+  tls/certificate_authority.cpp
+  tls/certificate_renewer.cpp
   tls/certificates.cpp
+  tls/small_files.cpp
   tls/received_bytes.cpp
   tls/tls_context.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/docs_script.cpp

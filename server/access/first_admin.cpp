@@ -25,17 +25,20 @@ void create_first_admin(Cluster& cluster, const std::stop_token& stop,
                     .hash = secret_digest(secret),
                     .note = "made when the cluster was new",
                     .created_ms = unix_ms()};
-  Accounts first;
-  first.apply({.version = 1, .users = {{admin.name, admin}}, .tokens = {{token.id, token}}});
   while (!stop.stop_requested()) {
     std::this_thread::sleep_for(kAdminLookTime);
     const std::shared_ptr<const Accounts> known = cluster.known_accounts();
-    if (known && known->version() != 0) {
+    if (known && !known->users().empty()) {
       // Also after an attempt of its own whose outcome was unclear.
       if (known->tokens().find(id) != nullptr) tell(make_token(id, secret));
       return;
     }
     if (!cluster.check_ready()) continue;
+    // They may hold the keys of nodes.
+    Accounts first = known ? *known : Accounts();
+    first.apply({.version = first.version() + 1,
+                 .users = {{admin.name, admin}},
+                 .tokens = {{token.id, token}}});
     auto done = std::make_shared<std::promise<void>>();
     std::future<void> answered = done->get_future();
     cluster.set_accounts(first, {.deadline = std::chrono::steady_clock::now() + kAdminPatience},

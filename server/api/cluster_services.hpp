@@ -14,6 +14,9 @@
 
 namespace quorate {
 
+class CertificateAuthority;
+class NodeGate;
+
 struct ClusterServices {
   RunningCluster& running;
   ServerProcess& process;
@@ -26,6 +29,10 @@ struct ClusterServices {
   bool legacy_roles = false;
   // The files of this process's own certificates.
   std::set<std::string> certificates = {};
+  // Null without --ca-key.
+  const CertificateAuthority* authority = nullptr;
+  // Null without TLS between the nodes.
+  const NodeGate* node_gate = nullptr;
   // Null if no backups are kept.
   std::unique_ptr<BackupKeeper> backup_keeper = {};
   std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();

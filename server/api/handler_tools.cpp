@@ -59,6 +59,7 @@ Result<IntegerStyle> integer_style(const HttpRequest& request) {
 boost::asio::awaitable<Result<void>> check_still_permitted(Authenticator& authenticator,
                                                            const HttpRequest& request) {
   const Permission needed = request.route->needs;
+  if (needed == Permission::none) co_return Result<void>();
   const auto identity = co_await authenticator.identify(request, needed);
   if (!identity)
     co_return fail(ErrorCode::not_permitted, "You may not do this any more: log in again.");

@@ -130,6 +130,11 @@ std::span<const Route> api_routes() {
        Permission::admin},
       {HttpMethod::del, "/v1/cluster/nodes/{id}", delete_cluster_node, RouteBody::none,
        Permission::admin},
+      {HttpMethod::get, "/v1/cluster/ca", get_cluster_ca, RouteBody::none, Permission::none},
+      {HttpMethod::post, "/v1/cluster/join-tokens", post_join_token, RouteBody::optional_json,
+       Permission::admin},
+      // The join token in its body is the login.
+      {HttpMethod::post, "/v1/cluster/join", post_cluster_join, RouteBody::json, Permission::none},
       {HttpMethod::post, "/v1/cluster/verify", post_cluster_verify, RouteBody::optional_json,
        Permission::database_admin},
       {HttpMethod::get, "/v1/backup", get_backup, RouteBody::none, Permission::all_tables},

@@ -18,6 +18,7 @@
 #include "engines/registry.hpp"
 #include "server/cli/backup_commands.hpp"
 #include "server/cli/certs_command.hpp"
+#include "server/cli/cluster_commands.hpp"
 #include "server/cli/config_command.hpp"
 #include "server/cli/demo_command.hpp"
 #include "server/cli/health_command.hpp"
@@ -30,6 +31,7 @@
 #include "server/remote/commands/database_commands.hpp"
 #include "server/remote/commands/history_command.hpp"
 #include "server/remote/commands/migrate_command.hpp"
+#include "server/remote/commands/node_commands.hpp"
 #include "server/remote/commands/sql_command.hpp"
 #include "server/remote/commands/vacuum_command.hpp"
 #include "server/remote/mount/helper_job.hpp"
@@ -339,6 +341,8 @@ int run_command_line(int argc, char** argv) {
   CertsFlags certs_flags;
   const CLI::App& certs = add_certs(app, certs_flags);
   std::function<int()> client_command;
+  add_cluster_commands(app, client_command, own_environment());
+  add_node_commands(app, client_command);
   add_account_commands(app, client_command);
   add_database_commands(app, client_command);
   add_mount_command(app, client_command);

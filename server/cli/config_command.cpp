@@ -15,6 +15,7 @@
 #include "server/cluster/file_access.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/json/json_writer.hpp"
+#include "server/tls/certificate_authority.hpp"
 #include "server/tls/tls_context.hpp"
 
 namespace quorate {
@@ -107,6 +108,8 @@ void check_files(const LoadedConfig& loaded, ConfigErrors& mistakes) {
     if (opened) passes("--tls-cert", (*opened)->check_server());
   }
   const MemberConfig& member = config.cluster.member;
+  if (!config.authority_key_file.empty() && !member.authority.empty())
+    passes("--ca-key", CertificateAuthority::read(member.authority, config.authority_key_file));
   if (!member.certificate.empty() && !member.key.empty() && !member.authority.empty()) {
     const auto opened = TlsContext::open(
         {.certificate = member.certificate, .key = member.key, .authorities = member.authority},

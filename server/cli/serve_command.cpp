@@ -21,6 +21,7 @@
 #include "server/app/access_options.hpp"
 #include "server/app/api.hpp"
 #include "server/app/history_services.hpp"
+#include "server/app/node_credentials.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
 #include "server/cli/cli.hpp"
@@ -149,7 +150,7 @@ class ShutdownWatchdog {
 };
 
 Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded,
-                                                     AdminTokenHolders& token_holders) {
+                                                     const MemberServices& member_services) {
   const ClusterConfig& config = loaded.config.cluster;
   if (const auto engine = find_shared_engine(config.engine)) {
     return SharedCluster::open(config, *engine,
@@ -158,7 +159,7 @@ Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded,
                                 .must_stop = is_ending_signal_pending});
   }
   if (config.member.id.empty()) return EmbeddedCluster::open(config);
-  return ClusterMember::open(config, token_holders);
+  return ClusterMember::open(config, member_services);
 }
 
 // Prints the token once: it is stored nowhere.
@@ -208,7 +209,8 @@ void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& s
 
 }  // namespace
 
-int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
+int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
+              const TakeFirstAdmin& take_first_admin) {
   const ServiceManager manager = ServiceManager::take_from_environment();
   ServeConfig& config = loaded.config;
   set_up_logging(config.log_level, config.log_format);
@@ -244,7 +246,11 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   }
   AdminTokenHolders token_holders(!access->is_open_to_all && !access->admin_token.empty());
   access->peer_has_admin_token = [&token_holders] { return token_holders.includes_peer(); };
-  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(loaded, token_holders);
+  const Result<std::unique_ptr<NodeCredentials>> credentials = NodeCredentials::open(config);
+  if (!credentials) return report(credentials.error());
+  const AuditLog audit(config.audit_log);
+  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(
+      loaded, {.token_holders = token_holders, .audit = audit, .gate = (*credentials)->gate()});
   if (!cluster && cluster.error().code == ErrorCode::shutting_down) {
     spdlog::info("{}", cluster.error().message);
     return EXIT_SUCCESS;
@@ -252,7 +258,6 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
   if (!cluster) return report(cluster.error());
   RestoreUpload::remove_leftovers(UploadPlace::of(config.cluster));
   HttpMetrics metrics;
-  const AuditLog audit(config.audit_log);
   Authenticator authenticator((*cluster)->cluster(), audit, std::move(*access));
   if (find_shared_engine(config.cluster.engine) && authenticator.needs_first_user()) {
     return report({.code = ErrorCode::malformed_request,
@@ -276,7 +281,9 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
                            .metrics = metrics,
                            .databases = databases,
                            .main = *databases.main(),
-                           .legacy_roles = config.legacy_roles};
+                           .legacy_roles = config.legacy_roles,
+                           .authority = (*credentials)->authority(),
+                           .node_gate = (*credentials)->gate()};
   services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
   services.certificates.erase("");
   if (!config.backup.to.empty()) {
@@ -291,9 +298,10 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config) {
 
   announce(**cluster, **server);
   std::jthread first_admin;
-  if (authenticator.needs_first_user()) {
-    first_admin = std::jthread([&process](const std::stop_token& stop) {
-      create_first_admin(process.cluster, stop, announce_admin);
+  if (take_first_admin || authenticator.needs_first_user()) {
+    first_admin = std::jthread([&process, &take_first_admin](const std::stop_token& stop) {
+      create_first_admin(process.cluster, stop,
+                         take_first_admin ? take_first_admin : announce_admin);
     });
   }
   HealthNotifier notifier(manager, services);

@@ -11,10 +11,14 @@ namespace quorate {
 // Reads the configuration again, from the same places.
 using ReadConfig = std::function<std::expected<LoadedConfig, ConfigErrors>()>;
 
+// Gets the token of a new cluster's first admin, on another thread, while the server runs.
+using TakeFirstAdmin = std::function<void(const std::string& token)>;
+
 // Blocks until the process is told to stop. Must be called from the main thread before any other
 // thread is started, because it blocks the signals for all threads. Returns the exit code: 0 for
 // success, 2 if the configuration does not match the databases, 1 for any other failure to start.
 // Failures are reported as one sentence on standard error.
-int run_serve(LoadedConfig loaded, const ReadConfig& read_config);
+int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
+              const TakeFirstAdmin& take_first_admin = {});
 
 }  // namespace quorate

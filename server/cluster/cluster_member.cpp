@@ -43,6 +43,9 @@ void ClusterMember::Impl::update_peers() {
   for (const Member& member : before.members) {
     if (membership->find(member.id) == nullptr) removed[member.id] = member.instance;
   }
+  if (is_news) admission->audit_joins(nodes->coordinator(), before, *membership);
+  admission->follow(nodes->coordinator(), *membership);
+  for (const NodeId& node : admission->overstayed(present_peers(), removed)) endpoint->forget(node);
   if (!is_news && ticks % kTicksPerRequest != 0) return;
   for (const auto& [node, hello] : present_peers()) {
     const Member* member = membership->find(node);
@@ -179,7 +182,7 @@ ClusterMember::~ClusterMember() {
 }
 
 Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
-                                                           AdminTokenHolders& token_holders) {
+                                                           const MemberServices& services) {
   if (auto checked = check_none_is_being_recovered(config.nodes); !checked) return fail(checked);
   NodeConfig& node = config.nodes.front();
   auto files = open_node_files(config.engine, node);
@@ -203,11 +206,12 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
   impl->id = node.id;
   impl->wanted_cluster_id = config.cluster_id;
   impl->belongs = files->belongs_to_cluster();
-  impl->token_holders = &token_holders;
+  impl->token_holders = &services.token_holders;
+  impl->admission.emplace(node.id, services, files->latest_membership());
   impl->releases.follow(files->latest_membership());
   auto options = member_peer_options(config, files->cluster_id(), files->stored.instance);
   if (!options) return fail(options);
-  options->self.has_admin_token = token_holders.includes_self();
+  options->self.has_admin_token = services.token_holders.includes_self();
   if (impl->belongs) {
     if (auto checked = impl->check_for_original(config, *options, files->latest_membership());
         !checked)

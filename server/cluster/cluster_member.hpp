@@ -15,13 +15,24 @@
 
 namespace quorate {
 
+class AuditLog;
+class NodeGate;
+
+// What a member shares with the rest of its process. All must outlive it.
+struct MemberServices {
+  AdminTokenHolders& token_holders;
+  const AuditLog& audit;
+  // Null without TLS between the nodes.
+  NodeGate* gate = nullptr;
+};
+
 class ClusterMember final : public RunningCluster {
  public:
   // Opens the node without waiting for the others. `config.nodes` holds the one node of this
-  // process, and `config.member` says how it reaches the others. `token_holders` must outlive
-  // it. Errors: identity_mismatch, io_error, corrupt, not_found (engine).
+  // process, and `config.member` says how it reaches the others. Errors:
+  // identity_mismatch, io_error, corrupt, not_found (engine).
   static Result<std::unique_ptr<ClusterMember>> open(ClusterConfig config,
-                                                     AdminTokenHolders& token_holders);
+                                                     const MemberServices& services);
 
   ~ClusterMember() override;
   ClusterMember(const ClusterMember&) = delete;

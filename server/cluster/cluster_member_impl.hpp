@@ -14,6 +14,7 @@
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/local_nodes.hpp"
+#include "server/cluster/member_admission.hpp"
 #include "server/cluster/release_gate.hpp"
 #include "server/cluster/shared_witness.hpp"
 #include "server/peer/peer_endpoint.hpp"
@@ -28,6 +29,7 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   // Once this node belongs to a cluster, the endpoint itself refuses nodes of other clusters.
   Result<void> admit(const PeerHello& hello) override {
     if (auto allowed = releases.admit(hello); !allowed) return allowed;
+    if (auto allowed = admission->admit(hello); !allowed) return allowed;
     if (wanted_cluster_id.empty() || hello.cluster_id.empty() ||
         hello.cluster_id == wanted_cluster_id) {
       const std::lock_guard lock(mutex);
@@ -99,6 +101,8 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   std::string wanted_cluster_id;
   // Set before the endpoint starts.
   AdminTokenHolders* token_holders = nullptr;
+  // Set before the endpoint starts.
+  std::optional<MemberAdmission> admission;
   // Kept open while this node belongs to no cluster.
   NodeFiles files;
   // Only used on the executor.

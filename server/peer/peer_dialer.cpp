@@ -208,10 +208,11 @@ asio::awaitable<void> PeerDialer::shake_hands(TargetPtr target, PendingSocket& p
   const std::optional<ParsedIntroduction> answer = co_await ask(target, pending, input);
   if (!answer) co_return;
   if (!*answer) co_return on_answer(*target, answer->error());
-  const PeerHello& hello = (*answer)->hello;
+  PeerHello hello = (*answer)->hello;
+  hello.certificate = pending->certificate();
   std::optional<PeerRefusal> refusal;
   if (target->node.empty() || hello.node == target->node) {
-    refusal = check_certificate(pending->certified_node(), hello);
+    refusal = check_certificate(hello.certificate.node, hello);
     if (!refusal) refusal = peer_table_.check(hello, true);
     target->is_found = !refusal || refusal->code == kConnectedAlready;
   } else {

@@ -95,8 +95,9 @@ asio::awaitable<void> PeerListener::welcome(tcp::socket socket) {
   if (!caller_says) {
     refusal = caller_says.error();
   } else {
-    const PeerHello& hello = caller_says->hello;
-    refusal = check_certificate(pending->certified_node(), hello);
+    PeerHello hello = caller_says->hello;
+    hello.certificate = pending->certificate();
+    refusal = check_certificate(hello.certificate.node, hello);
     if (!refusal) refusal = peer_table_.check(hello, false);
     // Both sides have dialed each other, and our connection takes precedence. Wait for its outcome,
     // so that this one does not have to be closed after it has started to carry messages.

@@ -25,6 +25,16 @@ struct Branches {
   bool is_one() const { return oldest == newest; }
 };
 
+// What the TLS handshake has proved. Empty without TLS.
+struct PeerCertificate {
+  NodeId node = {};
+  // See key_digest().
+  std::string key = {};
+  // The Unix time from which it is valid.
+  std::int64_t begin_s = 0;
+  bool operator==(const PeerCertificate&) const = default;
+};
+
 // What each of two processes says about itself when they connect.
 struct PeerHello {
   // Empty if the process belongs to no cluster yet.
@@ -48,6 +58,8 @@ struct PeerHello {
   // Its clients must log in even while there are no users.
   bool has_admin_token = false;
   Branches branches = {};
+  // Not sent: the receiver sets it.
+  PeerCertificate certificate = {};
   bool operator==(const PeerHello&) const = default;
 
   bool hosts(const NodeId& id) const;

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "server/peer/peer_options.hpp"
 #include "server/tls/tls_stream.hpp"
 
 namespace quorate {
@@ -24,7 +25,7 @@ class PeerStream {
   const Socket& socket() const { return *socket_; }
   bool has_tls() const { return tls_ != nullptr; }
   // Who the other side is according to its certificate; empty without TLS.
-  const std::string& certified_node() const { return certified_node_; }
+  const PeerCertificate& certificate() const { return certificate_; }
 
   // Begin TLS, if `tls` is not null. Return an empty text, or why that failed.
   Awaitable<std::string> accept(TlsContext* tls) { return begin(tls, true); }
@@ -59,16 +60,19 @@ class PeerStream {
     socket_->non_blocking(true, code);
     tls_ = std::make_unique<TlsStream<Socket>>(*socket_, tls->connection(socket_->native_handle()));
     std::string failure = co_await (accepts ? tls_->accept() : tls_->connect());
-    if (failure.empty()) certified_node_ = certified_name(tls_->connection());
-    if (failure.empty() && !is_server_certificate(tls_->connection()))
-      failure = "the certificate of " + certified_node_ + " is for a user, not for a node";
+    if (!failure.empty()) co_return failure;
+    certificate_ = {.node = certified_name(tls_->connection()),
+                    .key = certified_key(tls_->connection()),
+                    .begin_s = certificate_begin_s(tls_->connection())};
+    if (!is_server_certificate(tls_->connection()))
+      failure = "the certificate of " + certificate_.node + " is for a user, not for a node";
     co_return failure;
   }
 
   // On the heap, because the TLS stream refers to it.
   std::unique_ptr<Socket> socket_;
   std::unique_ptr<TlsStream<Socket>> tls_;
-  std::string certified_node_;
+  PeerCertificate certificate_;
 };
 
 }  // namespace quorate

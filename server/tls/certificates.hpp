@@ -6,16 +6,9 @@
 #include <vector>
 
 #include "core/util/error.hpp"
+#include "server/tls/certificate_authority.hpp"
 
 namespace quorate {
-
-struct Holder {
-  // The node's id or the user's name: the common name in the certificate.
-  std::string name;
-  // Host names and IP addresses at which it is reached. This machine's own are always included.
-  std::vector<std::string> hosts = {};
-  bool is_node = true;
-};
 
 // Writes NAME.crt and NAME.key for each holder into the directory, which is created if necessary.
 // The first call also creates the authority, ca.crt and ca.key; later ones use it. Keeps files that

@@ -10,6 +10,8 @@
 #include <ctime>
 #include <utility>
 
+#include "server/tls/certificate_authority.hpp"
+
 namespace quorate {
 namespace {
 
@@ -29,10 +31,7 @@ std::unexpected<Error> unusable(const std::string& file) {
 }
 
 std::int64_t end_of(const X509* certificate) {
-  std::tm end{};
-  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1)
-    return 0;
-  return timegm(&end);
+  return certificate == nullptr ? 0 : validity_of(*certificate).end_s;
 }
 
 std::string name_of(const X509* certificate) {
@@ -70,6 +69,14 @@ std::string handshake_error(const SSL* connection) {
 
 std::string certified_name(const SSL* connection) {
   return name_of(SSL_get0_peer_certificate(connection));
+}
+
+std::string certified_key(const SSL* connection) {
+  return key_digest(*SSL_get0_peer_certificate(connection));
+}
+
+std::int64_t certificate_begin_s(const SSL* connection) {
+  return validity_of(*SSL_get0_peer_certificate(connection)).begin_s;
 }
 
 std::int64_t certificate_end_s(const SSL* connection) {

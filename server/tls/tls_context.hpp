@@ -73,6 +73,11 @@ class TlsContext {
 // Returns the common name in the certificate that the other side has shown, or an empty string.
 std::string certified_name(const SSL* connection);
 
+// Returns the key_digest() of that certificate, and the Unix time from which it is valid. There
+// must be one.
+std::string certified_key(const SSL* connection);
+std::int64_t certificate_begin_s(const SSL* connection);
+
 // Returns the Unix time at which that certificate expires; 0 if there is none.
 std::int64_t certificate_end_s(const SSL* connection);
 

@@ -82,6 +82,7 @@ class Settings:
                  **dict.fromkeys(["admin-token-file", "backup-key-file"], "secret"),
                  **dict.fromkeys(["tls-cert", "peer-cert"], f"certs/{node}.crt"),
                  **dict.fromkeys(["tls-key", "peer-key"], f"certs/{node}.key"),
+                 "ca-key": "certs/ca.key",
                  **dict.fromkeys(["tls-client-ca", "peer-ca", "webhook-ca"], "certs/ca.crt")}
         return {name: file for name, file in files.items() if name in settings}
 

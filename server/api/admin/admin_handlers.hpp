@@ -27,6 +27,11 @@ HandlerResult post_cluster_leader(const ClusterServices& services, const HttpReq
 HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequest& request);
 HandlerResult delete_cluster_node(const ClusterServices& services, const HttpRequest& request);
 
+// handle_join.cpp
+HandlerResult get_cluster_ca(const ClusterServices& services, const HttpRequest& request);
+HandlerResult post_join_token(const ClusterServices& services, const HttpRequest& request);
+HandlerResult post_cluster_join(const ClusterServices& services, const HttpRequest& request);
+
 // handle_databases.cpp
 HandlerResult get_databases(const ClusterServices& services, const HttpRequest& request);
 HandlerResult get_database(const ClusterServices& services, const HttpRequest& request);

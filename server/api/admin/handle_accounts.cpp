@@ -11,6 +11,7 @@
 #include "server/api/handler_tools.hpp"
 #include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"
+#include "server/joining/admission_records.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 
@@ -383,6 +384,7 @@ HandlerResult get_tokens(const ClusterServices& services, const HttpRequest& req
   if (!names) co_return fail(names);
   JsonTree tokens = JsonTree::array();
   (*accounts)->tokens().for_each([&](const std::string&, const Token& token) {
+    if (is_invitation(token) || is_node_key(token)) return true;
     if (!token.database || names->contains(*token.database))
       tokens.push_back(to_json(token, *names));
     return true;
@@ -430,7 +432,8 @@ HandlerResult delete_token(const ClusterServices& services, const HttpRequest& r
   if (!parameters) co_return fail(parameters);
   const std::string id = percent_decoded(request.path_arguments.front());
   const auto change = [&id](const Accounts& accounts) -> Result<AccountsChange> {
-    if (accounts.tokens().find(id) == nullptr)
+    const Token* token = accounts.tokens().find(id);
+    if (token == nullptr || is_node_key(*token))
       return fail(ErrorCode::not_found, "There is no token " + id + ".");
     return AccountsChange{.tokens = {{id, std::nullopt}}};
   };

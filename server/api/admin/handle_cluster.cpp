@@ -7,6 +7,7 @@
 #include "config/setting_values.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_json.hpp"
+#include "server/api/admin/node_admission.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
@@ -149,6 +150,8 @@ HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequ
   if (!is_node_id(node))
     co_return malformed(root.at(kNode), "must be 1 to 64 letters, digits, '-', '_' and '.'.");
   if (!parse_listen_address(peer)) co_return malformed(root.at(kPeer), "must be HOST:PORT.");
+  const Result<void> accepted = co_await accept_certificate(services, request, node);
+  if (!accepted) co_return fail(accepted);
   const Deadline deadline = deadline_after(decoded->timeout);
   auto start = [&](Cluster::Callback<std::uint64_t> done) {
     services.running.add_node(node, peer, deadline, std::move(done));
@@ -165,14 +168,18 @@ HandlerResult delete_cluster_node(const ClusterServices& services, const HttpReq
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string node = percent_decoded(request.path_arguments.front());
+  const Result<std::optional<std::uint64_t>> revoked =
+      co_await revoke_certificate(services, request, node);
+  if (!revoked) co_return fail(revoked);
   const Deadline deadline = deadline_after(services.limits.core.default_timeout);
   auto start = [&services, &request, &node, deadline](Cluster::Callback<std::uint64_t> done) {
     services.process.cluster.change_member({.member = {.id = node}, .remove = true},
                                            {.deadline = deadline, .context = request.context},
                                            std::move(done));
   };
-  const Result<std::uint64_t> index =
-      co_await await_result<std::uint64_t>(deadline, std::move(start));
+  Result<std::uint64_t> index = co_await await_result<std::uint64_t>(deadline, std::move(start));
+  // It had a certificate, but never became a member.
+  if (!index && index.error().code == ErrorCode::not_found && *revoked) index = **revoked;
   if (!index) co_return fail(index);
   co_return changed(*index, {{"removed", node}, {"index", *index}});
 }

@@ -152,13 +152,7 @@ int show_status(Flags& flags) {
 
 }  // namespace
 
-std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
-  const bool has_leader = cluster["leader"].is_string();
-  std::string out = on_one_line("cluster " + cluster.value("cluster_id", "") + ", " +
-                                cluster.value("mode", "") + ", ");
-  out += has_leader ? "led by " + cluster["leader"].get<std::string>() : "without a leader";
-  out += ", index " + std::to_string(cluster.value("commit_index", std::uint64_t{0})) + "\n";
-  if (!has_leader) out += "That is all that this server knows. Ask the others, too, with --url.\n";
+std::string draw_nodes(const JsonTree& cluster, std::size_t width) {
   TextTable table{.columns = {"node", "role", "state", "version", "behind", "free disk",
                               "heard from", "safe to stop", "address", "detail"}};
   for (const JsonTree& node : cluster["nodes"]) {
@@ -177,7 +171,17 @@ std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
                           text("detail")});
   }
   remove_empty_columns(table);
-  out += draw(table, width) + health_lines(cluster);
+  return draw(table, width);
+}
+
+std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
+  const bool has_leader = cluster["leader"].is_string();
+  std::string out = on_one_line("cluster " + cluster.value("cluster_id", "") + ", " +
+                                cluster.value("mode", "") + ", ");
+  out += has_leader ? "led by " + cluster["leader"].get<std::string>() : "without a leader";
+  out += ", index " + std::to_string(cluster.value("commit_index", std::uint64_t{0})) + "\n";
+  if (!has_leader) out += "That is all that this server knows. Ask the others, too, with --url.\n";
+  out += draw_nodes(cluster, width) + health_lines(cluster);
   return cluster.contains("backup") ? out + backup_lines(cluster["backup"]) : out;
 }
 

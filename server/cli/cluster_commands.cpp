@@ -1,0 +1,89 @@
+#include "server/cli/cluster_commands.hpp"
+
+#include <CLI/CLI.hpp>
+#include <memory>
+
+#include "server/cli/node_setup.hpp"
+#include "server/remote/commands/join_tokens.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr const char* kSetupFooter =
+    "The node runs until you stop it, unless you give --service. The same command starts it "
+    "again.\nIts other settings go into the configuration file.\n";
+
+struct ClusterFlags {
+  SetupFlags setup;
+  std::string urls;
+  std::string token;
+};
+
+void add_setup_options(CLI::App& command, SetupFlags& flags, const std::string& usual_address,
+                       const std::string& usual_id) {
+  command
+      .add_option("--address", flags.addresses,
+                  "The name or IP address at which the others reach this machine. Repeat it for "
+                  "further names in the certificate. By default, " +
+                      usual_address + ".")
+      ->type_name("HOST")
+      ->allow_extra_args(false);
+  auto* const service =
+      command.add_flag("--service", flags.is_service,
+                       "Run the node as the systemd service of the Debian package, with its "
+                       "configuration file and data directory. Requires root.");
+  const auto add = [&command](const std::string& name, std::string& value, const char* type,
+                              const std::string& purpose) {
+    return command.add_option("--" + name, value, purpose)
+        ->type_name(type)
+        ->envname(environment_name(name));
+  };
+  add("data-dir", flags.data_directory, "DIR", "Where the node keeps its databases and keys.")
+      ->default_str("quorate-data")
+      ->excludes(service);
+  add("config", flags.config, "FILE",
+      "Add the node's settings to this file. By default, quorate.toml in the data directory.")
+      ->excludes(service);
+  add("listen", flags.listen, "HOST:PORT", "Where the node serves HTTPS.")
+      ->default_str("0.0.0.0:8080");
+  add("peer-listen", flags.peer_listen, "HOST:PORT", "Where the node listens for the others.")
+      ->default_str("0.0.0.0:7101");
+  add("node-id", flags.node, "ID", "The node's id. By default, " + usual_id + ".");
+  command.footer(kSetupFooter);
+}
+
+}  // namespace
+
+void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
+                          std::map<std::string, std::string> environment) {
+  CLI::App& cluster =
+      *app.add_subcommand("cluster", "Bootstrap a cluster with TLS, and add machines by token");
+  cluster.require_subcommand(1);
+  const auto flags = std::make_shared<ClusterFlags>();
+  flags->setup.environment = std::move(environment);
+
+  CLI::App& init = *cluster.add_subcommand(
+      "init", "Start the first node, with a new CA and an admin, and print how to add the next");
+  add_setup_options(init, flags->setup, "its only address", "n1");
+  init.callback([&chosen, flags] { chosen = [flags] { return run_cluster_init(flags->setup); }; });
+
+  CLI::App& join = *cluster.add_subcommand(
+      "join", "Get a certificate with a join token, write the configuration, and start the node");
+  join.add_option("url", flags->urls, "A node of the cluster, or several with commas between them.")
+      ->type_name("URL")
+      ->required();
+  join.add_option("--token", flags->token,
+                  "From `quorate cluster init` or `quorate cluster token`.")
+      ->type_name("TOKEN")
+      ->required();
+  join.add_flag("--witness", flags->setup.is_witness, "Vote, but store no databases.");
+  add_setup_options(join, flags->setup, "the one from which it reaches the URL",
+                    "the next of n2, n3 and so on");
+  join.callback([&chosen, flags] {
+    chosen = [flags] { return run_cluster_join(flags->setup, flags->urls, flags->token); };
+  });
+
+  add_join_token_command(cluster, chosen);
+}
+
+}  // namespace quorate

@@ -1,0 +1,138 @@
+// `quorate cluster join`
+#include <boost/url/parse.hpp>
+#include <iostream>
+#include <ranges>
+#include <thread>
+
+#include "server/access/secrets.hpp"
+#include "server/cli/cluster_commands.hpp"
+#include "server/cli/node_setup.hpp"
+#include "server/cli/own_address.hpp"
+#include "server/http/http_fetch.hpp"
+#include "server/joining/join_token.hpp"
+#include "server/remote/client/api_client.hpp"
+#include "server/remote/shell/text_table.hpp"
+#include "server/tls/small_files.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::seconds kCaFetchTime{10};
+// Nodes that have not heard of the key yet would log a refusal, and be asked again.
+constexpr std::chrono::milliseconds kAdmissionSpreadTime{400};
+constexpr std::size_t kMaxCaBytes = 64UL * 1024;
+
+// A node whose CA is the one that the token names.
+struct JoinContact {
+  std::string url;
+  std::string host;
+  Certificate authority;
+};
+
+// Sends no secret, and believes only what has the token's fingerprint.
+Result<JoinContact> contact_at(std::string_view text, const JoinToken& token) {
+  const auto parsed = boost::urls::parse_uri(text);
+  if (!parsed || parsed->scheme() != "https") {
+    return fail(ErrorCode::malformed_request,
+                std::string(text) + " is not a URL like https://10.0.0.1:8080.");
+  }
+  const std::string url = "https://" + std::string(parsed->encoded_host_and_port());
+  const Result<FetchedResponse> response = fetch({.url = url + "/v1/cluster/ca",
+                                                  .trusts_any_certificate = true,
+                                                  .time = kCaFetchTime,
+                                                  .max_bytes = kMaxCaBytes});
+  if (!response)
+    return fail(ErrorCode::io_error, "Cannot reach " + url + ": " + response.error().message + ".");
+  const JsonTree json = JsonTree::parse(response->body, nullptr, false);
+  const auto field = [&json](const char* name) {
+    return json.contains(name) && json[name].is_string() ? json[name].get<std::string>() : "";
+  };
+  Result<Certificate> authority = parse_certificate(field("certificate"));
+  if (!authority) {
+    return fail(ErrorCode::io_error, url + " does not let nodes join by token (status " +
+                                         std::to_string(response->status) + "). " +
+                                         on_one_line(field("detail")));
+  }
+  if (authority->fingerprint != token.fingerprint) {
+    return fail(ErrorCode::identity_mismatch,
+                "The CA of " + url +
+                    " does not have the fingerprint in the token. The server belongs to another "
+                    "cluster, or the token was altered. The token was not sent.");
+  }
+  return JoinContact{
+      .url = url, .host = parsed->host_address(), .authority = std::move(*authority)};
+}
+
+Result<JoinContact> find_contact(const std::string& urls, const JoinToken& token) {
+  Result<JoinContact> contact = fail(ErrorCode::malformed_request, "Name the URL of a node.");
+  for (const auto url : std::views::split(urls, ',')) {
+    contact = contact_at(std::string_view(url), token);
+    if (contact || contact.error().code != ErrorCode::io_error) break;
+  }
+  return contact;
+}
+
+// The server must have a certificate of that CA before the token is sent.
+Result<JsonTree> redeem_at(const JoinContact& contact, const NodeSetup& setup,
+                           const JsonTree& request) {
+  const std::filesystem::path trusted = setup.ca_file();
+  if (auto written = write_new_file(trusted, contact.authority.text); !written)
+    return fail(written);
+  ApiClient server;
+  server.options = {.url = contact.url, .authorities = trusted};
+  Result<JsonTree> joined = server.send_once("/v1/cluster/join", request);
+  std::error_code absent;
+  remove(trusted, absent);
+  return joined;
+}
+
+Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken& token) {
+  const Result<JoinContact> contact = find_contact(urls, token);
+  if (!contact) return fail(contact);
+  if (auto prepared = setup.prepare([&] { return own_address_towards(contact->host); }); !prepared)
+    return fail(prepared);
+  const KeyPair pair = create_key_pair();
+  JsonTree request{{"token", to_text(token)},
+                   {"attempt", random_secret()},
+                   {"public_key", pair.public_key},
+                   {"hosts", setup.hosts()},
+                   {"witness", setup.flags().is_witness}};
+  if (!setup.flags().node.empty()) request["node"] = setup.flags().node;
+  const Result<JsonTree> joined = redeem_at(*contact, setup, request);
+  if (!joined) return fail(ErrorCode::io_error, joined.error().message);
+
+  const NodeId node = joined->value("node", "");
+  const auto authority =
+      CertificateAuthority::parse(contact->authority.text, joined->value("ca_key", ""));
+  if (!authority) return fail(authority);
+  NodeSettings settings = setup.settings(node);
+  settings["join"] = joined->value("peers", std::vector<std::string>());
+  Result<void> written =
+      setup.write_keys(*authority, pair.private_key, joined->value("certificate", ""));
+  if (written) written = setup.write_settings(settings);
+  if (written) return node;
+  setup.remove_node(node);
+  written.error().message +=
+      " The token is used up. Create another with `quorate cluster token --replace " + node + "`.";
+  return fail(written);
+}
+
+}  // namespace
+
+int run_cluster_join(SetupFlags flags, const std::string& urls, const std::string& token) {
+  const Result<JoinToken> parsed = parse_join_token(token);
+  if (!parsed) return report_setup_failure(parsed.error());
+  Result<NodeSetup> setup =
+      NodeSetup::plan(std::move(flags), "`quorate cluster join`, with the token " + parsed->id);
+  if (!setup) return report_setup_failure(setup.error());
+  if (setup->is_done()) return setup->start();
+  const Result<NodeId> node = enrol(*setup, urls, *parsed);
+  if (!node) return report_setup_failure(node.error());
+  std::cout << "This machine joins as node " << *node << ", at " << setup->hosts().front()
+            << ". Its settings are in " << setup->config_file().string() << ".\n"
+            << std::flush;
+  std::this_thread::sleep_for(kAdmissionSpreadTime);
+  return setup->start();
+}
+
+}  // namespace quorate

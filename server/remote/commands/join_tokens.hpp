@@ -1,0 +1,28 @@
+// `quorate cluster token`
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "server/remote/client/api_client.hpp"
+
+namespace CLI {
+class App;
+}
+
+namespace quorate {
+
+struct JoinCommand {
+  // To run on the new machine.
+  std::string line;
+  std::string token_id;
+};
+
+// Creates a join token with this body of POST /v1/cluster/join-tokens. The command names the nodes
+// that are running.
+Result<JoinCommand> create_join_command(ApiClient& server, const JsonTree& request);
+
+// Sets `chosen` if the command line names the command.
+void add_join_token_command(CLI::App& cluster, std::function<int()>& chosen);
+
+}  // namespace quorate

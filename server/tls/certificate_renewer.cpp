@@ -1,0 +1,65 @@
+#include "server/tls/certificate_renewer.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <condition_variable>
+#include <ctime>
+#include <mutex>
+
+#include "server/tls/small_files.hpp"
+
+namespace quorate {
+namespace {
+
+// The clock may jump, and somebody may replace a file.
+constexpr std::chrono::seconds kLongestRenewalPause = std::chrono::hours(1);
+
+}  // namespace
+
+CertificateRenewer::CertificateRenewer(const CertificateAuthority& authority,
+                                       std::set<std::string> files, std::vector<std::string> hosts)
+    : authority_(&authority), files_(std::move(files)), hosts_(std::move(hosts)) {
+  thread_ = std::jthread([this, pause = renew_all()](const std::stop_token& stop) mutable {
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any wake;
+    while (!wake.wait_for(lock, stop, pause, [&stop] { return stop.stop_requested(); }))
+      pause = renew_all();
+  });
+}
+
+std::chrono::seconds CertificateRenewer::renew_all() const {
+  std::chrono::seconds pause = kLongestRenewalPause;
+  for (const std::string& file : files_) {
+    if (const Result<std::chrono::seconds> next = renew_if_due(file))
+      pause = std::min(pause, *next);
+    else
+      spdlog::error("cannot renew the certificate {}: {}", file, next.error().message);
+  }
+  return pause;
+}
+
+Result<std::chrono::seconds> CertificateRenewer::renew_if_due(const std::string& file) const {
+  Result<Certificate> former = read_certificate(file);
+  if (!former) return fail(former);
+  if (!authority_->has_issued(*former)) return kLongestRenewalPause;
+  std::vector<std::string>& hosts = former->holder.hosts;
+  const std::size_t known = hosts.size();
+  for (const std::string& host : hosts_) {
+    if (std::ranges::find(hosts, host) == hosts.end()) hosts.push_back(host);
+  }
+  const auto [begin_s, end_s] = former->validity;
+  const std::int64_t due_s = end_s - ((end_s - begin_s) / 3);
+  const std::chrono::seconds left(due_s - std::time(nullptr));
+  if (left.count() > 0 && hosts.size() == known) return left;
+  const Result<std::string> renewed =
+      authority_->issue(former->holder, former->public_key, kNodeCertificateLifetime);
+  if (!renewed) return fail(renewed);
+  if (auto written = replace_small_file(file, *renewed); !written) return fail(written);
+  spdlog::info("issued the certificate {} for another {} days", file,
+               kNodeCertificateLifetime.count());
+  return kLongestRenewalPause;
+}
+
+}  // namespace quorate
