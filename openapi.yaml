@@ -3746,6 +3746,7 @@ paths:
                     databases: 1
                     lag_ms: 0
                     locks: [shop]
+                    is_silent: false
                     silent_ms: 120
         '400':
           $ref: '#/components/responses/BadRequest'
@@ -7549,7 +7550,7 @@ components:
     MountInfo:
       type: object
       description: A mount, as of its last report.
-      required: [id, user, host, directory, mode, databases, lag_ms, locks, silent_ms]
+      required: [id, user, host, directory, mode, databases, lag_ms, locks, is_silent, silent_ms]
       properties:
         id:
           type: string
@@ -7580,6 +7581,9 @@ components:
           description: Up to 16 databases whose write lock it holds.
           items:
             type: string
+        is_silent:
+          type: boolean
+          description: It has not reported for 2 s. It then has no locks, and is left out once another starts in its place.
         silent_ms:
           type: integer
           format: int64

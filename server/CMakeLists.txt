@@ -85,6 +85,7 @@ add_library(quorate_server STATIC
   api/ingest/ndjson_chunks.cpp
   api/ingest/upload_text.cpp
   api/line_reader.cpp
+  api/mount_list.cpp
   api/pages/handle_console.cpp
   api/pages/handle_docs.cpp
   api/query/handle_query.cpp

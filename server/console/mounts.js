@@ -4,13 +4,11 @@ import { get } from "./api.js";
 import { html } from "./ui.js";
 
 const REFRESH_MS = 2_000;
-// A running mount reports more than twice a second.
-const SILENT_MS = 2_000;
 const MOST_ROWS = 200;
 
 /**
  * @typedef {{ id: string, user: string | null, host: string, directory: string, mode: string, databases: number,
- *             lag_ms: number, locks: string[], silent_ms: number }} Mount
+ *             lag_ms: number, locks: string[], is_silent: boolean, silent_ms: number }} Mount
  */
 
 /** @param {Mount} mount */
@@ -48,9 +46,7 @@ function useMounts() {
 
 /** @param {{ mount: Mount }} props */
 function MountRow({ mount }) {
-  const isSilent = mount.silent_ms > SILENT_MS;
-  // The leader takes a lock back unless it is renewed.
-  const locks = isSilent ? [] : mount.locks;
+  const isSilent = mount.is_silent;
   return html`
     <tr>
       <th scope="row">${placeOf(mount)}</th>
@@ -60,7 +56,7 @@ function MountRow({ mount }) {
       <td>${mount.user}</td>
       <td class="is-number">${mount.databases.toLocaleString("en")}</td>
       <td class="is-number">${isSilent ? "unknown" : mount.lag_ms === 0 ? "none" : timeText(mount.lag_ms)}</td>
-      <td>${locks.join(", ") || html`<span class="quiet">none</span>`}</td>
+      <td>${mount.locks.join(", ") || html`<span class="quiet">none</span>`}</td>
     </tr>`;
 }
 

@@ -1,13 +1,12 @@
 // GET /v1/mounts and PUT /v1/mounts/{id}
 #include <algorithm>
-#include <array>
 #include <limits>
 #include <utility>
 
 #include "core/pages/page_step.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/http/await_result.hpp"
+#include "server/api/mount_list.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/mounts/mount_handlers.hpp"
@@ -15,9 +14,6 @@
 
 namespace quorate {
 namespace {
-
-constexpr std::array<std::string_view, 4> kMountModes{"shared", "read_only", "exclusive",
-                                                      "standby"};
 
 Result<std::uint32_t> expect_count(const JsonPointer& place, const JsonValue& value) {
   const Result<std::int64_t> count =
@@ -81,36 +77,29 @@ JsonTree mount_json(const MountReport& mount) {
           {"databases", mount.databases},
           {"lag_ms", mount.lag_ms},
           {"locks", mount.locks},
+          {"is_silent", is_silent(mount)},
           {"silent_ms", mount.silent_ms}};
-}
-
-boost::asio::awaitable<Result<MountList>> call_leader(const ClusterServices& services,
-                                                      const HttpRequest& request, MountsCall call) {
-  const Result<DatabaseDirectory*> directory = services.databases.directory();
-  if (!directory) co_return fail(directory);
-  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&](Database::Callback<MountList> done) {
-    (*directory)->call_mounts(std::move(call), {.deadline = deadline}, std::move(done));
-  };
-  co_return co_await await_result<MountList>(deadline, std::move(start));
 }
 
 }  // namespace
 
 HandlerResult get_mounts(const ClusterServices& services, const HttpRequest& request) {
-  const Result<MountList> list = co_await call_leader(services, request, {});
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
+  const Result<std::vector<MountReport>> list =
+      co_await list_mounts(services, services.limits.core.default_timeout);
   if (!list) co_return fail(list);
   JsonTree mounts = JsonTree::array();
-  for (const MountReport& mount : list->mounts) mounts.push_back(mount_json(mount));
+  for (const MountReport& mount : *list) mounts.push_back(mount_json(mount));
   co_return HttpResponse{.body = to_text({{"mounts", std::move(mounts)}})};
 }
 
 HandlerResult put_mount(const ClusterServices& services, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
   Result<MountReport> report = decode_mount_report(services.limits.json, request);
   if (!report) co_return fail(report);
   MountsCall call{.report = std::move(*report)};
-  const Result<MountList> recorded = co_await call_leader(services, request, std::move(call));
+  const Result<MountList> recorded =
+      co_await call_mounts(services, std::move(call), services.limits.core.default_timeout);
   if (!recorded) co_return fail(recorded);
   const std::string& own = services.running.config().member.id;
   const bool leads = own.empty() || services.process.cluster.known_status().leader == own;

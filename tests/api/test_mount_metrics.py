@@ -69,7 +69,10 @@ def test_a_silent_mount_has_no_locks_and_gives_way_to_its_successor(server):
     metrics = scrape(server)
     [(_, silence_s)] = metrics["silence_seconds"]
     assert silence_s >= SILENT_S - 0.01 and metrics["write_locks"] == [] and running(metrics)["exclusive"] == 0
+    [listed] = must(server.get("/v1/mounts"))["mounts"]
+    assert listed["is_silent"] and listed["locks"] == []
     report(server, 2, "web1", "standby")
+    assert [mount["mode"] for mount in must(server.get("/v1/mounts"))["mounts"]] == ["standby"]
     assert [labels["mode"] for labels, _ in scrape(server)["silence_seconds"]] == ["standby"]
 
 

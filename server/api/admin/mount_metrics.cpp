@@ -6,13 +6,11 @@
 #include <chrono>
 #include <iterator>
 #include <map>
-#include <tuple>
 #include <utility>
 #include <vector>
 
-#include "core/cluster/mount_report.hpp"
 #include "server/api/admin/metric_label.hpp"
-#include "server/http/await_result.hpp"
+#include "server/api/mount_list.hpp"
 
 namespace quorate {
 namespace {
@@ -20,8 +18,6 @@ namespace {
 constexpr std::chrono::seconds kMountListTime{1};
 // Mounts that have series of their own.
 constexpr std::size_t kMostNamedMounts = 100;
-// A running mount reports more than twice a second.
-constexpr std::int64_t kSilentMountMs = 2'000;
 constexpr std::string_view kUnnamed = "(others)";
 
 // Of one mount, or of the unnamed ones of a mode.
@@ -34,26 +30,6 @@ struct MountSeries {
 
 using SeriesByLabels = std::map<std::string, MountSeries>;
 
-bool is_running_mount(const MountReport& mount) {
-  return mount.silent_ms <= kSilentMountMs;
-}
-
-// Sorts them by place. A mount that restarts gets a new id, and its former one stays listed for a
-// while. That one is dropped.
-void drop_replaced_mounts(std::vector<MountReport>& mounts) {
-  const auto place = [](const MountReport& mount) {
-    return std::tie(mount.host, mount.directory, mount.user);
-  };
-  std::ranges::sort(mounts, {}, [&place](const MountReport& mount) {
-    return std::tuple_cat(place(mount), std::tie(mount.silent_ms));
-  });
-  const auto replaced =
-      std::ranges::unique(mounts, [&place](const MountReport& kept, const MountReport& next) {
-        return place(kept) == place(next) && !is_running_mount(next);
-      });
-  mounts.erase(replaced.begin(), replaced.end());
-}
-
 SeriesByLabels series_of_mounts(const std::vector<MountReport>& mounts, std::size_t most_named) {
   SeriesByLabels all;
   std::size_t seen = 0;
@@ -65,8 +41,6 @@ SeriesByLabels series_of_mounts(const std::vector<MountReport>& mounts, std::siz
                         label_text(is_named ? mount.user : ""), label_text(mount.mode))];
     series.lag_ms = std::max<std::int64_t>(series.lag_ms, mount.lag_ms);
     series.silent_ms = std::max(series.silent_ms, mount.silent_ms);
-    // The leader takes a lock back unless it is renewed.
-    if (!is_running_mount(mount)) continue;
     for (const std::string& database : mount.locks)
       ++series.locks[is_named ? database : std::string(kUnnamed)];
   }
@@ -76,9 +50,9 @@ SeriesByLabels series_of_mounts(const std::vector<MountReport>& mounts, std::siz
 void append_mount_counts(std::string& out, const std::vector<MountReport>& mounts) {
   append_metric_head(out, "quorate_mounts", "gauge",
                      "Mounts that have reported to the leader in the last 2 s.");
-  for (const std::string_view mode : {"shared", "read_only", "exclusive", "standby"}) {
+  for (const std::string_view mode : kMountModes) {
     const auto count = std::ranges::count_if(mounts, [mode](const MountReport& mount) {
-      return mount.mode == mode && is_running_mount(mount);
+      return mount.mode == mode && !is_silent(mount);
     });
     fmt::format_to(std::back_inserter(out), "quorate_mounts{{mode=\"{}\"}} {}\n", mode, count);
   }
@@ -113,17 +87,10 @@ void append_mount_series(std::string& out, const SeriesByLabels& all) {
 boost::asio::awaitable<std::string> mount_metrics(const ClusterServices& services,
                                                   bool shows_names) {
   std::string out;
-  const Result<DatabaseDirectory*> directory = services.databases.directory();
-  if (!directory) co_return out;
-  const Deadline deadline = std::chrono::steady_clock::now() + kMountListTime;
-  auto start = [&directory, deadline](Database::Callback<MountList> done) {
-    (*directory)->call_mounts({}, {.deadline = deadline}, std::move(done));
-  };
-  Result<MountList> list = co_await await_result<MountList>(deadline, std::move(start));
-  if (!list) co_return out;
-  drop_replaced_mounts(list->mounts);
-  append_mount_counts(out, list->mounts);
-  append_mount_series(out, series_of_mounts(list->mounts, shows_names ? kMostNamedMounts : 0));
+  const Result<std::vector<MountReport>> mounts = co_await list_mounts(services, kMountListTime);
+  if (!mounts) co_return out;
+  append_mount_counts(out, *mounts);
+  append_mount_series(out, series_of_mounts(*mounts, shows_names ? kMostNamedMounts : 0));
   co_return out;
 }
 

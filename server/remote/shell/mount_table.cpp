@@ -16,8 +16,7 @@ std::string draw_mounts(ApiClient& server, std::size_t width) {
       return TextCell{.text = std::to_string(mount.value(name, std::int64_t{0})) + unit,
                       .is_number = true};
     };
-    // A running mount reports more than twice a second.
-    const bool is_silent = mount.value("silent_ms", std::int64_t{0}) > 2'000;
+    const bool is_silent = mount.value("is_silent", false);
     std::string locks;
     for (const JsonTree& name : mount.value("locks", JsonTree::array()))
       locks += (locks.empty() ? "" : ", ") + name.get<std::string>();
@@ -27,7 +26,7 @@ std::string draw_mounts(ApiClient& server, std::size_t width) {
          number("databases", ""),
          number("lag_ms", " ms"),
          number("silent_ms", " ms ago"),
-         {.text = is_silent ? "" : on_one_line(locks)}});
+         {.text = on_one_line(locks)}});
   }
   return draw(table, width);
 }
