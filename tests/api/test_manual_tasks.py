@@ -5,6 +5,7 @@ import os
 import re
 import shlex
 import shutil
+import socket
 import subprocess
 import time
 
@@ -14,6 +15,7 @@ from backups import EVERY, wait_for_backup, wait_until
 from conftest import BINARY, ROOT
 
 BACKUPS = "docs/operating/backups.md"
+ONE_NODE = "docs/operating/one-node.md"
 DROPPED = "docs/guides/dropped-table.md"
 TABLE = "CREATE TABLE orders (id INTEGER PRIMARY KEY AUTOINCREMENT, customer INTEGER REFERENCES customer, note TEXT);"
 SHOP = f"""
@@ -140,8 +142,6 @@ def test_a_dropped_table_of_a_mounted_database(make_server, tmp_path):
 
 
 def test_one_node_is_restored_and_grows(make_server, tmp_path):
-    page = "docs/operating/one-node.md"
-
     def serve(script):
         script = script.replace("/mnt/", "").replace(" /disk", " disk")
         return make_server(*shlex.split(script)[2:], folder=".")
@@ -149,7 +149,7 @@ def test_one_node_is_restored_and_grows(make_server, tmp_path):
     def nodes(server):
         return [node["id"] for node in server.wait_caught_up()["nodes"]]
 
-    start = scripts(page, "Running one node")[0]
+    start = scripts(ONE_NODE, "Running one node")[0]
     (tmp_path / "data").mkdir()
     subprocess.run(["sqlite3", tmp_path / "data/shop.db", "CREATE TABLE t (x); INSERT INTO t VALUES (1)"], check=True)
     server = serve(start)
@@ -158,11 +158,42 @@ def test_one_node_is_restored_and_grows(make_server, tmp_path):
     assert nodes(server) == ["n1"] and server.stop() == 0
 
     shutil.rmtree(tmp_path / "data")
-    Reader(server, tmp_path).follow(page, "What one node survives")
+    Reader(server, tmp_path).follow(ONE_NODE, "What one node survives")
     assert serve(start).stop() == 0
-    server = serve(scripts(page, "Adding nodes later")[0])
+    server = serve(scripts(ONE_NODE, "Adding nodes later")[0])
     wait_until(server, lambda: nodes(server) == ["n1", "n2", "n3"])
     assert server.rows("SELECT x FROM t", consistency="local", node="n3") == [[1], [2]]
+
+
+def free_address():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return f"127.0.0.1:{listener.getsockname()[1]}"
+
+
+@pytest.mark.parametrize(("page", "heading"), [(BACKUPS, "After losing the cluster"), (ONE_NODE, "Adding nodes later")])
+def test_a_machine_joins_existing_data(page, heading, make_server, tmp_path):
+    server = make_server("--db", "data/shop.db", "--backup-to", "backups", folder=".")
+    wait_for_backup(server)
+    reader = Reader(server, tmp_path)
+    reader.sql(SHOP)
+    reader.run("quorate user set ada --role admin --password", stdin="a long password\n")
+    token = reader.run("quorate token create ada --login ada", stdin="a long password\n").strip()
+    assert server.stop() == 0
+
+    reader.values |= {"10.0.0.1:8080": free_address(), "10.0.0.1:7101": free_address(), "10.0.0.1": "127.0.0.1"}
+    *earlier, last = scripts(page, heading)
+    certs, serve = reader.with_values(last).replace("\\\n", "").splitlines()
+    reader.run("".join(earlier if page == BACKUPS else []) + certs)
+    reader.server = make_server(*shlex.split(serve)[2:], folder=".", start=False).start(wait_ready=False)
+    login = f"export QUORATE_CA=certs/ca.crt QUORATE_TOKEN={token}\n"
+    join = reader.run(login + "quorate node wait --count 1; quorate cluster token").split()
+    addresses = ["--address", "127.0.0.1", "--listen", url := free_address(), "--peer-listen", free_address()]
+    with subprocess.Popen([BINARY, *join[join.index("cluster"):], *addresses], cwd=tmp_path) as second:
+        try:
+            query = f"quorate node wait --count 2; quorate sql --url https://{url} --format csv 'SELECT id FROM orders'"
+            assert reader.run(login + query).split() == ["id", "1", "2"]
+        finally:
+            second.terminate()
 
 
 def test_a_mistake_is_reversed_from_the_backup(make_server, tmp_path):
