@@ -46,7 +46,7 @@ packages_of() {
 # copy_documents PACKAGE...
 copy_documents() {
   local package
-  cp -r README.md LICENSE docs "$DOCUMENTS/"
+  tar -c --exclude=node_modules README.md LICENSE docs | tar -x -C "$DOCUMENTS"
   install -D -m 644 -t "$DOCUMENTS/deploy" deploy/*.{yaml,cfg,conf}
   tools/components.sh "$BUILD" "$@" >"$DOCUMENTS/components.tsv"
   install -D -m 644 deploy/archive/NOTICE "$DOCUMENTS/licences/NOTICE"

@@ -57,7 +57,7 @@ release_sources() {
     "Created-By: Packages" "Component: main" "Origin: Debian" | sort -u >"$work/sources.list"
   apt-get "${apt[@]}" --error-on=any update
   (cd "$work/$name-sources" && apt-get "${apt[@]}" source --download-only --only-source "${wanted[@]}" >/dev/null) ||
-    die "Debian no longer has the source of a library that is installed here. Run apt-get upgrade, and try again."
+    die "cannot fetch the source of a library. If Debian has replaced its version, run apt-get upgrade first."
   tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -cf "$dist/$name-sources.tar" "$name-sources"
 }
 

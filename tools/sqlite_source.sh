@@ -14,7 +14,8 @@
 set -euo pipefail
 
 readonly TESTED=3.53.4
-readonly PINNED_SHA256=629ac9226b0ed9f0fb96744cca1b9dc39d4e6c735585a90171c669c1dc5c841e  # of its sqlite3.c
+# Of sqlite3.c as generated from Debian's 3.53.4-2, with its security patch.
+readonly PINNED_SHA256=629ac9226b0ed9f0fb96744cca1b9dc39d4e6c735585a90171c669c1dc5c841e
 readonly OLDEST=3.53.0
 # SQLite 3.53.2 with one patch, which writes two products in date.c as constants.
 readonly NPM_PACKAGE=better-sqlite3@12.11.1
@@ -32,6 +33,7 @@ die() {
 }
 
 version_in() { sed -n 's/^#define SQLITE_VERSION  *"\(.*\)"/\1/p' "$1/sqlite3.h"; }
+checksum_in() { sha256sum <"$1/sqlite3.c" | cut -d ' ' -f 1; }
 
 # unpack ARCHIVE DIRECTORY: prints the one directory that the archive holds. CMake reads zip, gzip and xz.
 unpack() {
@@ -53,7 +55,11 @@ generate() {
 from_archive() {
   local source
   source=$(unpack "$QUORATE_SQLITE_SOURCE" source)
-  generate "$source"
+  if [[ -f $source/sqlite3.c && $(checksum_in "$source") == "$PINNED_SHA256" ]]; then
+    cp "$source"/* result
+  else
+    generate "$source"
+  fi
 }
 
 # Apt gets its own sources, lists and cache, so the machine never sees packages from testing.
@@ -119,10 +125,10 @@ fill() {
 
 require_pinned() {
   local found
-  found=$(sha256sum <"$1/sqlite3.c" | cut -d ' ' -f 1)
+  found=$(checksum_in "$1")
   [[ $found == "$PINNED_SHA256" ]] ||
     die "a release needs SQLite $TESTED with the SHA-256 $PINNED_SHA256, but $1/sqlite3.c is $(version_in "$1") with $found." \
-      "Delete that directory to fetch it again, or set QUORATE_SQLITE_SOURCE to the source of $TESTED."
+      "Delete that directory to fetch it again, or set QUORATE_SQLITE_SOURCE to an archive of the pinned one."
 }
 
 # main DIRECTORY [pinned]

@@ -47,6 +47,14 @@ def test_another_sqlite_although_its_version_is_the_same(checkout, tmp_path):
     assert "a release needs SQLite" in refusal(checkout, "archive", XDG_CACHE_HOME=str(tmp_path / "cache"))
 
 
+def test_the_pinned_sqlite_can_come_from_a_file(tmp_path):
+    pinned = ROOT / "build/release/sqlite"
+    run("tar", "-C", pinned.parent, "-cf", tmp_path / "sqlite.tar", "sqlite/sqlite3.c", "sqlite/sqlite3.h")
+    run(ROOT / "tools/sqlite_source.sh", "--pinned", tmp_path / "source",
+        env={**os.environ, "XDG_CACHE_HOME": str(tmp_path), "QUORATE_SQLITE_SOURCE": str(tmp_path / "sqlite.tar")})
+    assert (tmp_path / "source/sqlite3.c").read_bytes() == (pinned / "sqlite3.c").read_bytes()
+
+
 def test_an_unknown_part_and_a_directory_with_files(checkout):
     assert "no part 'rpm'" in refusal(checkout, "rpm")
     assert "tools is not empty" in refusal(checkout, "--out", "tools")
