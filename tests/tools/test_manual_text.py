@@ -30,10 +30,8 @@ TERMS = {
     "response": r"answers?|answered",
 }
 
-# Pages that are not checked yet.
-PENDING = ("docs/guides/", "docs/operating/", "docs/internals/formats.md", "clients/",
-           "docs/reference/commands.md", "docs/reference/configuration.md", "docs/reference/errors.md",
-           "docs/reference/metrics.md")
+# Pages whose terms are not checked yet.
+PENDING = ("docs/guides/command-line.md", "docs/reference/commands.md", "docs/reference/configuration.md")
 
 
 def name(page):
@@ -77,15 +75,13 @@ def wrong_terms(text):
 
 
 def test_every_link_and_anchor_resolves():
-    broken = [f"{name(page)}: {link}" for page in PAGES for link in broken_links(page)
-              if not link.endswith("three-machines.md") and not name(page).startswith(PENDING)]
+    broken = [f"{name(page)}: {link}" for page in PAGES for link in broken_links(page)]
     assert not broken, "\n".join(broken)
 
 
 def test_every_page_is_in_the_index():
     listed = {file for index in (DOCS, DECISIONS) for _, file, _ in links(index / "README.md")}
-    assert [name(page) for page in MANUAL if page not in listed and page != DOCS / "README.md"
-            and not name(page).startswith(PENDING) and page.name != "three-machines.md"] == []
+    assert [name(page) for page in MANUAL if page not in listed and page != DOCS / "README.md"] == []
 
 
 def test_the_readme_is_short():
@@ -94,7 +90,7 @@ def test_the_readme_is_short():
 
 def test_no_page_uses_a_wrong_term():
     wrong = [f"{name(page)}: {each}" for page in PAGES for each in wrong_terms(page.read_text())
-             if not name(page).startswith(PENDING)]
+             if name(page) not in PENDING]
     assert not wrong, "\n".join(wrong)
 
 
