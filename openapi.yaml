@@ -2862,8 +2862,28 @@ paths:
         Hrana 1, 2 and 3 in JSON: offer the protocol `hrana3`, `hrana2` or `hrana1`. The first message is a `hello`,
         whose `jwt` is the token; without one, the Authorization header or the certificate counts. Each request that runs
         SQL is checked and counted like a POST to /v3/pipeline. Only pages of this server, or of `--cors-origins`, can
-        connect. A request that does not ask for a WebSocket gets 404.
+        connect. A request that does not ask for a WebSocket gets 404, unless it prefers `text/html`, as a browser's does.
       responses:
+        '302':
+          description: A browser is sent to the console.
+          headers:
+            Location:
+              description: The path of the console, with `?db=NAME` for a database other than `main`.
+              schema:
+                type: string
+            Vary:
+              description: Always `Accept`.
+              schema:
+                type: string
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            text/plain:
+              schema:
+                type: string
+                description: A note for people.
         '101':
           description: The connection is a WebSocket now.
           headers:

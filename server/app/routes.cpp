@@ -33,6 +33,12 @@ HandlerResult with_current_columns(const ServedDatabase& served, const HttpReque
   }
 }
 
+HandlerResult get_root(const ServedDatabase& served, const HttpRequest& request) {
+  if (std::optional<HttpResponse> redirect = redirect_to_console(request))
+    co_return std::move(*redirect);
+  co_return co_await get_libsql_socket(served, request);
+}
+
 }  // namespace
 
 std::span<const Route> api_routes() {
@@ -83,7 +89,7 @@ std::span<const Route> api_routes() {
       {HttpMethod::get, "/v1/webhooks/{name}", get_webhook, RouteBody::none, Permission::admin},
       {HttpMethod::put, "/v1/webhooks/{name}", put_webhook, RouteBody::json, Permission::admin},
       {HttpMethod::del, "/v1/webhooks/{name}", delete_webhook, RouteBody::none, Permission::admin},
-      {HttpMethod::get, "/", get_libsql_socket, RouteBody::none, Permission::none},
+      {HttpMethod::get, "/", get_root, RouteBody::none, Permission::none},
       {HttpMethod::get, "/info", get_libsql_info, RouteBody::none, Permission::none},
       {HttpMethod::post, "/v1/execute", post_libsql_execute, RouteBody::libsql, Permission::user},
       {HttpMethod::post, "/v1/batch", post_libsql_batch, RouteBody::libsql, Permission::user},

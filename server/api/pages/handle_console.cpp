@@ -1,8 +1,11 @@
 // GET /console and GET /console/{file}
 #include <algorithm>
+#include <array>
 
 #include "server/api/pages/page_handlers.hpp"
+#include "server/api/web_socket_upgrade.hpp"
 #include "server/console/console_files.hpp"
+#include "server/http/accepted_media.hpp"
 
 namespace quorate {
 
@@ -49,6 +52,20 @@ HandlerResult get_console(const HttpRequest& request) {
 
 HandlerResult get_console_file(const HttpRequest& request) {
   co_return answer_file(request, request.path_arguments.front());
+}
+
+std::optional<HttpResponse> redirect_to_console(const HttpRequest& request) {
+  constexpr std::array<std::string_view, 3> kRootMedia{"application/problem+json",
+                                                       "application/json", "text/html"};
+  const auto chosen = choose_media(request.headers.joined("Accept"), kRootMedia);
+  if (chosen != kRootMedia.size() - 1 || asks_for_web_socket(request)) return std::nullopt;
+  // The name of a database has no character that needs an escape.
+  const std::string& name = request.database_name;
+  HttpResponse response{.status = 302, .content_type = "text/plain"};
+  response.headers = {{"Location", name.empty() ? "/console" : "/console?db=" + name},
+                      {"Vary", "Accept"}};
+  response.body = "See the console.\n";
+  return response;
 }
 
 }  // namespace quorate
