@@ -375,6 +375,7 @@ add_library(quorate_server STATIC
   remote/commands/node_commands.cpp
   remote/commands/sql_command.cpp
   remote/commands/undo_preview.cpp
+  remote/commands/undo_target.cpp
   remote/commands/vacuum_command.cpp
   remote/migrations/flat_layout.cpp
   remote/migrations/flyway_layout.cpp

@@ -4,8 +4,10 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "core/util/error_reason.hpp"
 #include "server/cli/backup_difference.hpp"
 #include "server/remote/commands/undo_preview.hpp"
+#include "server/remote/commands/undo_target.hpp"
 #include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
@@ -99,6 +101,13 @@ int run_undo_command(UndoFlags& flags) {
       flags.backup.from.empty() ? undo_from_history(flags) : undo_from_backup(flags);
   if (!report) {
     const JsonTree& problem = flags.server.last_problem();
+    const bool is_missing = flags.backup.from.empty() && problem.contains("code") &&
+                            report.error().code == ErrorCode::not_found &&
+                            report.error().reason == ErrorReason::none;
+    if (is_missing) {
+      return report_failure(
+          explain_missing_transaction(flags.server, flags.target, report.error().message));
+    }
     print_undo_conflicts(problem, std::cout);
     const bool has_conflicts = problem.contains("conflicts") && problem["conflicts_total"] != 0;
     // Only the command's own messages have several lines. A server's may quote a name that has.
@@ -123,7 +132,7 @@ void add_undo_backup_options(CLI::App& command, UndoFlags& flags) {
   CLI::Option* const from =
       command
           .add_option("--from", flags.backup.from,
-                      "Take the rows from the backup in this directory or s3://BUCKET/PREFIX, for "
+                      "Read the rows from the backup in this directory or s3://BUCKET/PREFIX, for "
                       "tables without a history. Only for admins.")
           ->type_name("DIR|URL")
           ->check(check_not_empty);
@@ -169,9 +178,8 @@ void add_undo_command(CLI::App& app, std::function<int()>& chosen) {
   command.add_flag("--dry-run", flags->is_dry_run, "Show the rows and conflicts; change nothing.");
   command.add_flag("--skip-conflicts", flags->skips_conflicts,
                    "Leave the rows that are in conflict as they are, and restore the others.");
-  command.add_flag(
-      "--trust-keys", flags->trusts_keys,
-      "Where it is uncertain which row a reference meant, take the row that has the key.");
+  command.add_flag("--trust-keys", flags->trusts_keys,
+                   "If it is uncertain which row a reference meant, use the row that has the key.");
   add_undo_backup_options(command, *flags);
 }
 

@@ -83,9 +83,11 @@ Result<HttpResponse> missing_transaction(const UndoBody& body, const HistoryPage
                                    : std::numeric_limits<std::uint64_t>::max();
   if (const std::optional<HistoryGap> gap = find_gap(history, "", before))
     return gap_response(*gap, request_id);
-  return fail(ErrorCode::not_found,
-              "The history has no transaction \"" + body.undo.transaction_id +
-                  "\". It may have expired, or have changed no table that has a history.");
+  const std::optional<HistoryGap> start = find_gap(history, "", 0);
+  return fail(ErrorCode::not_found, "The history has no transaction with the id \"" +
+                                        body.undo.transaction_id + "\". It has those after index " +
+                                        std::to_string(start ? start->oldest.value_or(0) : 0) +
+                                        " that changed a table with a history.");
 }
 
 }  // namespace
