@@ -420,9 +420,12 @@ add_library(quorate_server STATIC
   remote/mount/wal_frames.cpp
   remote/mount/wal_gate.cpp
   remote/shell/cluster_table.cpp
+  remote/shell/command_words.cpp
   remote/shell/csv_file.cpp
   remote/shell/csv_import.cpp
   remote/shell/database_dump.cpp
+  remote/shell/destruction_question.cpp
+  remote/shell/destructive_sql.cpp
   remote/shell/dump_input.cpp
   remote/shell/import_command.cpp
   remote/shell/import_journal.cpp
@@ -430,6 +433,8 @@ add_library(quorate_server STATIC
   remote/shell/line_editor.cpp
   remote/shell/mount_table.cpp
   remote/shell/pager.cpp
+  remote/shell/plain_tables.cpp
+  remote/shell/print_options.cpp
   remote/shell/progress.cpp
   remote/shell/query_printing.cpp
   remote/shell/result_printer.cpp

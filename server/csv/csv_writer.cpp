@@ -18,6 +18,7 @@ bool may_need_quotes(std::string_view text, bool is_name) {
 bool CsvWriter::needs_quotes(const CsvCell& cell, std::size_t width) const {
   const std::string& text = cell.text;
   if (text.empty() || text.find_first_of(",\"\r\n") != std::string::npos) return true;
+  if (text.contains(options_.separator)) return true;
   if (cell.kind != CsvCell::Kind::text) return false;
   if (options_.escapes_formulas && hides_formula(text)) return true;
   if (options_.quotes_least) return false;
@@ -39,7 +40,7 @@ void CsvWriter::append_line(std::string& out, std::vector<CsvCell>& cells) {
                              std::ranges::equal(cells, header_, {}, &CsvCell::text, &CsvCell::text);
   const bool quotes_all = !header_.empty() && (equals_header || escaped_ != escaped_before);
   for (const CsvCell& cell : cells) {
-    if (&cell != &cells.front()) out += ',';
+    if (&cell != &cells.front()) out += options_.separator;
     if (cell.kind == CsvCell::Kind::null) continue;
     if (needs_quotes(cell, cells.size()) || (quotes_all && !is_blob_literal(cell.text)))
       append_quoted(out, cell.text, '"');

@@ -27,6 +27,7 @@ class CsvWriter {
     bool escapes_formulas = false;
     // Adds no quotes for the sake of an import.
     bool quotes_least = false;
+    char separator = ',';
   };
 
   explicit CsvWriter(Options options) : options_(options) {}

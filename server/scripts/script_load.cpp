@@ -77,9 +77,11 @@ Result<ScriptPart> ScriptLoad::read_part() {
     offset_ += used;
     if (is_read_ || used != 0) return reader_->take();
     if (bytes == kLongestStatementBytes) {
-      return fail(ErrorCode::limit_exceeded,
-                  "Line " + std::to_string(reader_->line()) + ": The statement is longer than " +
-                      std::to_string(kLongestStatementBytes) + " bytes, or lacks a closing quote.");
+      auto failure = fail(ErrorCode::limit_exceeded, "The statement is longer than " +
+                                                         std::to_string(kLongestStatementBytes) +
+                                                         " bytes, or lacks a closing quote.");
+      name_line(failure.error(), reader_->line());
+      return failure;
     }
   }
 }

@@ -75,12 +75,12 @@ int talk(ApiClient& server, SqlShell& shell) {
       if (!shell.is_in_statement()) completion.forget_names();
     }
   }
-  return EXIT_SUCCESS;
+  return shell.session().exit_status.value_or(EXIT_SUCCESS);
 }
 
 int run_script(SqlShell& shell, const std::string& sql) {
   if (!(sql.empty() ? run_standard_input(shell) : run_text(shell, sql))) return EXIT_FAILURE;
-  if (std::cout.flush()) return EXIT_SUCCESS;
+  if (std::cout.flush()) return shell.session().exit_status.value_or(EXIT_SUCCESS);
   return report_failure("The result cannot be written.");
 }
 
@@ -115,7 +115,8 @@ int run_sql(SqlFlags& flags) {
                        .print = {.format = *parse_print_format(flags.format),
                                  .escapes_formulas = flags.formulas == "escape",
                                  .quotes_least = is_plain},
-                       .compat = *compat};
+                       .compat = *compat,
+                       .runs_argument = !flags.sql.empty()};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
@@ -139,11 +140,10 @@ void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
       [flags] { return run_sql(*flags); }, flags);
   command.add_option("sql", flags->sql, "What to run. Without it, the shell starts.")
       ->type_name("SQL");
-  command
-      .add_option("--format", flags->format, "How results are printed: table, csv, json or line.")
+  command.add_option("--format", flags->format, "How results are printed, as with .mode.")
       ->type_name("FORMAT")
       ->default_str(flags->format)
-      ->check(CLI::IsMember({"table", "csv", "json", "line"}));
+      ->check(CLI::IsMember(print_format_names()));
   command
       .add_option("--formulas", flags->formulas,
                   "In CSV, put an apostrophe before text that a spreadsheet would run (escape), or "

@@ -1,5 +1,7 @@
 #include "server/remote/shell/import_command.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <iostream>
 
@@ -12,6 +14,7 @@ constexpr const char* kImportHelp = R"(.import [OPTIONS] FILE TABLE
 Inserts a CSV file, and creates the table if needed. What no option says is detected, if it is certain.
   --encoding NAME      Such as windows-1252
   --separator WHICH    comma, semicolon, tab or pipe
+  --csv                The same as --separator comma
   --decimal WHICH      The decimal mark: point or comma
   --header-line N      The line of the header
   --no-header          There is no header; each line has all columns
@@ -36,10 +39,16 @@ Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
                         .encoding = session.encoding,
                         .options = default_csv_options(session.compat)};
   request.options.is_for_shell = true;
+  // As in the sqlite3 shell, .separator is also that of imports, if a CSV file can have it.
+  const std::string separator = session.print.column_separator.value_or("");
+  if (separator.size() == 1 && std::string_view(",;\t|").contains(separator[0]))
+    request.options.separator = separator[0];
   std::vector<std::string> names;
   for (auto word = arguments.begin(); word != arguments.end(); ++word) {
     if (!word->starts_with("--")) {
       names.push_back(*word);
+    } else if (*word == "--csv") {
+      request.options.separator = ',';
     } else if (*word == "--no-header") {
       request.options.header_line = 0;
     } else {
@@ -66,22 +75,28 @@ Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
 
 }  // namespace
 
-Result<void> run_import(ShellSession& session, const std::vector<std::string>& arguments) {
+bool run_import(const SqlShell& shell, const std::vector<std::string>& arguments) {
+  ShellSession& session = shell.session();
   if (std::ranges::count(arguments, "--help") != 0) {
     std::cout << kImportHelp;
-    return {};
+    return true;
   }
   const Result<ImportRequest> request = parse_import(arguments, session);
-  if (!request) return fail(request);
+  if (!request) return shell.report(fail(request));
   const Result<Imported> done = import_csv(session, *request);
-  if (!done) return fail(done);
+  if (!done) {
+    // Programs compare what `quorate sql ".import ..."` has printed since release 0.2.
+    const bool is_for_program =
+        session.runs_argument && shell.depth() == 0 && ::isatty(STDERR_FILENO) == 0;
+    return is_for_program ? shell.report(fail(done)) : report_in_file(request->file, fail(done));
+  }
   for (const std::string& note : done->notes) std::cerr << "note: " << on_one_line(note) << "\n";
   std::cout << (done->is_view ? "passed " : "imported ") << rows_text(done->rows);
   if (done->is_view) std::cout << " to the triggers of the view";
   if (done->ignored != 0) std::cout << "; the table ignored " << rows_text(done->ignored);
   if (done->is_new_table) std::cout << " into the new table " << on_one_line(request->table);
   std::cout << std::endl;
-  return {};
+  return true;
 }
 
 }  // namespace quorate

@@ -4,10 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "server/remote/shell/shell_session.hpp"
+#include "server/remote/shell/sql_shell.hpp"
 
 namespace quorate {
 
-Result<void> run_import(ShellSession& session, const std::vector<std::string>& arguments);
+// Returns false if it has failed, which it has then reported.
+bool run_import(const SqlShell& shell, const std::vector<std::string>& arguments);
 
 }  // namespace quorate

@@ -9,7 +9,7 @@ namespace {
 Result<void> print_whole(ShellSession& session, const std::string& sql, const SqlScan& scan,
                          bool counts_rows) {
   Result<JsonTree> answer = session.server.send("POST", "/v1/query", {{"sql", sql}});
-  const bool is_table = session.print.format == PrintFormat::table;
+  const bool is_table = is_aligned(session.print.format);
   const std::string advice = is_table ? " The formats csv, json and line have no limit." : "";
   if (!answer && answer.error().code == ErrorCode::result_too_large)
     answer.error().message += advice;
@@ -26,8 +26,7 @@ Result<void> print_whole(ShellSession& session, const std::string& sql, const Sq
 
 Result<void> print_query(ShellSession& session, const std::string& sql, const SqlScan& scan,
                          bool counts_rows) {
-  if (session.print.format == PrintFormat::table)
-    return print_whole(session, sql, scan, counts_rows);
+  if (is_aligned(session.print.format)) return print_whole(session, sql, scan, counts_rows);
   std::optional<ResultPrinter> printer;
   Result<void> streamed = session.server.stream_query(sql, [&](const JsonTree& line) {
     if (line.is_array()) return printer->add(line);
@@ -53,7 +52,7 @@ Result<void> print_result(ShellSession& session, const JsonTree& result, bool co
     if (!printer.add(row)) break;
   }
   Result<void> printed = printer.finish();
-  if (printed && counts_rows && session.print.format == PrintFormat::table)
+  if (printed && counts_rows && is_boxed(session.print.format))
     std::cout << rows_text(printer.rows()) << "\n";
   return printed;
 }

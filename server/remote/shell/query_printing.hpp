@@ -9,8 +9,8 @@
 
 namespace quorate {
 
-// Runs the query. In every format but a table, rows are printed as they arrive, and there may be
-// any number of them. With `counts_rows`, their number follows a table.
+// Runs the query. Unless the format aligns its columns, rows are printed as they arrive, and there
+// may be any number of them. With `counts_rows`, their number follows a table.
 Result<void> print_query(ShellSession& session, const std::string& sql, const SqlScan& scan,
                          bool counts_rows);
 

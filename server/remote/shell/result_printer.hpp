@@ -3,31 +3,18 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "server/csv/csv_writer.hpp"
 #include "server/json/json_tree.hpp"
+#include "server/remote/shell/print_options.hpp"
 #include "server/remote/shell/shell_output.hpp"
 #include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
 
-enum class PrintFormat : std::uint8_t { table, csv, json, line };
-
-std::optional<PrintFormat> parse_print_format(std::string_view name);
-
-struct PrintOptions {
-  PrintFormat format = PrintFormat::table;
-  // Whether CSV that goes to a file or a pipe gets an apostrophe before formulas.
-  bool escapes_formulas = true;
-  // Whether CSV has only the quotes that RFC 4180 demands.
-  bool quotes_least = false;
-};
-
-// Only a table is held in memory, because its widths depend on all rows.
+// Only aligned formats are held in memory, because their widths depend on all rows.
 class ResultPrinter {
  public:
   // The output must outlive this object.
@@ -41,6 +28,10 @@ class ResultPrinter {
   std::size_t rows() const { return rows_; }
 
  private:
+  // Returns the text of a value, of which a BLOB is cut after `most_bytes`.
+  std::string shown(const JsonTree& value, std::size_t most_bytes = std::string::npos) const;
+  std::string draw_aligned();
+  void append_separated(const JsonTree& values);
   void append_csv_line(const JsonTree& values);
   void append_object(const JsonTree& row);
   void append_lines(const JsonTree& row);
@@ -48,6 +39,8 @@ class ResultPrinter {
   ShellOutput& output_;
   const PrintOptions options_;
   TextTable table_;
+  // The names of the columns, if they are still to be printed before the first row.
+  JsonTree header_;
   // The names of the columns, as the format prints them with each row.
   std::vector<std::string> labels_;
   // Not written yet.

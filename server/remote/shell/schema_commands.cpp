@@ -1,5 +1,8 @@
 #include "server/remote/shell/schema_commands.hpp"
 
+#include <fnmatch.h>
+
+#include "server/remote/client/database_list.hpp"
 #include "server/remote/shell/query_printing.hpp"
 
 namespace quorate {
@@ -8,7 +11,8 @@ namespace {
 constexpr const char* kSchema = R"(
   SELECT sql || ';' FROM sqlite_schema
   WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite\_%' ESCAPE '\'
-    AND name NOT LIKE '\_cluster\_%' ESCAPE '\' AND (?1 = '' OR tbl_name = ?1 COLLATE NOCASE)
+    AND name NOT LIKE '\_cluster\_%' ESCAPE '\'
+    AND (?1 = '' OR tbl_name = ?1 COLLATE NOCASE OR (instr(?1, '%') AND tbl_name LIKE ?1))
   ORDER BY rowid)";
 
 constexpr const char* kSqliteIndexes = R"(
@@ -44,13 +48,32 @@ Result<void> show_columns(ShellSession& session, const std::string& table) {
                       {{"columns", {"column", "type", "", "default"}}, {"rows", std::move(rows)}});
 }
 
+std::string like_as_glob(const std::string& pattern) {
+  std::string glob;
+  for (const char c : pattern) {
+    if (std::string_view("*?[\\").contains(c)) glob += '\\';
+    glob += c == '%' ? '*' : c == '_' ? '?' : c;
+  }
+  return pattern.empty() ? "*" : glob;
+}
+
 }  // namespace
 
-Result<void> show_tables(ShellSession& session) {
+Result<void> show_databases(ShellSession& session) {
+  const Result<std::vector<ListedDatabase>> databases = list_databases(session.server);
+  if (!databases) return fail(databases);
+  std::string text;
+  for (const ListedDatabase& database : *databases) text += on_one_line(database.name) + "\n";
+  return print_text(session, text);
+}
+
+Result<void> show_tables(ShellSession& session, const std::string& pattern) {
+  const std::string glob = like_as_glob(pattern);
   const Result<JsonTree> answer = session.server.send("GET", "/v1/tables");
   if (!answer) return fail(answer);
   std::string text;
   for (const JsonTree& table : (*answer)["tables"]) {
+    if (::fnmatch(glob.c_str(), table.value("name", "").c_str(), FNM_CASEFOLD) != 0) continue;
     const std::string kind = table.value("kind", "table");
     text += on_one_line(table.value("name", "")) + (kind == "table" ? "\n" : "  (" + kind + ")\n");
   }

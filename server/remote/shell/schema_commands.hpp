@@ -1,4 +1,4 @@
-// .tables, .schema and .indexes. An empty name of a table stands for all tables.
+// .databases, .tables, .schema and .indexes. An empty name of a table stands for all tables.
 #pragma once
 
 #include <string>
@@ -7,7 +7,10 @@
 
 namespace quorate {
 
-Result<void> show_tables(ShellSession& session);
+Result<void> show_databases(ShellSession& session);
+// `pattern` is one of LIKE.
+Result<void> show_tables(ShellSession& session, const std::string& pattern = "");
+// With SQLite, a name with % is such a pattern.
 Result<void> show_schema(ShellSession& session, const std::string& table);
 Result<void> show_indexes(ShellSession& session, const std::string& table);
 

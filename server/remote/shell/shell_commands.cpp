@@ -1,12 +1,17 @@
 #include "server/remote/shell/shell_commands.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <array>
 #include <iomanip>
 #include <iostream>
 #include <span>
-#include <sstream>
 
+#include "core/util/whole_number.hpp"
 #include "server/remote/shell/cluster_table.hpp"
+#include "server/remote/shell/command_words.hpp"
 #include "server/remote/shell/database_dump.hpp"
 #include "server/remote/shell/import_command.hpp"
 #include "server/remote/shell/query_printing.hpp"
@@ -23,6 +28,7 @@ struct ShellCommand {
   std::string_view arguments;
   std::string_view help;
   bool (*run)(SqlShell& shell, const Arguments& given);
+  Arguments (*split)(std::string_view text) = split_names;
 };
 
 std::span<const ShellCommand> shell_commands();
@@ -44,15 +50,17 @@ std::string first_of(const Arguments& given) {
   return given.empty() ? "" : given[0];
 }
 
-bool set_switch(const SqlShell& shell, std::string_view name, const Arguments& given, bool& target,
-                std::string_view on = "on", std::string_view off = "off") {
-  if (given.size() != 1 || (given[0] != on && given[0] != off)) return show_usage(shell, name);
-  target = given[0] == on;
+template <typename Switch>
+bool set_switch(const SqlShell& shell, std::string_view name, const Arguments& given,
+                Switch& target) {
+  const std::optional<bool> is_on = given.size() == 1 ? parse_switch(given[0]) : std::nullopt;
+  if (!is_on) return show_usage(shell, name);
+  target = is_on == true;
   return true;
 }
 
 bool command_import(SqlShell& shell, const Arguments& given) {
-  if (!shell.is_in_transaction()) return shell.report(run_import(shell.session(), given));
+  if (!shell.is_in_transaction()) return run_import(shell, given);
   return shell.report(
       fail(ErrorCode::sql_error,
            ".import commits rows as it goes, so it cannot be part of a transaction."));
@@ -71,10 +79,55 @@ bool command_output(SqlShell& shell, const Arguments& given) {
   return shell.report(shell.session().output.redirect(path == "stdout" ? "" : path));
 }
 
+bool command_once(SqlShell& shell, const Arguments& given) {
+  // The sqlite3 shell has options here, and pipes.
+  if (given.size() != 1 || given[0].starts_with('-') || given[0].starts_with('|'))
+    return show_usage(shell, ".once");
+  return shell.report(shell.session().output.redirect(given[0], true));
+}
+
 bool command_mode(SqlShell& shell, const Arguments& given) {
-  const auto format = parse_print_format(given.size() == 1 ? given[0] : "");
-  if (!format) return show_usage(shell, ".mode");
-  shell.session().print.format = *format;
+  PrintOptions& options = shell.session().print;
+  if (given.size() > 1) return show_usage(shell, ".mode");
+  if (given.size() == 1) return shell.report(set_mode(options, given[0]));
+  std::cout << "current output mode: "
+            << print_format_names().at(static_cast<std::size_t>(options.format)) << "\n";
+  return true;
+}
+
+bool command_nullvalue(SqlShell& shell, const Arguments& given) {
+  if (given.size() != 1) return show_usage(shell, ".nullvalue");
+  shell.session().print.null_text = given[0];
+  return true;
+}
+
+bool command_separator(SqlShell& shell, const Arguments& given) {
+  if (given.empty() || given.size() > 2) return show_usage(shell, ".separator");
+  return shell.report(set_separators(shell.session().print, given));
+}
+
+bool command_formulas(SqlShell& shell, const Arguments& given) {
+  if (given != Arguments{"escape"} && given != Arguments{"keep"})
+    return show_usage(shell, ".formulas");
+  shell.session().print.escapes_formulas = given[0] == "escape";
+  return true;
+}
+
+bool command_print(SqlShell& shell, const Arguments& given) {
+  return shell.report(print_text(shell.session(), fmt::format("{}\n", fmt::join(given, " "))));
+}
+
+bool command_bail(SqlShell& shell, const Arguments& given) {
+  bool stops = true;
+  if (!set_switch(shell, ".bail", given, stops)) return false;
+  return stops || shell.report(fail(ErrorCode::malformed_request,
+                                    "A script always stops at its first error."));
+}
+
+bool command_exit(SqlShell& shell, const Arguments& given) {
+  const auto status = whole_number<std::uint8_t>(given.empty() ? "0" : given[0]);
+  if (!status || given.size() > 1) return show_usage(shell, ".exit");
+  shell.session().exit_status = *status;
   return true;
 }
 
@@ -95,64 +148,88 @@ bool command_help(SqlShell&, const Arguments&) {
   return true;
 }
 
+constexpr auto kShellCommands = std::to_array<ShellCommand>(
+    {{".databases", "", "List the databases",
+      [](SqlShell& shell, const Arguments&) {
+        return shell.report(show_databases(shell.session()));
+      }},
+     {".tables", "[PATTERN]", "List the tables and views",
+      [](SqlShell& shell, const Arguments& given) {
+        return shell.report(show_tables(committed(shell), first_of(given)));
+      }},
+     {".schema", "[TABLE]", "Show the schema",
+      [](SqlShell& shell, const Arguments& given) {
+        return shell.report(show_schema(committed(shell), first_of(given)));
+      }},
+     {".indexes", "[TABLE]", "List the indexes",
+      [](SqlShell& shell, const Arguments& given) {
+        return shell.report(show_indexes(committed(shell), first_of(given)));
+      }},
+     {".import", "[OPTIONS] FILE TABLE", "Insert a CSV file; see .import --help", command_import},
+     {".read", "[--encoding NAME] FILE", "Run the SQL in a file", command_read},
+     {".dump", "[TABLE...]", "Print the database or some tables as SQL",
+      [](SqlShell& shell, const Arguments& given) {
+        return shell.report(dump_database(committed(shell), given));
+      }},
+     {".output", "[FILE]", "Write results to a file, or stop doing so", command_output},
+     {".once", "FILE", "Write the next result to a file", command_once},
+     {".mode", "[MODE]", "table, box, column, markdown, list, tabs, quote, csv, json or line",
+      command_mode},
+     {".headers", "on|off", "Print the names of the columns",
+      [](SqlShell& shell, const Arguments& given) {
+        return set_switch(shell, ".headers", given, shell.session().print.has_headers);
+      }},
+     {".nullvalue", "TEXT", "Print this for NULL", command_nullvalue, split_texts},
+     {".separator", "COLUMN [ROW]", "Set the separators of list, tabs, quote and csv",
+      command_separator, split_texts},
+     {".width", "[N...]", "Set the minimum widths of columns; -N aligns right",
+      [](SqlShell& shell, const Arguments& given) {
+        return shell.report(set_widths(shell.session().print, given));
+      }},
+     {".formulas", "escape|keep", "Keep spreadsheets from running exported CSV", command_formulas},
+     {".pager", "on|off", "Show long results page by page",
+      [](SqlShell& shell, const Arguments& given) {
+        return set_switch(shell, ".pager", given, shell.session().output.uses_pager);
+      }},
+     {".timer", "on|off", "Show how long each statement took",
+      [](SqlShell& shell, const Arguments& given) {
+        return set_switch(shell, ".timer", given, shell.session().has_timer);
+      }},
+     {".print", "TEXT...", "Print a line", command_print, split_texts},
+     {".bail", "on", "Stop a script at its first error, as always", command_bail},
+     {".status", "", "Show the nodes of the cluster", command_status},
+     {".help", "", "Show these commands", command_help},
+     {".exit", "[CODE]", "End the program with this exit code", command_exit},
+     {".quit", "", "Leave (or Ctrl-D)", [](SqlShell& shell, const Arguments&) {
+        shell.end();
+        return true;
+      }}});
+
 std::span<const ShellCommand> shell_commands() {
-  static const std::vector<ShellCommand> all{
-      {".tables", "", "List the tables and views",
-       [](SqlShell& shell, const Arguments&) {
-         return shell.report(show_tables(committed(shell)));
-       }},
-      {".schema", "[TABLE]", "Show how tables are defined",
-       [](SqlShell& shell, const Arguments& given) {
-         return shell.report(show_schema(committed(shell), first_of(given)));
-       }},
-      {".indexes", "[TABLE]", "List the indexes",
-       [](SqlShell& shell, const Arguments& given) {
-         return shell.report(show_indexes(committed(shell), first_of(given)));
-       }},
-      {".import", "[OPTIONS] FILE TABLE", "Insert a CSV file; see .import --help", command_import},
-      {".read", "[--encoding NAME] FILE", "Run the SQL in a file", command_read},
-      {".dump", "[TABLE...]", "Print the database or some tables as SQL",
-       [](SqlShell& shell, const Arguments& given) {
-         return shell.report(dump_database(committed(shell), given));
-       }},
-      {".output", "[FILE]", "Write results to a file, or stop doing so", command_output},
-      {".mode", "table|csv|json|line", "Choose how results are printed", command_mode},
-      {".formulas", "escape|keep", "Keep spreadsheets from running exported CSV",
-       [](SqlShell& shell, const Arguments& given) {
-         bool& escapes = shell.session().print.escapes_formulas;
-         return set_switch(shell, ".formulas", given, escapes, "escape", "keep");
-       }},
-      {".pager", "on|off", "Show long results page by page",
-       [](SqlShell& shell, const Arguments& given) {
-         return set_switch(shell, ".pager", given, shell.session().output.uses_pager);
-       }},
-      {".timer", "on|off", "Show how long each statement took",
-       [](SqlShell& shell, const Arguments& given) {
-         return set_switch(shell, ".timer", given, shell.session().has_timer);
-       }},
-      {".status", "", "Show the nodes of the cluster", command_status},
-      {".help", "", "Show these commands", command_help},
-      {".quit", "", "Leave (or Ctrl-D)", [](SqlShell& shell, const Arguments&) {
-         shell.end();
-         return true;
-       }}};
-  return all;
+  return kShellCommands;
+}
+
+// What replaces the commands of the sqlite3 shell that work on a local file.
+std::string_view advice_for_unknown(std::string_view name) {
+  if (name == ".open") return "Choose a database with quorate sql --database NAME.";
+  if (name == ".backup" || name == ".save" || name == ".clone")
+    return "Use quorate db export NAME FILE.";
+  return name == ".restore" ? "Use quorate db create NAME --file FILE." : "See .help.";
 }
 
 }  // namespace
 
-bool run_shell_command(SqlShell& shell, const std::string& line) {
-  std::istringstream words(line);
-  std::string name;
-  words >> name;
-  Arguments arguments;
-  for (std::string word;
-       words >> std::ws >> std::quoted(word, words.peek() == '\'' ? '\'' : '"');) {
-    arguments.push_back(word);
+bool run_shell_command(SqlShell& shell, std::string_view line) {
+  std::string_view name = line.substr(0, line.find_first_of(" \t\r\n;"));
+  const std::string_view rest = line.substr(name.size());
+  if (name == ".indices") name = ".indexes";
+  const auto is_meant = [name](const ShellCommand& each) { return each.name.starts_with(name); };
+  if (std::ranges::count_if(kShellCommands, is_meant) != 1) {
+    return shell.report(fail(ErrorCode::not_found, fmt::format("There is no command {}. {}", name,
+                                                               advice_for_unknown(name))));
   }
-  const auto command = std::ranges::find(shell_commands(), name, &ShellCommand::name);
-  if (command != shell_commands().end()) return command->run(shell, arguments);
-  return shell.report(fail(ErrorCode::not_found, "There is no command " + name + ". See .help."));
+  const ShellCommand& command = *std::ranges::find_if(kShellCommands, is_meant);
+  return command.run(shell, command.split(rest));
 }
 
 std::vector<std::string> shell_command_names() {

@@ -2,14 +2,16 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "server/remote/shell/sql_shell.hpp"
 
 namespace quorate {
 
-// Returns false if the command has failed, which it has then reported.
-bool run_shell_command(SqlShell& shell, const std::string& line);
+// Accepts an unambiguous abbreviation of the name. Returns false if the command has failed, which
+// it has then reported.
+bool run_shell_command(SqlShell& shell, std::string_view line);
 
 std::vector<std::string> shell_command_names();
 

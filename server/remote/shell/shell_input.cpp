@@ -73,8 +73,12 @@ bool run_file(SqlShell& parent, const std::string& path, const std::string& enco
   const TextOptions options{.encoding = encoding, .option = EncodingOption::flag};
   std::error_code unknown;
   const bool is_pipe = std::filesystem::is_other(path, unknown);
-  if (!is_pipe && !parent.report(check_encoding(TextFile::open(path, options)))) return false;
-  SqlShell shell(parent.session(), false, parent.depth() + 1);
+  if (!is_pipe) {
+    Result<TextFile> file = TextFile::open(path, options);
+    if (!file) return parent.report(fail(file));
+    if (!report_in_file(path, check_encoding(std::move(file)))) return false;
+  }
+  SqlShell shell(parent.session(), false, parent.depth() + 1, path);
   // As in a pipe, nobody is there to turn pages, and what the file chooses ends with it.
   ShellSession& session = parent.session();
   const PrintOptions print = session.print;

@@ -23,12 +23,13 @@ bool ShellOutput::writes_to_terminal() {
   return ::isatty(STDOUT_FILENO) != 0;
 }
 
-Result<void> ShellOutput::redirect(const std::string& path) {
+Result<void> ShellOutput::redirect(const std::string& path, bool is_once) {
   std::ofstream file;
   if (!path.empty()) file.open(path, std::ios::binary);
   if (!file) return cannot_write(path);
   file_ = std::move(file);
   path_ = path;
+  is_once_ = is_once;
   return {};
 }
 
@@ -46,7 +47,7 @@ Result<void> ShellOutput::end_result() {
   is_in_result_ = false;
   if (!path_.empty() && !file_.flush()) return cannot_write(path_);
   if (!std::cout.flush()) return fail(ErrorCode::io_error, "The result cannot be written.");
-  return {};
+  return is_once_ ? redirect("") : Result<void>();
 }
 
 std::size_t ShellOutput::width() const {

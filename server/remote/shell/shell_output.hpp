@@ -17,10 +17,11 @@ class ShellOutput {
   // Whether long results on a terminal go through a pager.
   bool uses_pager = false;
 
-  // Replaces the file, and sends results to it. Empty: to standard output. Error: io_error.
-  Result<void> redirect(const std::string& path);
+  // Replaces the file, and sends results to it. Empty: to standard output. With `is_once`, only the
+  // next result goes there. Error: io_error.
+  Result<void> redirect(const std::string& path, bool is_once = false);
 
-  // Writes a part of a result, which must end with a line. Returns false if the rest is not needed,
+  // Writes a part of a result. Returns false if the rest is not needed,
   // because the user has left the pager or because end_result() has an error.
   bool write(std::string_view text);
   // Error: io_error, if the result was not written completely.
@@ -39,6 +40,7 @@ class ShellOutput {
   std::ofstream file_;
   std::optional<Pager> pager_;
   bool is_in_result_ = false;
+  bool is_once_ = false;
 };
 
 }  // namespace quorate

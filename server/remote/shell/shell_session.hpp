@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "core/sql/sql_lexer.hpp"
@@ -25,6 +26,10 @@ struct ShellSession {
   bool has_timer = false;
   // The release whose defaults .import has.
   CompatRelease compat = CompatRelease::none;
+  // Whether the input is an argument of the program.
+  bool runs_argument = false;
+  // Set by .exit, which ends all shells.
+  std::optional<int> exit_status = {};
   // Asks the user at a terminal, and returns true for yes.
   std::function<bool(const std::string& question)> confirm = {};
 };

@@ -28,7 +28,7 @@ bool SqlShell::take_line(std::string_view line, std::string_view end) {
   if (!has_cr_lf_) has_cr_lf_ = end == "\r\n";
   // A command may follow comments, but not stand in one or in a statement.
   if (line.starts_with('.') && scan_sql(text_ + "x", session_.dialect).begin == text_.size())
-    return run_shell_command(*this, std::string(trimmed(line)));
+    return run_shell_command(*this, line);
   // Only an argument of the program can get here without having been decoded.
   if (!is_utf8(line)) {
     return report(fail(ErrorCode::malformed_request,
@@ -97,8 +97,20 @@ void SqlShell::cancel() {
 
 bool SqlShell::report(const Result<void>& result) const {
   if (result) return true;
-  if (!is_interactive_) std::cerr << "quorate: line " << line_ << ": ";
+  if (!is_interactive_) {
+    std::cerr << "quorate: " << (file_.empty() ? "" : on_one_line(file_) + ": ") << "line " << line_
+              << ": ";
+  }
   std::cerr << on_one_line(result.error().message) << "\n";
+  return false;
+}
+
+bool report_in_file(const std::string& file, const Result<void>& result) {
+  if (result) return true;
+  const std::string& message = result.error().message;
+  const bool names_file =
+      message.starts_with(file + ":") || message.starts_with("Cannot read " + file);
+  std::cerr << "quorate: " << on_one_line(names_file ? message : file + ": " + message) << "\n";
   return false;
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "server/remote/shell/shell_session.hpp"
 #include "server/remote/shell/statement_runner.hpp"
@@ -14,12 +15,14 @@ namespace quorate {
 class SqlShell {
  public:
   // With `is_interactive`, somebody reads each result before going on. `depth` is the number of
-  // .read commands that it runs inside. The session must outlive it.
-  SqlShell(ShellSession& session, bool is_interactive, int depth = 0)
+  // .read commands that it runs inside, and `file` the path that the last of them has named. The
+  // session must outlive it.
+  SqlShell(ShellSession& session, bool is_interactive, int depth = 0, std::string file = {})
       : session_(session),
         runner_(session, is_interactive),
         is_interactive_(is_interactive),
-        depth_(depth) {}
+        depth_(depth),
+        file_(std::move(file)) {}
 
   // Takes the next line and runs what it completes. Returns false if something has failed, which it
   // has then reported; what follows it on the line is dropped.
@@ -32,13 +35,14 @@ class SqlShell {
   bool report(const Result<void>& result) const;
 
   std::string prompt() const;
+  bool is_interactive() const { return is_interactive_; }
   bool is_in_statement() const { return !text_.empty(); }
   bool is_in_transaction() const { return runner_.is_in_transaction(); }
   ShellSession& session() const { return session_; }
   int depth() const { return depth_; }
 
   void end() { has_ended_ = true; }
-  bool has_ended() const { return has_ended_; }
+  bool has_ended() const { return has_ended_ || session_.exit_status.has_value(); }
 
  private:
   bool has_new_semicolon();
@@ -48,6 +52,7 @@ class SqlShell {
   StatementRunner runner_;
   const bool is_interactive_;
   const int depth_;
+  const std::string file_;
   // Lines that do not form a whole statement yet, and the start of a token in them.
   std::string text_;
   std::size_t token_begin_ = 0;
@@ -57,5 +62,9 @@ class SqlShell {
   std::size_t line_ = 0;
   bool has_ended_ = false;
 };
+
+// Prints an error about the contents of a file, with the file's name. Any line number in it is that
+// file's. Returns true if there is no error.
+bool report_in_file(const std::string& file, const Result<void>& result);
 
 }  // namespace quorate

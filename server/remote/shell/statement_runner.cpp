@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/util/error_reason.hpp"
+#include "server/remote/shell/destruction_question.hpp"
 #include "server/remote/shell/dump_input.hpp"
-#include "server/remote/shell/missing_where.hpp"
 #include "server/remote/shell/query_printing.hpp"
 #include "server/remote/shell/terminal.hpp"
 
@@ -53,8 +53,10 @@ Result<void> StatementRunner::read(const std::string& sql, const SqlScan& scan) 
 }
 
 Result<void> StatementRunner::write(const std::string& sql, const SqlScan& scan) {
-  if (is_interactive_ && lacks_where(sql, scan, session_.dialect)) {
-    if (!session_.confirm("This " + scan.verb + " has no WHERE. Apply it to every row?"))
+  const std::optional<DestructiveSql> destructive =
+      is_interactive_ ? find_destruction(sql, scan, session_.dialect) : std::nullopt;
+  if (destructive) {
+    if (!confirm_destruction(session_, *destructive))
       return fail(ErrorCode::sql_error, "Nothing was changed.");
     began_ = std::chrono::steady_clock::now();
   }
