@@ -3,6 +3,7 @@ add_library(quorate_config STATIC
   access_settings.cpp
   backup_settings.cpp
   core_settings.cpp
+  durations.cpp
   loader.cpp
   log_settings.cpp
   otel_variables.cpp

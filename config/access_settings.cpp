@@ -47,7 +47,7 @@ void add_jwt_settings(std::vector<Setting>& settings, const std::string& group) 
   settings.push_back(text(
       "jwt-keys", group, "FILE|URL", [](ServeConfig& c) -> auto& { return c.jwt.keys; },
       "Accept signed tokens (JWT) of an identity provider, with its public keys: a JSON Web Key "
-      "Set, or Ed25519 keys as libSQL takes them."));
+      "Set, or Ed25519 keys as libSQL accepts them."));
   settings.push_back(text(
       "jwt-issuer", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt.issuer; },
       "The required iss claim of these tokens."));
@@ -63,22 +63,24 @@ void add_jwt_settings(std::vector<Setting>& settings, const std::string& group) 
   settings.push_back(text(
       "jwt-database-claim", group, "NAME",
       [](ServeConfig& c) -> auto& { return c.jwt.database_claim; },
-      "The claim that names the database, or lists the databases, that a token is good for. A "
+      "The claim that names the database, or lists the databases, that a token is valid for. A "
       "token without it reaches only main, unless it is an admin's."));
   settings.push_back({.name = "jwt-role",
                       .group = group,
                       .value_name = "USER:CLAIM=VALUE",
-                      .documentation = "Tokens whose claim is or contains the value get the rights "
-                                       "and limits of this user; with USER:*, all do. Repeat it "
-                                       "for more roles: the first that matches counts.",
+                      .documentation =
+                          "Tokens whose claim is or contains the value get the permissions "
+                          "and limits of this user; with USER:*, all do. Repeat it "
+                          "for more roles: the first that matches counts.",
                       .default_text = {},
                       .is_list = true,
                       .apply = apply_jwt_role});
   settings.push_back({.name = "jwt-format",
                       .group = group,
                       .value_name = "oidc|libsql",
-                      .documentation = "libsql takes the tokens of libSQL's server, which need no "
-                                       "issuer, audience, subject or expiry.",
+                      .documentation =
+                          "libsql accepts the tokens of libSQL's server, which need no "
+                          "issuer, audience, subject or expiry.",
                       .default_text = "oidc",
                       .apply = apply_jwt_format});
 }
@@ -110,7 +112,7 @@ void add_access_settings(std::vector<Setting>& settings) {
   settings.push_back(text(
       "tls-client-ca", group, "FILE",
       [](ServeConfig& c) -> auto& { return c.http.tls.client_authorities; },
-      "Clients may log in with a certificate from one of these authorities (PEM). Its common name "
+      "Clients may log in with a certificate from one of these CAs (PEM). Its common name "
       "is the user's."));
   settings.push_back(text(
       "peer-cert", group, "FILE",
@@ -122,7 +124,7 @@ void add_access_settings(std::vector<Setting>& settings) {
       "The private key of --peer-cert (PEM)."));
   settings.push_back(text(
       "peer-ca", group, "FILE", [](ServeConfig& c) -> auto& { return c.cluster.member.authority; },
-      "The authority that certifies all nodes (PEM)."));
+      "The CA that signs the certificates of all nodes (PEM)."));
   settings.push_back(text(
       "ca-key", group, "FILE", [](ServeConfig& c) -> auto& { return c.authority_key_file; },
       "The private key of --peer-ca (PEM). With it, this node renews its certificates, and new "
@@ -140,8 +142,7 @@ void add_access_settings(std::vector<Setting>& settings) {
   add_jwt_settings(settings, group);
   settings.push_back(text(
       "audit-log", group, "FILE", [](ServeConfig& c) -> auto& { return c.audit_log; },
-      "Where to record logins and changes of users, members and mode, and restores. By default, "
-      "the "
+      "Where to record logins and changes of users, nodes and mode, and restores. By default, the "
       "server's log."));
 }
 

@@ -8,7 +8,8 @@ void add_backup_settings(std::vector<Setting>& settings) {
   const std::string group = "Backups";
   settings.push_back(text(
       "backup-to", group, "DIR|URL", [](ServeConfig& c) -> auto& { return c.backup.to; },
-      "Where to keep backups, from which `quorate restore` can go back to any moment: a directory, "
+      "Where to keep backups, from which `quorate restore` can go back to any point in time: a "
+      "directory, "
       "best on another machine's disk, or s3://BUCKET/PREFIX, with credentials where Amazon's "
       "tools look for them. Give it to all nodes; the leader writes."));
   settings.push_back(text(
@@ -32,10 +33,7 @@ void add_backup_settings(std::vector<Setting>& settings) {
        .documentation = "How often the leader restores its latest backup, to check it.",
        .default_text = std::to_string(defaults().backup.check_every.count()),
        .apply = setter([](ServeConfig& c) -> auto& { return c.backup.check_every; },
-                       [](std::string_view value) -> Parsed<std::chrono::milliseconds> {
-                         if (value == "off") return std::chrono::milliseconds(0);
-                         return parse_milliseconds(value);
-                       })});
+                       parse_milliseconds_or_off)});
   settings.push_back(text(
       "backup-check-dir", group, "DIR",
       [](ServeConfig& c) -> auto& { return c.backup.check_directory; },

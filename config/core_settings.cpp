@@ -104,16 +104,16 @@ void add_core_limits(std::vector<Setting>& settings) {
   add(milliseconds(
       "turn-silence-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.turn_silence; },
-      "How long a transaction over several requests may send nothing while others wait to write. "
-      "Then they go first."));
+      "How long an interactive transaction may hold the write lock while it is idle and other "
+      "writes wait."));
   add(milliseconds(
       "turn-time-ms", limits, [](ServeConfig& c) -> auto& { return c.cluster.limits.turn_time; },
-      "How long a transaction over several requests may keep others waiting in all. Then they go "
-      "first."));
+      "How long an interactive transaction may hold the write lock in total while other writes "
+      "wait."));
   add(milliseconds(
       "idle-transaction-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.idle_transaction_time; },
-      "With --engine postgres: how long a transaction over several requests may send nothing "
+      "With --engine postgres: how long an interactive transaction may be idle "
       "before it is rolled back. PostgreSQL itself ends it after a minute."));
   add(count(
       "max-streams", limits, 100'000,
@@ -122,7 +122,7 @@ void add_core_limits(std::vector<Setting>& settings) {
   add(milliseconds(
       "stream-time-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.stream_time; },
-      "How long one streamed result may take in all. Meanwhile the database's write-ahead log "
+      "How long one streamed result may take in total. Meanwhile the database's WAL "
       "grows with what is written."));
 }
 
@@ -151,7 +151,7 @@ void add_catch_up(std::vector<Setting>& settings) {
       "witness-retain-bytes", catch_up,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.witness_retain_bytes; },
       "How much of the log a witness keeps for a data node that is away. A node that has missed "
-      "more can catch up only from the other data node. With further databases, data nodes keep "
+      "more can catch up only from the other data node. With several databases, data nodes keep "
       "as much."));
   add({.name = "snapshot-bytes-per-second",
        .group = catch_up,
@@ -162,7 +162,7 @@ void add_catch_up(std::vector<Setting>& settings) {
   add({.name = "snapshot-compression",
        .group = catch_up,
        .value_name = "on|off",
-       .documentation = "Whether a node asks for snapshots in compressed chunks.",
+       .documentation = "Whether a node requests snapshots in compressed chunks.",
        .default_text = ServeConfig().cluster.limits.snapshot_compression ? "on" : "off",
        .apply = apply_snapshot_compression});
 }

@@ -162,8 +162,7 @@ void add_member_settings(std::vector<Setting>& settings) {
        .group = group,
        .value_name = "HOST:PORT",
        .documentation =
-           "The peer port of a node of a cluster to join. Give it once for each node that may be "
-           "asked.",
+           "The peer port of a node of a cluster to join. May be repeated, to try several nodes.",
        .default_text = {},
        .is_list = true,
        .apply = apply_join});
@@ -178,7 +177,7 @@ void add_member_settings(std::vector<Setting>& settings) {
        .group = group,
        .value_name = "true|false",
        .documentation = "dual_write continues without a data node that is down, if a majority can "
-                        "record it, and takes it back once it has caught up.",
+                        "record it, and includes it again once it has caught up.",
        .default_text = "false",
        .apply =
            boolean_setter([](ServeConfig& c) -> auto& { return c.cluster.dual_write_degrade; })});
@@ -189,7 +188,7 @@ void add_basic_settings(std::vector<Setting>& settings) {
   settings.push_back({.name = "listen",
                       .group = group,
                       .value_name = "HOST:PORT",
-                      .documentation = "The address to serve HTTP on. Port 0 takes any free one.",
+                      .documentation = "The address to serve HTTP on. Port 0 picks a free one.",
                       .default_text = "127.0.0.1:8080",
                       .apply = apply_listen});
   settings.push_back(
@@ -209,8 +208,9 @@ void add_basic_settings(std::vector<Setting>& settings) {
   settings.push_back({.name = "backup",
                       .group = group,
                       .value_name = "PATH",
-                      .documentation = "A further --db, as release 0.1 named it. For backups, see "
-                                       "--backup-to.",
+                      .documentation =
+                          "An additional --db, as release 0.1 named it. For backups, see "
+                          "--backup-to.",
                       .default_text = {},
                       .is_list = true,
                       .apply = apply_further_database});

@@ -266,7 +266,7 @@ std::vector<std::string> find_ignored(const ServeConfig& config, const GivenSett
         {"jwt-issuer", "jwt-audience", "jwt-user-claim", "jwt-database-claim", "jwt-role",
          "jwt-format"});
   check(config.trace.to.empty(), "without --trace-to", {"trace-one-in"});
-  check(config.insecure, "with --insecure: nobody has to log in",
+  check(config.insecure, "with --insecure: no login is required",
         {"admin-token-file", "jwt-keys", "tls-client-ca"});
   check(config.cluster.member.id.empty(), "without --node-id",
         {"peer-advertise", "peer-cert", "peer-key", "peer-ca"});

@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "config/durations.hpp"
+
 namespace quorate {
 
 namespace {
@@ -48,10 +50,10 @@ std::string bytes_text(std::size_t bytes) {
 }
 
 Parsed<std::chrono::milliseconds> parse_milliseconds(std::string_view text) {
-  constexpr std::uint64_t kYear = 365UL * 24 * 60 * 60 * 1000;
-  const Parsed<std::uint64_t> number = parse_number(text, 1, kYear);
-  if (!number)
-    return std::unexpected("must be a number of milliseconds from 1 to " + std::to_string(kYear));
+  constexpr std::uint64_t kYearMs = 365UL * 24 * 60 * 60 * 1000;
+  const Parsed<std::uint64_t> number = parse_duration(text, DurationUnit::milliseconds);
+  if (!number) return std::unexpected(number.error());
+  if (*number == 0 || *number > kYearMs) return std::unexpected("must be from 1ms to 365d");
   return std::chrono::milliseconds(*number);
 }
 

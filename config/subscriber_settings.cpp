@@ -24,7 +24,7 @@ void add_subscriber_settings(std::vector<Setting>& settings) {
   settings.push_back(count(
       "max-subscribers", group, 1'000'000,
       [](ServeConfig& c) -> auto& { return c.history.subscribers; },
-      "Maximum number of open feeds, live queries and long polls. Each also takes a connection."));
+      "Maximum number of open feeds, live queries and long polls. Each also uses a connection."));
   settings.push_back(bytes(
       "max-subscriber-memory-bytes", group,
       [](ServeConfig& c) -> auto& { return c.history.subscriber_memory_bytes; },
@@ -43,7 +43,7 @@ void add_subscriber_settings(std::vector<Setting>& settings) {
   settings.push_back(text(
       "webhook-ca", group, "FILE",
       [](ServeConfig& c) -> auto& { return c.history.webhook_authorities; },
-      "Certificate authorities (PEM) for the receivers of webhooks, beside those that the system "
+      "CAs (PEM) for the receivers of webhooks, in addition to those that the system "
       "trusts. Give it to all nodes."));
   settings.push_back(milliseconds(
       "webhook-timeout-ms", group,

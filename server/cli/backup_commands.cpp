@@ -156,7 +156,7 @@ int verify(const BackupFlags& flags) {
     std::cout << " for the database " << flags.database << ", whose pages match their checksums\n";
   } else {
     std::cout << (restored->digest ? ", and is equal to what the cluster had\n"
-                                   : "; the cluster's digest of that moment is not known, only "
+                                   : "; the cluster's digest at that index is not known, only "
                                      "every few seconds\n");
     if (restored->further_databases != 0) {
       std::cout << "besides main, the pages of " << databases_text(restored->further_databases)
@@ -193,7 +193,7 @@ int restore(const BackupFlags& flags) {
               << "create NAME --file " << flags.file << "\n";
     return EXIT_SUCCESS;
   }
-  std::cout << flags.file << " has the content of index " << restored->index
+  std::cout << flags.file << " has the data as of index " << restored->index
             << ". Read it with sqlite3, or serve it as a new cluster: quorate serve --db "
             << flags.file << "\nFor more nodes, add one more --db PATH for each.\n";
   if (restored->further_databases != 0) {
@@ -232,7 +232,7 @@ CLI::App& add_command(CLI::App& parent, const std::string& name, const std::stri
 void add_moment(CLI::App& command, BackupFlags& flags) {
   command
       .add_option("--to", flags.to,
-                  "The last moment to include: an index, or a time in UTC such as "
+                  "The last point in time to include: an index, or a time in UTC such as "
                   "2026-05-01T12:30:00Z. By default, everything.")
       ->type_name("TIME|INDEX")
       // Perhaps from a variable that is not set.
@@ -248,15 +248,14 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& backup = *app.add_subcommand(
       "backup", "Inspect and verify the backups that `quorate serve --backup-to` keeps");
   backup.require_subcommand(1);
-  add_command(backup, "list", "Show which moments can be restored", chosen, list_backups,
+  add_command(backup, "list", "Show which points in time can be restored", chosen, list_backups,
               std::make_shared<BackupFlags>());
   const auto shown = std::make_shared<BackupFlags>();
-  CLI::App& history =
-      add_command(backup, "log", "List what was changed when, to find the moment before a mistake",
-                  chosen, show_history, shown);
+  CLI::App& history = add_command(
+      backup, "log", "List what was changed when, to find the point in time before a mistake",
+      chosen, show_history, shown);
   add_moment(history, *shown);
-  history.add_option("--since", shown->since, "The first moment to list, as a time.")
-      ->type_name("TIME");
+  history.add_option("--since", shown->since, "The earliest time to list.")->type_name("TIME");
   history.add_option("--table", shown->table, "List the changes of this table only.")
       ->type_name("NAME");
   const auto verified = std::make_shared<BackupFlags>();
@@ -269,9 +268,9 @@ void add_backup_commands(CLI::App& app, std::function<int()>& chosen) {
       ->default_str(verified->directory);
   check.add_flag("--for-server", verified->is_for_server)->group("");
   const auto restored = std::make_shared<BackupFlags>();
-  CLI::App& command =
-      add_command(app, "restore", "Write a database file as of any moment that a backup covers",
-                  chosen, restore, restored);
+  CLI::App& command = add_command(
+      app, "restore", "Write a database file as of any point in time that a backup covers", chosen,
+      restore, restored);
   add_moment(command, *restored);
   command.add_option("--db", restored->file, "The database to create. Required.")
       ->type_name("PATH")

@@ -96,7 +96,7 @@ Result<LoggedEntry> done_by(const Entry& entry, std::string& changes, const std:
     return LoggedEntry{.index = entry.index,
                        .first = entry.index,
                        .time_ms = *clock_us / 1'000,
-                       .text = record->end ? "a file took the place of everything" : ""};
+                       .text = record->end ? "a restore replaced the whole database" : ""};
   }
   if (entry.kind != EntryKind::batch) return LoggedEntry{};
   const auto batch = decode_batch(*entry.payload);

@@ -115,8 +115,8 @@ Result<RestoredNode> show_progress(const char* what,
     std::cerr << "quorate: " << restored->damage << " An older snapshot was used instead.\n";
   if (restored && restored->is_after_end) {
     std::cerr << "quorate: The backup has nothing after index " << restored->index
-              << ". If that is surprising, try again in a few seconds: what is written follows "
-                 "later.\n";
+              << ". Recent writes reach the backup with a delay, so retry in a few seconds if you "
+                 "expect more.\n";
   }
   return restored;
 }

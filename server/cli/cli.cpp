@@ -159,7 +159,7 @@ constexpr std::array<std::string_view, 3> kAddressSettings{"listen", "tls-cert",
 
 constexpr std::string_view kHealthFooter =
     "Exits with 1 if the server does not respond. For the health checks of containers: it uses\n"
-    "the same environment as the server, and asks for /healthz on this machine.\n";
+    "the same environment as the server, and requests /healthz on this machine.\n";
 
 CLI::App& add_health(CLI::App& app, ServeFlags& flags) {
   CLI::App& health =
@@ -230,9 +230,8 @@ CLI::App& add_recover(CLI::App& app, RecoverFlags& flags) {
 }
 
 constexpr std::string_view kCertsFooter =
-    "Existing files are kept. Without its key, ca.key, nobody can add another certificate: keep it "
-    "in "
-    "a safe place, and off the nodes.\n"
+    "Existing files are kept. Adding a certificate requires the CA's key, ca.key: keep it "
+    "in a safe place, and off the nodes.\n"
     "\n"
     "Example:\n"
     "  quorate certs --out certs n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3,db3.example\n"
@@ -246,8 +245,7 @@ struct CertsFlags {
 
 CLI::App& add_certs(CLI::App& app, CertsFlags& flags) {
   CLI::App& certs = *app.add_subcommand(
-      "certs",
-      "Create an authority, and a certificate for each node and for users who log in with one");
+      "certs", "Create a CA, and a certificate for each node and for users who log in with one");
   certs.add_option("--out", flags.directory, "Where to write the files.")
       ->type_name("DIR")
       ->default_str(flags.directory);

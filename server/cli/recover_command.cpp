@@ -68,7 +68,7 @@ int finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies,
   if (!recovered) {
     return refuse(
         recovered.error().message +
-        ". The recovery is not finished. Once the cause is mended, run the same command again.");
+        ". The recovery is not finished. Once the cause is fixed, run the same command again.");
   }
   if (!losses->set_aside.empty()) recovered->set_aside.push_back(losses->set_aside);
   tell_what_is_next(*recovered, out);

@@ -12,8 +12,8 @@ GENERATED = "This page is generated from the server by `./dev docs`. Do not edit
 CLIENT_OPTIONS = "Client options"
 
 SETTINGS_INTRODUCTION = """\
-These are the settings of `quorate serve`. [Configuration](../operating/configuration.md) explains how to check and reload them.
-Options override the environment, which overrides the file.
+These are the settings of `quorate serve`. [Configuration](../operating/configuration.md) explains how to check
+and reload them. Options override the environment, which overrides the file.
 
 | source | name | example | several values |
 |---|---|---|---|
@@ -23,22 +23,25 @@ Options override the environment, which overrides the file.
 | TOML file | the name without the leading dashes | `io-threads = 4` | `db = ["a.db", "b.db"]` |
 
 `--config` or `QUORATE_CONFIG` names the file. In the environment and the file, a switch such as `--insecure` is
-`true` or `false`. `BYTES` is a number of bytes, or has a unit such as `MiB`. `MS` is a number of milliseconds."""
+`true` or `false`. `BYTES` is a number of bytes, or has a unit such as `MiB`. `MS` is a number of milliseconds, or a
+duration with units, such as `10s`, `1h30m` or `7d`."""
 
 COMMANDS_INTRODUCTION = """\
-Every command accepts `--help`, and `quorate --version` prints the version. [The command line](../guides/command-line.md) explains
-how to connect to a server and use the shell."""
+Every command accepts `--help`, and `quorate --version` prints the version.
+[The command line](../guides/command-line.md) explains how to connect to a server and use the shell."""
 
 ERRORS_INTRODUCTION = """\
 An error response is `application/problem+json`, and has one of these codes in `code`. A running server explains each
-at `/problems/{code}`. [Transactions](../guides/transactions.md#outcomes-and-errors) explains `outcome` and when to retry.
+at `/problems/{code}`. [Transactions](../guides/transactions.md#outcomes-and-errors) explains `outcome` and when
+to retry.
 
 Six values of `reason` have a status and a page of their own: `unknown_database` (404), `database_full` (413), and
 `database_exists`, `database_owned`, `database_replaced` and `pages_stale` (409)."""
 
 METRICS_INTRODUCTION = """\
 `GET /metrics` returns these in the Prometheus text format. A histogram has the usual `_bucket`, `_sum` and `_count`
-series. [Monitoring](../operating/monitoring.md#metrics) says which metrics to watch, and which processes report them."""
+series. [Monitoring](../operating/monitoring.md#metrics) says which metrics to watch, and which processes
+report them."""
 
 
 def page(title: str, *parts: str) -> str:

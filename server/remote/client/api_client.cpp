@@ -231,9 +231,9 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
       return {.json = fail(
                   ErrorCode::identity_mismatch,
                   "The certificate of " + url() + " is not trusted: " + response.error().message +
-                      (options.authorities.empty() ? " Name its authority with --ca or QUORATE_CA."
+                      (options.authorities.empty() ? " Name its CA with --ca or QUORATE_CA."
                                                    : ". It may have expired, or be for another "
-                                                     "name or from another authority."))};
+                                                     "name or from another CA."))};
     }
     return {.json = fail(ErrorCode::io_error,
                          "Cannot talk to " + url() + ": " + response.error().message + ".",

@@ -67,7 +67,7 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
       ->default_str(flags->server.options.url);
   command
       .add_option("--ca", flags->server.options.authorities,
-                  "The authority that certifies the server.")
+                  "The certificate of the CA that has signed the server's (PEM).")
       ->envname("QUORATE_CA")
       ->type_name("FILE");
   command
@@ -76,7 +76,7 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
       ->type_name("NAME");
   command.footer(
       "Log in with --login, or with a token in the environment variable QUORATE_TOKEN.\n"
-      "QUORATE_URL and QUORATE_CA can take the place of --url and --ca.");
+      "QUORATE_URL and QUORATE_CA can replace --url and --ca.");
   command.callback([&chosen, run = std::move(run), flags = std::move(flags)] {
     chosen = [run, flags] {
       if (flags->has_database) {

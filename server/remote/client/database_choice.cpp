@@ -44,7 +44,7 @@ Result<bool> leads_to_further_database(const FetchRequest& base) {
     response = fetch(probe);
   }
   if (response && response->status / 100 != 5) return response->status == 400;
-  const std::string why = response ? "it answered with status " + std::to_string(response->status)
+  const std::string why = response ? "it responded with status " + std::to_string(response->status)
                                    : response.error().message;
   return fail(ErrorCode::io_error, "Cannot tell which database " + base.url + " serves: " + why +
                                        ". Retry, or name it with --database.");

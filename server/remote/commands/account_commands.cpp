@@ -16,6 +16,7 @@
 #include "core/util/ascii.hpp"
 #include "server/access/secrets.hpp"
 #include "server/remote/client/client_command.hpp"
+#include "server/remote/client/duration_option.hpp"
 #include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
@@ -92,7 +93,7 @@ void warn_of_names(AccountFlags& flags, const JsonTree& tables) {
       std::cerr << "quorate: there is no table " << name << " yet\n";
     if (table && table->value("kind", "") == "view")
       std::cerr << "quorate: " << name
-                << " is a view, and has no rights of its own: those to its tables count\n";
+                << " is a view, and has no permissions of its own: those on its tables apply\n";
   }
 }
 
@@ -292,25 +293,29 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
                  "Required for a new user.")
       ->type_name("ROLE");
   set.add_option("--table", set_flags->tables,
-                 "Another right to one table: none, read or write. Give it once for each.")
-      ->type_name("NAME=RIGHT")
+                 "A different permission for one table: none, read or write. May be repeated.")
+      ->type_name("NAME=PERMISSION")
       ->allow_extra_args(false);
   set.add_flag(
       "--password", set_flags->has_password,
       "Ask for a new password, or read it from a pipe. With --login, users can change their own.");
   const auto add_limit = [&](const std::string& option, const std::string& name,
                              const std::string& description) {
-    set.add_option_function<std::uint32_t>(
-           option, [set_flags, name](std::uint32_t limit) { set_flags->limits[name] = limit; },
-           description + " 0: no limit. Without this, it stays as it is.")
+    return set
+        .add_option_function<std::uint32_t>(
+            option, [set_flags, name](std::uint32_t limit) { set_flags->limits[name] = limit; },
+            description + " 0: no limit. Without this, it stays as it is.")
         ->type_name("N");
   };
   add_limit("--requests-per-second", "requests_per_second", "How many requests they may send.");
   add_limit("--concurrent-requests", "concurrent_requests", "How many may run at once.");
-  add_limit("--statement-time-ms", "statement_time_ms", "How long each statement may run.");
+  add_limit("--statement-time-ms", "statement_time_ms",
+            "How long each statement may run, such as 500ms or 10s.")
+      ->type_name("MS")
+      ->transform(duration_in(DurationUnit::milliseconds));
   const auto removed = std::make_shared<AccountFlags>();
   add_account_command(user, "remove", "Remove a user and their tokens", chosen, remove_user,
-                      removed, "Take away only their permissions in this database.")
+                      removed, "Revoke only their permissions in this database.")
       .add_option("name", removed->name, "The user's name.")
       ->type_name("NAME")
       ->required();
@@ -324,7 +329,7 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   const auto created = std::make_shared<AccountFlags>();
   CLI::App& create = add_account_command(token, "create", "Create a token, and print it once",
                                          chosen, create_token, created,
-                                         "The only database that it is good for. By default, "
+                                         "The only database that it is valid for. By default, "
                                          "QUORATE_DATABASE, or else all of the user's.");
   create.add_option("user", created->name, "The user for whom it acts.")
       ->type_name("USER")
@@ -332,8 +337,9 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   create.add_option("--note", created->note, "What it is for.")->type_name("TEXT");
   create
       .add_option("--expires-in-s", created->expires_in_s,
-                  "The token's lifetime. By default, it does not expire.")
+                  "The token's lifetime, such as 3600, 12h or 30d. By default, it does not expire.")
       ->type_name("SECONDS")
+      ->transform(duration_in(DurationUnit::seconds))
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{std::numeric_limits<std::uint32_t>::max()}));
   const auto revoked = std::make_shared<AccountFlags>();
   add_account_command(

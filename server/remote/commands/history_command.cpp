@@ -8,6 +8,7 @@
 #include <iostream>
 #include <set>
 
+#include "config/durations.hpp"
 #include "config/setting_values.hpp"
 #include "core/data/rights.hpp"
 #include "server/remote/commands/undo_preview.hpp"
@@ -33,12 +34,12 @@ constexpr std::array<std::pair<char, std::uint64_t>, 4> kTimeUnits{
     {{'d', 86'400}, {'h', 3'600}, {'m', 60}, {'s', 1}}};
 
 Parsed<std::uint64_t> parse_keep_seconds(std::string_view text) {
-  for (const auto& [letter, seconds] : kTimeUnits) {
-    if (!text.ends_with(letter)) continue;
-    const auto number = parse_number(text.substr(0, text.size() - 1), 1, UINT32_MAX);
-    if (number) return *number * seconds;
-  }
-  return std::unexpected("must be a number with the unit s, m, h or d, such as 7d");
+  // A bare 7 could mean days as well as seconds.
+  const bool has_unit = text.find_first_of("smhd") != std::string_view::npos;
+  if (!has_unit) return std::unexpected("must be a number with the unit s, m, h or d, such as 7d");
+  Parsed<std::uint64_t> seconds = parse_duration(text, DurationUnit::seconds);
+  if (seconds && *seconds == 0) return std::unexpected("must be at least 1s");
+  return seconds;
 }
 
 template <typename Number>
@@ -148,7 +149,7 @@ CLI::App& add_history_action(CLI::App& history, const std::string& name,
                              int (*action)(HistoryFlags&)) {
   CLI::App& command = *history.add_subcommand(name, description);
   command.fallthrough();
-  command.footer("It also takes --url, --database, --ca and --login, as `quorate history` does.");
+  command.footer("It also accepts --url, --database, --ca and --login, as `quorate history` does.");
   command.callback([&flags, action] { flags.action = action; });
   return command;
 }

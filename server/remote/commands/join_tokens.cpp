@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "server/remote/client/client_command.hpp"
+#include "server/remote/client/duration_option.hpp"
 
 namespace quorate {
 namespace {
@@ -66,6 +67,7 @@ void add_join_token_command(CLI::App& cluster, std::function<int()>& chosen) {
       ->type_name("NODE");
   command.add_option("--expires-in", flags->expires_in_s, "How long the token is valid.")
       ->type_name("SECONDS")
+      ->transform(duration_in(DurationUnit::seconds))
       ->default_str("3600")
       ->check(CLI::PositiveNumber);
 }

@@ -85,7 +85,7 @@ void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
       [flags] { return migrate(*flags); }, flags);
   command
       .add_option(
-          "folder", flags->folder,
+          "directory", flags->folder,
           "Numbered .sql files, or the directory of goose, dbmate, golang-migrate, sqlx, Flyway, "
           "Prisma, Diesel, Drizzle, wrangler, sql-migrate or Atlas. Each migration is one "
           "transaction. Down sections and undo files never run.")

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "server/remote/client/client_command.hpp"
+#include "server/remote/client/duration_option.hpp"
 #include "server/remote/shell/cluster_table.hpp"
 #include "server/remote/shell/terminal.hpp"
 #include "server/remote/shell/text_table.hpp"
@@ -165,6 +166,7 @@ void add_node_commands(CLI::App& app, std::function<int()>& chosen) {
                 "Also wait until the cluster can commit without the node.");
   wait.add_option("--timeout", flags->timeout_s, "Exit with 1 after this long.")
       ->type_name("SECONDS")
+      ->transform(duration_in(DurationUnit::seconds))
       ->default_str("60")
       ->check(CLI::PositiveNumber);
 }

@@ -107,7 +107,7 @@ Result<void> choose_tool(const std::map<std::string, JsonTree>& tables, const Hi
       if (history.tool) {
         return fail(ErrorCode::malformed_request,
                     "Both " + history.tool->table + " and " + name +
-                        " have a history of this directory. Name the right one with --table.");
+                        " have a history of this directory. Name the correct one with --table.");
       }
       history.tool = std::move(tool);
     } else if (is_first_run) {

@@ -10,6 +10,7 @@
 #include "core/util/whole_number.hpp"
 #include "server/remote/client/client_command.hpp"
 #include "server/remote/client/database_choice.hpp"
+#include "server/remote/client/duration_option.hpp"
 #include "server/remote/mount/mount_process.hpp"
 #include "server/telemetry/logging.hpp"
 
@@ -69,7 +70,8 @@ void add_mount_modes(CLI::App& command, MountFlags& flags) {
       .add_option("--lease-ms", flags.lease_ms,
                   "With --exclusive: a standby takes over after this much silence. A mount that "
                   "cannot reach the leader stops a little earlier.")
-      ->type_name("N")
+      ->type_name("MS")
+      ->transform(duration_in(DurationUnit::milliseconds))
       ->default_str(std::to_string(flags.lease_ms))
       ->check(CLI::Range(kShortestLeaseMs, kLongestLeaseMs))
       ->needs(exclusive);

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "server/remote/client/client_command.hpp"
+#include "server/remote/client/duration_option.hpp"
 #include "server/remote/shell/mount_table.hpp"
 #include "server/remote/shell/terminal.hpp"
 #include "server/remote/shell/text_table.hpp"
@@ -190,13 +191,15 @@ void add_status_command(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& command = add_client_command(
       app, "status", "Show the nodes of a cluster, and whether they are healthy", chosen,
       [flags] { return show_status(*flags); }, flags);
-  auto* watch = command.add_flag("--watch", flags->watches, "Show it again every second.");
+  auto* watch = command.add_flag("--watch", flags->watches, "Refresh every second.");
   command
       .add_option("--wait", flags->wait_s,
-                  "Wait up to so many seconds until every node runs and the cluster can commit. "
+                  "Wait up to this long, such as 90 or 2m, until every node runs and the cluster "
+                  "can commit. "
                   "The backup does not count then.")
       ->type_name("SECONDS")
-      ->check(CLI::PositiveNumber)
+      ->transform(duration_in(DurationUnit::seconds))
+      ->check(CLI::Validator(CLI::PositiveNumber).description(""))
       ->excludes(watch);
   command.add_flag("--json", flags->is_json, "Print what GET /v1/cluster returns.");
 }
