@@ -30,9 +30,6 @@ TERMS = {
     "response": r"answers?|answered",
 }
 
-# Pages whose terms are not checked yet.
-PENDING = ("docs/guides/command-line.md", "docs/reference/commands.md", "docs/reference/configuration.md")
-
 
 def name(page):
     return str(page.relative_to(ROOT))
@@ -89,8 +86,7 @@ def test_the_readme_is_short():
 
 
 def test_no_page_uses_a_wrong_term():
-    wrong = [f"{name(page)}: {each}" for page in PAGES for each in wrong_terms(page.read_text())
-             if name(page) not in PENDING]
+    wrong = [f"{name(page)}: {each}" for page in PAGES for each in wrong_terms(page.read_text())]
     assert not wrong, "\n".join(wrong)
 
 
