@@ -101,7 +101,7 @@ Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken&
   const Result<JsonTree> joined = redeem_at(*contact, setup, request);
   if (!joined) return fail(ErrorCode::io_error, joined.error().message);
 
-  const NodeId node = joined->value("node", "");
+  NodeId node = joined->value("node", "");
   const auto authority =
       CertificateAuthority::parse(contact->authority.text, joined->value("ca_key", ""));
   if (!authority) return fail(authority);

@@ -96,6 +96,11 @@ Result<NodeSetup> NodeSetup::plan(SetupFlags flags, const std::string& origin) {
   return setup;
 }
 
+std::filesystem::path NodeSetup::ca_file() const {
+  // The two services share that directory.
+  return config_.parent_path() / (service_ && flags_.is_witness ? "witness-ca.crt" : "ca.crt");
+}
+
 std::vector<std::filesystem::path> NodeSetup::key_files() const {
   return {ca_file(), directory_ / "ca.key", directory_ / "node.crt", directory_ / "node.key"};
 }

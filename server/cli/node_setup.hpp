@@ -10,6 +10,7 @@
 
 #include "config/loader.hpp"
 #include "config/setting_values.hpp"
+#include "core/cluster/membership.hpp"
 #include "server/cli/node_service.hpp"
 #include "server/cli/serve_command.hpp"
 #include "server/tls/certificate_authority.hpp"
@@ -66,7 +67,8 @@ class NodeSetup {
 
   const SetupFlags& flags() const { return flags_; }
   const std::filesystem::path& config_file() const { return config_; }
-  std::filesystem::path ca_file() const { return config_.parent_path() / "ca.crt"; }
+  // Beside the configuration file, where users can read it.
+  std::filesystem::path ca_file() const;
   // The command that starts the node again.
   std::string restart_command() const;
 

@@ -80,7 +80,7 @@ Result<std::string> own_address_towards(const std::string& host) {
       with_socket({.host = host, .port = 1}, SOCK_DGRAM, [&own](int socket, const addrinfo& to) {
         sockaddr_storage from{};
         socklen_t size = sizeof(from);
-        auto* const address = static_cast<sockaddr*>(static_cast<void*>(&from));
+        auto* const address = reinterpret_cast<sockaddr*>(&from);
         if (::connect(socket, to.ai_addr, to.ai_addrlen) != 0 ||
             ::getsockname(socket, address, &size) != 0)
           return false;

@@ -30,10 +30,11 @@ def served_certificate(machine):
 def age_certificate(machine, begin_s, end_s):
     """Gives it another validity, in seconds from now."""
     former, now = certificate_of(machine), datetime.datetime.now(datetime.UTC)
-    builder = x509.CertificateBuilder(
-        former.issuer, former.subject, former.public_key(), x509.random_serial_number(), extensions=list(former.extensions)
-    ).not_valid_before(now + datetime.timedelta(seconds=begin_s)).not_valid_after(now + datetime.timedelta(seconds=end_s))
-    aged = builder.sign(serialization.load_pem_private_key((machine.data / "ca.key").read_bytes(), None), hashes.SHA256())
+    begin, end = (now + datetime.timedelta(seconds=seconds) for seconds in (begin_s, end_s))
+    builder = x509.CertificateBuilder(former.issuer, former.subject, former.public_key(), x509.random_serial_number(),
+                                      extensions=list(former.extensions))
+    key = serialization.load_pem_private_key((machine.data / "ca.key").read_bytes(), None)
+    aged = builder.not_valid_before(begin).not_valid_after(end).sign(key, hashes.SHA256())
     (machine.data / "node.crt").write_bytes(aged.public_bytes(serialization.Encoding.PEM))
     return aged
 

@@ -1,9 +1,22 @@
-"""Containers that end with the test."""
+"""Containers that end with the test, and the files of a release."""
 
 import pytest
 
 from containers import Containers
 from deployments import PATIENCE_S
+from shipped import DEBIAN, ROOT, VERSION, install_archive, run
+
+
+@pytest.fixture(scope="session")
+def dist(tmp_path_factory):
+    made = tmp_path_factory.mktemp("dist")
+    run(ROOT / "dev", "release", "--tag", f"v{VERSION}", "--out", made, "archive", f"debian{DEBIAN}", "clients")
+    return made
+
+
+@pytest.fixture(scope="session")
+def installed(dist, tmp_path_factory):
+    return install_archive(dist, tmp_path_factory.mktemp("installed") / "local")
 
 
 @pytest.fixture

@@ -173,6 +173,18 @@ inside quorate health
 shows quorate-witness '^Cannot read' >/dev/null
 inside systemctl stop quorate-witness
 
+echo "- cluster init and join start services, as the user quorate"
+inside bash -ec 'systemctl stop quorate; mkdir /root/former; cp -a /etc/quorate /root/former/etc
+  mv /var/lib/quorate /root/former/data; rm -r /etc/quorate/witness.toml /var/lib/quorate-witness
+  sed -i "/^backup-to/d" /etc/quorate/quorate.toml'
+printed=$(inside quorate cluster init --service --address 127.0.0.1)
+login=$(grep '^  export' <<<"$printed")
+inside bash -ec "$(grep -m 1 '^  quorate cluster join' <<<"$printed") --witness --listen 127.0.0.1:8081 --peer-listen 127.0.0.1:7102" >/dev/null
+inside bash -ec "$login; quorate node wait --count 2; systemctl restart quorate; quorate node wait; quorate sql 'SELECT 1'" >/dev/null
+[[ $(inside systemctl is-enabled quorate-witness) == enabled && $(inside stat -c %U /var/lib/quorate/node.key) == quorate ]]
+inside bash -ec 'systemctl disable --quiet --now quorate-witness; systemctl stop quorate; rm -r /etc/quorate /var/lib/quorate
+  mv /root/former/etc /etc/quorate; mv /root/former/data /var/lib/quorate'
+
 echo "- removed, it leaves the data"
 inside systemctl start quorate
 inside systemctl start quorate-mount@app

@@ -2,12 +2,14 @@
 
 import contextlib
 import pathlib
+import platform
 import re
 import subprocess
 import sys
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+DEBIAN = platform.freedesktop_os_release()["VERSION_ID"]
 VERSION = re.search(r"project\(quorate VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin"}
 PATIENCE_S = 300

@@ -11,23 +11,10 @@ import tarfile
 import zipfile
 
 import pytest
-from shipped import ENVIRONMENT, ROOT, VERSION, follow_tour, install_archive, run, serving
+from shipped import DEBIAN, ENVIRONMENT, ROOT, VERSION, follow_tour, run, serving
 
-DEBIAN = platform.freedesktop_os_release()["VERSION_ID"]
 ARCHIVE = f"quorate-{VERSION}-linux-{platform.machine()}.tar.gz"
 WHEEL, SDIST, TARBALL = (f"quorate-{VERSION}{ending}" for ending in ("-py3-none-any.whl", ".tar.gz", ".tgz"))
-
-
-@pytest.fixture(scope="module")
-def dist(tmp_path_factory):
-    made = tmp_path_factory.mktemp("dist")
-    run(ROOT / "dev", "release", "--tag", f"v{VERSION}", "--out", made, "archive", f"debian{DEBIAN}", "clients")
-    return made
-
-
-@pytest.fixture(scope="module")
-def installed(dist, tmp_path_factory):
-    return install_archive(dist, tmp_path_factory.mktemp("installed") / "local")
 
 
 @pytest.fixture

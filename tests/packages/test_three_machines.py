@@ -1,4 +1,4 @@
-"""docs/start/three-machines.md is true, on machines that are network namespaces."""
+"""docs/start/three-machines.md is true, from the archive, on machines that are network namespaces."""
 
 import os
 import pathlib
@@ -14,14 +14,13 @@ from chaos.machines import Site  # noqa: E402  (found only now)
 from chaos.networks import NamespaceNetwork  # noqa: E402
 
 PAGE = (ROOT / "docs/start/three-machines.md").read_text()
-BINARY = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).absolute()
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="network namespaces need root")
 
 
 @pytest.fixture
-def site(tmp_path):
-    site = Site(tmp_path, NamespaceNetwork(["first", "second", "third", "new"]), BINARY)
+def site(tmp_path, installed):
+    site = Site(tmp_path, NamespaceNetwork(["first", "second", "third", "new"]), installed)
     yield site
     site.close()
 
@@ -34,7 +33,7 @@ def check_shown(shown, printed):
 
 
 def test_one_command_for_each_machine_and_two_to_replace_one(site):
-    init, join, check, replace = (block.strip() for block in re.findall(r"^```sh\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE))
+    init, join, check, replace = re.findall(r"^```sh\n(.*?)\n```", PAGE, re.DOTALL | re.MULTILINE)
     joins = site.init(init)
     check_shown(re.search(r"^```text\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE)[1], site["first"].log())
     check_shown(join, "\n".join(joins))
