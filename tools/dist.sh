@@ -2,7 +2,9 @@
 # Makes the files of a release. The part NAME is the function release_NAME, which writes into $dist.
 source tools/build.sh
 
-readonly RELEASE_PARTS=(archive sources debian12 debian13 image clients)
+readonly USUAL_PARTS=(archive debian12 debian13 image clients)
+# Debian keeps only the source of its current packages, so `sources` requires a machine that is up to date.
+readonly RELEASE_PARTS=("${USUAL_PARTS[@]}" sources)
 declare -rA CODENAMES=([12]=bookworm [13]=trixie)
 
 project_version() { sed -n 's/^project(quorate VERSION \([0-9.]*\) .*/\1/p' CMakeLists.txt; }
@@ -139,7 +141,7 @@ command_release() {
     [[ $1 != --* ]] || shift
     shift
   done
-  ((${#parts[@]})) || parts=("${RELEASE_PARTS[@]}")
+  ((${#parts[@]})) || parts=("${USUAL_PARTS[@]}")
   check_versions
   if [[ ${parts[*]} != clients ]]; then
     install_for_build
