@@ -127,7 +127,8 @@ def test_a_dropped_table_of_a_mounted_database(make_server, tmp_path):
 
     mounted("sqlite3 -bail mnt/app.db", SHOP + """
         CREATE TABLE order_item (id INTEGER PRIMARY KEY, parent REFERENCES orders ON DELETE CASCADE);
-        CREATE INDEX computed ON order_item (id + 1); INSERT INTO order_item VALUES (5, 1);""")
+        CREATE INDEX computed ON order_item (id + 1); INSERT INTO order_item VALUES (5, 1);
+        CREATE TRIGGER added AFTER INSERT ON order_item BEGIN UPDATE orders SET note = 'fired again'; END;""")
     before = reader.sql(CONTENTS)
     now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
     # The drop must not share this millisecond.
