@@ -17,6 +17,7 @@
 #include "server/app/request_span.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/request_id.hpp"
+#include "server/joining/node_gate.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/libsql/libsql_replicas.hpp"
 
@@ -318,7 +319,12 @@ boost::asio::awaitable<HttpResponse> Api::respond_by_name(HttpRequest& request) 
 boost::asio::awaitable<HttpResponse> Api::respond(HttpRequest& request) const {
   std::optional<HttpResponse> response;
   request.database_id = request.database->access.id;
-  if (request.route->needs != Permission::none) {
+  const bool needs_login = request.route->needs != Permission::none;
+  if (needs_login && services_.node_gate != nullptr) {
+    if (auto belongs = services_.node_gate->check_not_expelled(); !belongs)
+      response = refusal(request, std::move(belongs.error()));
+  }
+  if (needs_login && !response) {
     Authenticator& authenticator = services_.process.authenticator;
     const Permission needed = request.route->needs;
     std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);

@@ -4,6 +4,7 @@
 #include <ranges>
 #include <thread>
 
+#include "core/storage/file.hpp"
 #include "server/access/secrets.hpp"
 #include "server/cli/cluster_commands.hpp"
 #include "server/cli/node_setup.hpp"
@@ -34,15 +35,19 @@ Result<JoinContact> contact_at(std::string_view text, const JoinToken& token) {
   const auto parsed = boost::urls::parse_uri(text);
   if (!parsed || parsed->scheme() != "https") {
     return fail(ErrorCode::malformed_request,
-                std::string(text) + " is not a URL like https://10.0.0.1:8080.");
+                std::string(text) + " must be a URL that begins with https://.");
   }
   const std::string url = "https://" + std::string(parsed->encoded_host_and_port());
   const Result<FetchedResponse> response = fetch({.url = url + "/v1/cluster/ca",
                                                   .trusts_any_certificate = true,
                                                   .time = kCaFetchTime,
                                                   .max_bytes = kMaxCaBytes});
-  if (!response)
-    return fail(ErrorCode::io_error, "Cannot reach " + url + ": " + response.error().message + ".");
+  if (!response) {
+    const std::string& why = response.error().message;
+    return fail(ErrorCode::io_error,
+                "Cannot reach " + url + ": " + why + (why.ends_with('.') ? "" : ".") +
+                    " The URL must name a node's port for clients, usually 8080.");
+  }
   const JsonTree json = JsonTree::parse(response->body, nullptr, false);
   const auto field = [&json](const char* name) {
     return json.contains(name) && json[name].is_string() ? json[name].get<std::string>() : "";
@@ -75,13 +80,15 @@ Result<JoinContact> find_contact(const std::string& urls, const JoinToken& token
 // The server must have a certificate of that CA before the token is sent.
 Result<JsonTree> redeem_at(const JoinContact& contact, const NodeSetup& setup,
                            const JsonTree& request) {
-  const std::filesystem::path trusted = setup.ca_file();
+  const std::filesystem::path trusted = with_suffix(setup.ca_file(), ".joining");
+  // An attempt that was interrupted may have left it.
+  std::error_code absent;
+  remove(trusted, absent);
   if (auto written = write_new_file(trusted, contact.authority.text); !written)
     return fail(written);
   ApiClient server;
   server.options = {.url = contact.url, .authorities = trusted};
   Result<JsonTree> joined = server.send_once("/v1/cluster/join", request);
-  std::error_code absent;
   remove(trusted, absent);
   return joined;
 }

@@ -43,6 +43,30 @@ Result<void> take_from_file(const GivenSettings& given, const std::string& name,
   return {};
 }
 
+// A node that is set up runs with its settings, so other options would have no effect.
+Result<void> check_same_options(const SetupFlags& flags, const GivenSettings& given) {
+  const auto setting_as = [&given](const std::string& name) {
+    const auto found = given.find(name);
+    return found == given.end() || found->second.values.empty() ? "" : found->second.values.front();
+  };
+  const auto differs = [&](const std::string& name, const std::string& option) {
+    const Parsed<ListenAddress> address = parse_listen_address(option);
+    const std::string value = address ? address_text(address->host, address->port) : option;
+    return !option.empty() && value != setting_as(name) && option != setting_as(name);
+  };
+  const Parsed<ListenAddress> advertised = parse_listen_address(setting_as("peer-advertise"));
+  std::string name;
+  if (advertised && !flags.addresses.empty() && flags.addresses.front() != advertised->host)
+    name = "peer-advertise";
+  if (differs("listen", flags.listen)) name = "listen";
+  if (differs("peer-listen", flags.peer_listen)) name = "peer-listen";
+  if (differs("node-id", flags.node)) name = "node-id";
+  if (name.empty()) return {};
+  return setup_mistake("This machine is already a node, with " + name + " = \"" + setting_as(name) +
+                       "\". Options count only the first time. Leave them out, and edit the "
+                       "node's configuration file.");
+}
+
 Result<ListenAddress> listen_address(const std::string& given, const std::string& option,
                                      ListenAddress usual) {
   Parsed<ListenAddress> address = given.empty() ? std::move(usual) : parse_listen_address(given);
@@ -86,7 +110,10 @@ Result<NodeSetup> NodeSetup::plan(SetupFlags flags, const std::string& origin) {
                          .value_or("")
                          .contains(setup.heading_.substr(0, setup.heading_.size() - 1));
   }
-  if (setup.is_done_) flags.data_directory.clear();
+  if (setup.is_done_) {
+    if (auto same = check_same_options(flags, setup.given_); !same) return fail(same);
+    flags.data_directory.clear();
+  }
   Result<void> taken = take_from_file(setup.given_, "data-dir", flags.data_directory);
   if (taken && !setup.is_done_) taken = take_from_file(setup.given_, "listen", flags.listen);
   if (!taken) return fail(taken);
@@ -106,11 +133,11 @@ std::vector<std::filesystem::path> NodeSetup::key_files() const {
 }
 
 Result<void> NodeSetup::check_unused() const {
-  const std::string afresh = " To set the machine up afresh, move " + directory_.string() + " away";
+  const std::string afresh = " To make it a new node, move " + directory_.string() + " away";
   if (given_.contains("node-id")) {
     const bool is_inside = config_.parent_path() / "" == directory_ / "";
     return setup_mistake(
-        config_.string() + " already makes this machine a node. Start it with `" +
+        config_.string() + " already makes this machine a node. To continue as that node, run `" +
         restart_command() + "`." + afresh +
         (is_inside ? "." : ", and also " + ca_file().string() + " and that node's settings."));
   }
@@ -148,6 +175,10 @@ Result<void> NodeSetup::choose_addresses(const std::function<Result<std::string>
   for (const std::string& host : hosts_) {
     if (!is_certifiable_host(host) || is_any_address(host) || hosts_.front().contains('*'))
       return setup_mistake("--address must be a host name or an IP address, not \"" + host + "\".");
+  }
+  if (!check_can_listen({.host = hosts_.front(), .port = 0}, "--address")) {
+    std::cerr << "quorate: " << hosts_.front()
+              << " is not an address of this machine. It must lead here, such as through NAT.\n";
   }
   std::array<char, 256> name{};
   if (::gethostname(name.data(), name.size() - 1) == 0 && is_certifiable_host(name.data()))

@@ -49,6 +49,7 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
     const std::lock_guard lock(mutex);
     peers.erase(node);
   }
+  void on_expelled(const std::string& why) override { admission->note_expelled(why); }
 
   // --- MessageReceiver, while this node belongs to no cluster; any thread ---
   void receive(Message message) override {

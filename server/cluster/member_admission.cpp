@@ -22,6 +22,10 @@ Result<void> MemberAdmission::admit(const PeerHello& hello) {
   return gate_ == nullptr ? Result<void>() : gate_->admit(hello);
 }
 
+void MemberAdmission::note_expelled(const std::string& why) {
+  if (gate_ != nullptr) gate_->note_expelled(why);
+}
+
 void MemberAdmission::follow(const Cluster& cluster, const Membership& membership) {
   if (gate_ == nullptr) return;
   gate_->follow({.accounts = cluster.known_accounts(),

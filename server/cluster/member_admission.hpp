@@ -1,6 +1,6 @@
 // Applies the NodeGate to the connections of a member, and audits who joins.
 //
-// Threads: the executor of the local nodes, except for admit().
+// Threads: the executor of the local nodes, except for admit() and note_expelled().
 #pragma once
 
 #include <chrono>
@@ -19,6 +19,7 @@ class MemberAdmission {
   MemberAdmission(NodeId own, const MemberServices& services, const Membership& stored);
 
   Result<void> admit(const PeerHello& hello);
+  void note_expelled(const std::string& why);
   void follow(const Cluster& cluster, const Membership& membership);
 
   // Returns the peers whose connections must end. One that has been a member gets some seconds, in

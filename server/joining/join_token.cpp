@@ -1,6 +1,7 @@
 #include "server/joining/join_token.hpp"
 
 #include <algorithm>
+#include <string_view>
 
 #include "core/util/ascii.hpp"
 
@@ -18,10 +19,9 @@ std::string to_text(const JoinToken& token) {
   return std::string(kJoinTokenPrefix) + token.id + "_" + token.fingerprint + "_" + token.secret;
 }
 
-Result<JoinToken> parse_join_token(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  text = text.substr(0, text.find_last_not_of(kBlanks) + 1);
+Result<JoinToken> parse_join_token(std::string pasted) {
+  std::erase_if(pasted, [](char c) { return std::string_view(" \t\r\n").contains(c); });
+  std::string_view text = pasted;
   if (!text.starts_with(kJoinTokenPrefix)) {
     return fail(ErrorCode::malformed_request,
                 "That is not a join token, which begins with quorate-join_. Create one with "

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "core/util/error.hpp"
 
@@ -17,7 +16,7 @@ struct JoinToken {
 };
 
 std::string to_text(const JoinToken& token);
-// Ignores white space around it. Error: malformed_request.
-Result<JoinToken> parse_join_token(std::string_view text);
+// Ignores white space, such as a line break from a terminal. Error: malformed_request.
+Result<JoinToken> parse_join_token(std::string pasted);
 
 }  // namespace quorate

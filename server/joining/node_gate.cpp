@@ -8,12 +8,12 @@
 namespace quorate {
 namespace {
 
-std::unexpected<Error> refuse_node(const PeerHello& hello, const std::string& why,
+std::unexpected<Error> refuse_node(ErrorCode code, const PeerHello& hello, const std::string& why,
                                    bool has_tokens) {
   const std::string remedy =
-      has_tokens ? "If it is still refused after a minute, add the machine with a new join token."
+      has_tokens ? "If that lasts, join the machine with a new token and an empty data directory."
                  : "To add it again, give it a new certificate, or POST /v1/cluster/nodes.";
-  return fail(ErrorCode::not_permitted,
+  return fail(code,
               "The certificate of node " + hello.node + " is refused: " + why + ". " + remedy);
 }
 
@@ -26,6 +26,19 @@ bool is_issued_after(const PeerCertificate& certificate, std::int64_t time_ms) {
 void NodeGate::follow(View view) {
   const std::lock_guard lock(mutex_);
   view_ = std::move(view);
+  if (!view_.leader.empty()) is_expelled_ = false;
+}
+
+void NodeGate::note_expelled(const std::string& why) {
+  const std::lock_guard lock(mutex_);
+  why_expelled_ = why;
+  is_expelled_ = view_.leader.empty();
+}
+
+Result<void> NodeGate::check_not_expelled() const {
+  if (!is_expelled_) return {};
+  const std::lock_guard lock(mutex_);
+  return fail(ErrorCode::node_unavailable, why_expelled_);
 }
 
 Result<void> NodeGate::admit(const PeerHello& hello) {
@@ -62,18 +75,19 @@ Result<void> NodeGate::judge(const PeerHello& hello) const {
   const bool may_be_behind = view_.leader.empty() || view_.leader == hello.node;
   const auto refuse_unless_behind = [&](const std::string& why) -> Result<void> {
     if (may_be_behind && says_it_belongs) return {};
-    return refuse_node(hello, why, is_strict);
+    return refuse_node(ErrorCode::not_permitted, hello, why, is_strict);
   };
   const std::string unknown = "its key is not among the admitted ones";
   if (!record) return is_expected || !is_strict ? Result<void>() : refuse_unless_behind(unknown);
   if (std::ranges::find(record->former_keys, key) != record->former_keys.end())
-    return refuse_node(hello, "another machine has taken its place", is_strict);
+    return refuse_node(ErrorCode::not_found, hello, "another machine has taken its place",
+                       is_strict);
   const bool fits = !is_strict || record->key.empty() || record->key == key;
   // A removal may have failed after it was recorded.
   if (record->removed_ms == 0 || is_the_member(hello))
     return fits ? Result<void>() : refuse_unless_behind(unknown);
   const std::string removed = "the node was removed from the cluster";
-  if (record->key == key) return refuse_node(hello, removed, is_strict);
+  if (record->key == key) return refuse_node(ErrorCode::not_found, hello, removed, is_strict);
   if (!is_strict && is_issued_after(hello.certificate, record->removed_ms)) return {};
   return refuse_unless_behind(removed);
 }

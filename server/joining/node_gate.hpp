@@ -5,6 +5,7 @@
 // of them may lead. So without a leader, it trusts the CA about peers that say they are members.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -37,20 +38,29 @@ class NodeGate {
   explicit NodeGate(Options options) : options_(std::move(options)) {}
 
   void follow(View view);
-  // Error: not_permitted, which says what to do.
+  // Errors, which say what to do: not_found if the key was removed or replaced, else not_permitted.
   Result<void> admit(const PeerHello& hello);
   // Returns the key with which that member last connected to this process, or an empty text.
   std::string key_of(const NodeId& member) const;
+
+  // A peer has refused this node's own key for good. That holds until this node knows a leader,
+  // because an admin may have added it again without that peer's knowledge.
+  void note_expelled(const std::string& why);
+  // Error: node_unavailable. Such a node must not serve its old data to its old users.
+  Result<void> check_not_expelled() const;
 
  private:
   Result<void> judge(const PeerHello& hello) const;
   bool is_the_member(const PeerHello& hello) const;
 
   Options options_;
+  // Changes with `why_expelled_`. Every request reads it.
+  std::atomic<bool> is_expelled_ = false;
   // Guards all members below.
   mutable std::mutex mutex_;
   View view_;
   std::map<NodeId, std::string> keys_;
+  std::string why_expelled_;
 };
 
 }  // namespace quorate

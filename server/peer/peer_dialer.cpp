@@ -268,6 +268,8 @@ asio::awaitable<void> PeerDialer::refuse(PendingSocket& pending, const PeerRefus
 void PeerDialer::on_answer(Target& target, const PeerRefusal& refusal) {
   target.is_found = refusal.code == kConnectedAlready;
   if (target.is_found) return;
+  if (refusal.status == 403 && refusal.code == to_string(ErrorCode::not_found))
+    peer_table_.note_expelled(refusal.detail);
   if (!limiter_.allows("refused|" + target.address + "|" + refusal.code)) return;
   spdlog::warn("{} refuses this node: {} ({} {})", target.name(), refusal.detail, refusal.status,
                refusal.code);

@@ -19,6 +19,9 @@ class PeerObserver {
   // connected.
   virtual void on_connected(const PeerHello& hello) = 0;
   virtual void on_disconnected(const NodeId& node) = 0;
+  // The admit() of a process that we dialed has failed with not_found: it knows that this node is
+  // no longer a member.
+  virtual void on_expelled(const std::string& /*why*/) {}
 };
 
 }  // namespace quorate

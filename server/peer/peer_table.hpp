@@ -64,6 +64,8 @@ class PeerTable final : public PeerConnectionOwner {
   void on_closed(const std::shared_ptr<PeerConnection>& connection,
                  const std::string& reason) override;
 
+  void note_expelled(const std::string& why) { observer_.on_expelled(why); }
+
  private:
   std::shared_ptr<PeerConnection> make(PeerStream stream, PeerHello hello, bool dialed_here);
   void add(const std::shared_ptr<PeerConnection>& connection);

@@ -103,7 +103,7 @@ def test_a_server_with_another_ca_never_sees_the_token(site, tmp_path):
     finally:
         other.close()
     check_refused(site, line.replace(site["first"].url, other["first"].url), "Cannot reach")
-    check_refused(site, line.replace("https:", "http:"), "is not a URL like https:")
+    check_refused(site, line.replace("https:", "http:"), "begins with https://")
 
 
 def test_a_mistake_on_the_machine_does_not_use_the_token_up(site):
@@ -116,7 +116,13 @@ def test_a_mistake_on_the_machine_does_not_use_the_token_up(site):
     assert result.returncode == 2 and "already makes this machine a node" in result.stderr, result
     for fields in ({"hosts": ["a,DNS:b"]}, {"public_key": "x"}, {"attempt": "short"}, {"node": "a b"}):
         assert redeem(site, line, **fields).status_code == 400, fields
-    assert redeem(site, line).status_code == 201
+    token = token_of(line)
+    assert redeem(site, line, token=f"{token[:70]}\r\n{token[70:]} ").status_code == 201
+
+
+def test_other_options_are_not_ignored_when_the_command_is_repeated(site):
+    result = site["first"].run("quorate cluster init --address db1.example")
+    assert result.returncode == 2 and 'peer-advertise = "127.0.0.1:' in result.stderr, result
 
 
 def test_a_running_or_unknown_node_cannot_be_replaced(site):

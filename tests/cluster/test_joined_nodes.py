@@ -1,13 +1,14 @@
 """The life of nodes that have joined by token: they restart, renew their certificates, and are removed for good."""
 
 import datetime
+import re
 import shutil
 import ssl
 
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
-from processes import BINARY, PATIENCE_S, LeashedNetwork, wait_until
+from processes import BINARY, PATIENCE_S, ROOT, LeashedNetwork, wait_until
 
 from chaos.machines import Site  # isort: skip  (processes makes it importable)
 
@@ -70,7 +71,13 @@ def test_a_removed_machine_stays_out_although_it_has_the_key_of_the_ca(site):
     assert "Removed node n3" in site.must("quorate node remove n3")
     third.wait_log("has been removed")
     third.kill()
+    third.start()
+    third.wait_log("the node was removed from the cluster")
+    refused = site.request("POST", "/v1/query", {"sql": "SELECT 1", "consistency": "local"}, machine="third")
+    assert refused.status_code == 503 and "was removed" in refused.text, refused.text
+    third.kill()
     shutil.rmtree(third.data / "n3")
+    third.log_path.unlink()
     third.start()
     third.wait_log("the node was removed from the cluster")
     third.kill()
@@ -104,6 +111,38 @@ def test_a_node_that_was_away_follows_a_leader_that_it_has_never_heard_of(site):
     site.must("quorate node wait n3 --safe-to-stop")
     assert site.nodes()["n4"]["role"] == "leader"
     assert "n4" not in site.must("quorate node transfer")
+
+
+def test_machines_join_a_cluster_that_was_restored_with_the_keys_of_the_lost_one(site):
+    first, backups = site.start_three()["first"], site.folder / "backups"
+    first.kill()
+    first.serve(f"quorate serve --config {first.data}/quorate.toml --backup-to {backups} --backup-every-ms 100")
+    site.must("quorate node wait")
+    site.must("quorate node transfer n1")
+    site.must("quorate sql 'CREATE TABLE t (x)'")
+    assert wait_until(lambda: "CREATE TABLE t" in first.run(f"quorate backup log --from {backups}").stdout, PATIENCE_S, 0.2)
+    for machine in site.machines.values():
+        machine.kill()
+        machine.wipe()
+    guide = (ROOT / "docs/operating/backups.md").read_text().split("### After losing the cluster")[1]
+    restore, start = re.findall(r"^```sh\n(.*?)```", guide, re.DOTALL | re.MULTILINE)[:2]
+    script = (restore + start).replace("\\\n", "").replace("/mnt/backups", str(backups))
+    script = script.replace("10.0.0.1:8080", first.url.removeprefix("https://")).replace("10.0.0.1:7101", first.peer)
+    *preparations, serve = script.splitlines()
+    for line in preparations:
+        site.must(line)
+    first.serve(serve + " --hand-back-after-ms 600000")
+    site.variables["QUORATE_CA"] = str(first.folder / "certs/ca.crt")
+    site.must("quorate node wait")
+    for name, node in (("second", "n4"), ("third", "n5")):
+        site[name].serve(site.must("quorate cluster token"))
+        site.must(f"quorate node wait {node}")
+    # A follower is trusted only by its recorded key.
+    first.kill()
+    site.ask("second")
+    site.must("quorate sql 'INSERT INTO t VALUES (1)'")
+    first.start()
+    site.must("quorate node wait --count 3")
 
 
 def test_a_dead_node_is_removed_in_dual_write_and_commands_say_what_is_wrong(site):

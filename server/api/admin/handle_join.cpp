@@ -146,9 +146,11 @@ boost::asio::awaitable<Result<JsonTree>> let_join(const ClusterServices& service
               {"peers", peers_to_join(*status, admission->node)},
               {"certificate", *certificate},
               {"ca_key", authority.private_key()}};
-    // The first node has had no token.
-    if (!find_node_key(accounts, own))
-      put(admission->change, with_key(accounts, own, own_node_key(services)));
+    // The first node has had no token. After a restore, the accounts have its predecessor's key.
+    const std::string own_key = own_node_key(services);
+    const std::optional<NodeKey> recorded = find_node_key(accounts, own);
+    if (!own_key.empty() && (!recorded || recorded->key != own_key))
+      put(admission->change, with_key(accounts, own, own_key));
     return std::move(admission->change);
   };
   const Result<std::uint64_t> index = co_await change_accounts(
