@@ -71,8 +71,10 @@ def test_a_removed_machine_stays_out_although_it_has_the_key_of_the_ca(site):
     assert "Removed node n3" in site.must("quorate node remove n3")
     third.wait_log("has been removed")
     third.kill()
+    third.log_path.unlink()
     third.start()
-    third.wait_log("the node was removed from the cluster")
+    third.wait_log("listening on")
+    third.wait_log("refuses this node: The certificate of node n3 is refused: the node was removed")
     refused = site.request("POST", "/v1/query", {"sql": "SELECT 1", "consistency": "local"}, machine="third")
     assert refused.status_code == 503 and "was removed" in refused.text, refused.text
     third.kill()
@@ -118,9 +120,11 @@ def test_machines_join_a_cluster_that_was_restored_with_the_keys_of_the_lost_one
     first.kill()
     first.serve(f"quorate serve --config {first.data}/quorate.toml --backup-to {backups} --backup-every-ms 100")
     site.must("quorate node wait")
-    site.must("quorate node transfer n1")
-    site.must("quorate sql 'CREATE TABLE t (x)'")
-    assert wait_until(lambda: "CREATE TABLE t" in first.run(f"quorate backup log --from {backups}").stdout, PATIENCE_S, 0.2)
+    created = site.request("POST", "/v1/transactions", {"statements": [{"sql": "CREATE TABLE t (x)"}]}).json()["index"]
+
+    def is_backed_up():
+        return site.request("GET", "/v1/cluster").json().get("backup", {}).get("index", 0) >= created
+    assert wait_until(is_backed_up, PATIENCE_S, 0.1)
     for machine in site.machines.values():
         machine.kill()
         machine.wipe()
