@@ -52,7 +52,7 @@ pkg_check_modules(LIBEDIT REQUIRED IMPORTED_TARGET libedit)
 pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.12)
 pkg_check_modules(LIBPQ REQUIRED IMPORTED_TARGET libpq)
 
-# What one thread allocates another one frees here, which tcmalloc does better than the C library (docs/reference/performance.md).
+# What one thread allocates another one frees here, which tcmalloc does better than the C library (decision 0012).
 add_library(quorate_allocator INTERFACE)
 if(NOT QUORATE_SANITIZE)  # sanitizers have allocators of their own
   pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)

@@ -29,7 +29,7 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
      "rolled back."},
     {"forbidden_sql", 422, "SQL not allowed",
      "The statement would break replication or the isolation of transactions, for example BEGIN, "
-     "COMMIT, ATTACH, temporary tables, or a write to a table whose name starts with _cluster_. Or "
+     "COMMIT, ATTACH, or a write to a table whose name starts with _cluster_. Or "
      "a query tried to write. The whole transaction was rolled back."},
     {"not_permitted", 403, "Not permitted",
      "You are logged in, but may not do this; `detail` says what is missing. Nothing was changed. "
@@ -129,7 +129,8 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
     {"target_too_long", 414, "URL too long",
      "Send the query as POST /v1/query, with the SQL in the body."},
     {"unsupported_media_type", 415, "Unsupported media type",
-     "`detail` names the Content-Type that this path expects. Text must be UTF-8."},
+     "`detail` names the Content-Type that this path expects. JSON must be UTF-8. Scripts and "
+     "uploads may name another encoding in `charset`."},
     {"expectation_failed", 417, "Expectation failed", "Only `Expect: 100-continue` is supported."},
     {"http_version", 426, "HTTP/1.1 required",
      "The result is streamed in chunks, so that a client can tell a complete result from one that "
