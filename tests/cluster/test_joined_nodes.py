@@ -149,6 +149,20 @@ def test_machines_join_a_cluster_that_was_restored_with_the_keys_of_the_lost_one
     site.must("quorate node wait --count 3")
 
 
+def test_a_removal_that_is_refused_changes_nothing(site):
+    second, third = site.start_three()["second"], site["third"]
+    second.kill()
+    site.wait_down("n2")
+    assert "too few of the remaining nodes" in site["first"].run("quorate node remove n3").stderr
+    second.start()
+    site.must("quorate node wait")
+    former = site.nodes()["n3"]["instance"]
+    third.kill()
+    shutil.rmtree(third.data / "n3")
+    third.start()
+    assert wait_until(lambda: site.nodes()["n3"]["instance"] != former, PATIENCE_S, 0.2), third.log()
+
+
 def test_a_dead_node_is_removed_in_dual_write_and_commands_say_what_is_wrong(site):
     site.start_three()
     assert site.request("PUT", "/v1/cluster/mode", {"mode": "dual_write"}).status_code == 200

@@ -180,6 +180,11 @@ HandlerResult delete_cluster_node(const ClusterServices& services, const HttpReq
   Result<std::uint64_t> index = co_await await_result<std::uint64_t>(deadline, std::move(start));
   // It had a certificate, but never became a member.
   if (!index && index.error().code == ErrorCode::not_found && *revoked) index = **revoked;
+  // Only these refusals show that the node is still a member.
+  const bool stays = !index && index.error().outcome == Outcome::not_applied &&
+                     (index.error().code == ErrorCode::malformed_request ||
+                      index.error().code == ErrorCode::node_unavailable);
+  if (stays && *revoked) co_await withdraw_revocation(services, request, node);
   if (!index) co_return fail(index);
   co_return changed(*index, {{"removed", node}, {"index", *index}});
 }

@@ -71,6 +71,19 @@ boost::asio::awaitable<Result<std::optional<std::uint64_t>>> revoke_certificate(
   co_return co_await change_accounts(services.process, services.limits.core, request, change);
 }
 
+boost::asio::awaitable<void> withdraw_revocation(const ClusterServices& services,
+                                                 const HttpRequest& request, NodeId node) {
+  const auto change = [&node](const Accounts& accounts) -> Result<AccountsChange> {
+    NodeKey record = find_node_key(accounts, node).value_or(NodeKey{.node = node});
+    record.removed_ms = 0;
+    AccountsChange changed;
+    put(changed, record);
+    return changed;
+  };
+  [[maybe_unused]] const Result<std::uint64_t> index =
+      co_await change_accounts(services.process, services.limits.core, request, change);
+}
+
 boost::asio::awaitable<Result<void>> accept_certificate(const ClusterServices& services,
                                                         const HttpRequest& request, NodeId node) {
   const Result<SharedAccounts> known = co_await accounts_with_node_keys(services);

@@ -24,6 +24,11 @@ std::string own_node_key(const ClusterServices& services);
 boost::asio::awaitable<Result<std::optional<std::uint64_t>>> revoke_certificate(
     const ClusterServices& services, const HttpRequest& request, NodeId node);
 
+// Undoes that, after the removal was refused. If this fails too, the node is still accepted while
+// it keeps its files.
+boost::asio::awaitable<void> withdraw_revocation(const ClusterServices& services,
+                                                 const HttpRequest& request, NodeId node);
+
 // Accepts the node's certificate, although it was removed or has no join token.
 boost::asio::awaitable<Result<void>> accept_certificate(const ClusterServices& services,
                                                         const HttpRequest& request, NodeId node);
