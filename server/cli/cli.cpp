@@ -54,8 +54,8 @@ constexpr std::string_view kServeFooter =
     "  quorate serve\n"
     "  quorate serve --db /disk1/shop.db --db /disk2/shop.db --db /disk3/shop.db --mode "
     "dual_write\n"
-    "  quorate serve --node-id n1 --peer-listen 10.0.0.1:7001 --cluster "
-    "n1=10.0.0.1:7001,n2=10.0.0.2:7001,n3=10.0.0.3:7001\n";
+    "  quorate serve --node-id n1 --peer-listen 127.0.0.1:7101 --cluster "
+    "n1=127.0.0.1:7101,n2=127.0.0.1:7102,n3=127.0.0.1:7103\n";
 
 std::map<std::string, std::string> own_environment() {
   std::map<std::string, std::string> variables;
@@ -105,7 +105,7 @@ constexpr std::string_view kWitnessFooter =
     "A witness serves health and metrics over HTTP, at --listen.\n"
     "\n"
     "Examples:\n"
-    "  quorate witness --peer-listen 10.0.0.3:7001 --join 10.0.0.1:7001 --join 10.0.0.2:7001\n";
+    "  quorate witness --peer-listen 127.0.0.1:7103 --join 127.0.0.1:7101 --join 127.0.0.1:7102\n";
 
 struct ServeFlags {
   bool witness = false;

@@ -18,8 +18,6 @@ from manual_commands import Settings, check_command, parse_quorate
 # These blocks are given to the real program by another test.
 RUN_ELSEWHERE = {("docs/operating/proxies.md", language): "tests/api/test_proxies.py"
                  for language in ("haproxy", "nginx", "caddy")}
-# The examples in the --help of `serve` and `witness` leave out their certificates.
-INCOMPLETE_HELP = re.compile(r"docs/reference/commands.md:.*:7001` refuses.*\n.*so they need certificates.*")
 JSON_TOKEN = re.compile(
     r'\s*(?:(\.\.\.|[][{}:,])|("(?:[^"\\\n]|\\.)*")|true|false|null|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?)')
 # What may follow each kind of token: s is a string, v another value, and a dot is `...`.
@@ -128,8 +126,7 @@ def settings(tmp_path_factory):
 
 @pytest.mark.parametrize("name", manual.PAGES)
 def test_page(name, settings, server):
-    mistakes = Page(name, settings, server).mistakes((ROOT / name).read_text())
-    if mistakes := [mistake for mistake in mistakes if not INCOMPLETE_HELP.fullmatch(mistake)]:
+    if mistakes := Page(name, settings, server).mistakes((ROOT / name).read_text()):
         pytest.fail("\n\n".join(mistakes), pytrace=False)
 
 
