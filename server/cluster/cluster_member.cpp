@@ -194,6 +194,13 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
   } else if (const Member* self = files->latest_membership().find(node.id)) {
     node.preferred_leader = self->preferred;
   }
+  // A witness's directory looks like that of a data node that has lost its database.
+  const Membership stored = files->latest_membership();
+  if (const Member* self = stored.find(node.id);
+      self != nullptr && self->witness && !node.witness && !files->meta) {
+    return fail(ErrorCode::identity_mismatch,
+                "Node " + node.id + " is a witness. Start it with `quorate witness`.");
+  }
   if (auto checked = check_identity(node, *files, config.cluster_id); !checked)
     return fail(checked);
   if (files->belongs_to_cluster()) {

@@ -95,6 +95,11 @@ def test_a_removed_machine_stays_out_although_it_has_the_key_of_the_ca(site):
     assert site.nodes()["n4"]["role"] == "witness"
     joins = [event["answer"]["node"] for event in site.audit() if event["what"] == "node_joined"]
     assert joins == ["n2", "n3", "n4"]
+    third.kill()
+    result = third.run(f"quorate serve --config {third.data}/quorate.toml")
+    assert result.returncode == 2 and "is a witness" in result.stderr, result
+    third.serve(f"quorate witness --config {third.data}/quorate.toml").wait_log("listening on")
+    site.must("quorate node wait n4")
 
 
 def test_a_node_that_was_away_follows_a_leader_that_it_has_never_heard_of(site):
