@@ -108,9 +108,10 @@ bool SqlShell::report(const Result<void>& result) const {
 bool report_in_file(const std::string& file, const Result<void>& result) {
   if (result) return true;
   const std::string& message = result.error().message;
-  const bool names_file =
-      message.starts_with(file + ":") || message.starts_with("Cannot read " + file);
-  std::cerr << "quorate: " << on_one_line(names_file ? message : file + ": " + message) << "\n";
+  // These name the file themselves, or are not about its contents.
+  const bool is_whole =
+      result.error().code == ErrorCode::not_found || result.error().code == ErrorCode::io_error;
+  std::cerr << "quorate: " << on_one_line(is_whole ? message : file + ": " + message) << "\n";
   return false;
 }
 
