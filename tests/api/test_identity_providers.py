@@ -1,4 +1,4 @@
-"""The recipes of docs/operating/identity-providers.md with tokens in each provider's shape, and what keys and signatures pass."""
+"""The recipes of docs/operating/identity-providers.md with each provider's tokens, and which keys are accepted."""
 
 import base64
 import concurrent.futures

@@ -163,6 +163,7 @@ def test_one_node_is_restored_and_grows(make_server, tmp_path):
     assert serve(start).stop() == 0
     server = serve(scripts(ONE_NODE, "Adding nodes later")[0])
     wait_until(server, lambda: nodes(server) == ["n1", "n2", "n3"])
+    wait_until(server, lambda: server.query("SELECT x FROM t", consistency="local", node="n3").ok)
     assert server.rows("SELECT x FROM t", consistency="local", node="n3") == [[1], [2]]
 
 

@@ -127,7 +127,7 @@ def test_a_restarted_node_is_neither_ready_nor_running_before_it_has_the_rows(ma
 
 
 class Machines:
-    """Runs the loop of docs/operating/upgrading.md. `ssh` sets the URL of a node, and `systemctl` has it restarted here."""
+    """Runs the loop of docs/operating/upgrading.md. `ssh` sets a node's URL, and `systemctl` restarts it here."""
 
     def __init__(self, cluster, directory):
         self.cluster, self.directory = cluster, directory

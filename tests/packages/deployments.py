@@ -68,7 +68,8 @@ def follow_docker(guide, words, folder, logs):
     command `logs` for the logs. Returns what the commands print."""
     script = commands_in(guide, words)
     files = re.findall(r"deploy/[\w-]+\.yaml", script)
-    services = [name for file in files for name in yaml.safe_load((ROOT / file).read_text(encoding="utf-8"))["services"]]
+    services = [name for file in files
+                for name in yaml.safe_load((ROOT / file).read_text(encoding="utf-8"))["services"]]
     for named in re.findall(r" logs -f (.*)", script):
         assert set(named.split()) <= set(services)
     docker = 'docker() { [[ " $* " != *" logs "* ]] || eval "$LOGS"; }\n'
