@@ -4609,7 +4609,7 @@ paths:
       summary: Get the certificate of the cluster's CA
       description: |
         Compare its fingerprint with one that you got another way, such as in a join token, before you trust it. A node
-        without `--ca-key` responds with 501.
+        without `--ca-key` responds with 404.
       parameters:
         - $ref: '#/components/parameters/RequestId'
       responses:
@@ -4624,10 +4624,13 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/ClusterCa'
+              example:
+                certificate: "-----BEGIN CERTIFICATE-----\nMIIB...\n-----END CERTIFICATE-----\n"
+                fingerprint: 83994d773549f667e62315c09fe0f8dd12d2152786cfac970bcf1510bebc82dc
         '400':
           $ref: '#/components/responses/BadRequest'
-        '501':
-          $ref: '#/components/responses/NotSupported'
+        '404':
+          $ref: '#/components/responses/NotFound'
         default:
           $ref: '#/components/responses/HttpError'
 
@@ -4639,7 +4642,7 @@ paths:
       summary: Create a token with which one machine can join
       description: |
         The token works once, and is shown only here. Its holder gets all data and the CA's key. `DELETE /v1/tokens/{id}`
-        revokes it. A node without `--ca-key` responds with 501.
+        revokes it. A node without `--ca-key` responds with 404.
       parameters:
         - $ref: '#/components/parameters/RequestId'
       requestBody:
@@ -4662,6 +4665,11 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/CreatedJoinToken'
+              example:
+                id: 35w5yr13wud4
+                expires_ms: 1777642267000
+                replaces: n3
+                token: quorate-join_35w5yr13wud4_83994d77...
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':
@@ -4680,8 +4688,6 @@ paths:
           $ref: '#/components/responses/Overloaded'
         '500':
           $ref: '#/components/responses/ServerError'
-        '501':
-          $ref: '#/components/responses/NotSupported'
         '503':
           $ref: '#/components/responses/Unavailable'
         '507':
@@ -4720,6 +4726,11 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/JoinedNode'
+              example:
+                node: n3
+                peers: ['10.0.0.1:7101', '10.0.0.2:7101']
+                certificate: "-----BEGIN CERTIFICATE-----\nMIIB...\n-----END CERTIFICATE-----\n"
+                ca_key: "-----BEGIN PRIVATE KEY-----\n...\n-----END PRIVATE KEY-----\n"
         '400':
           $ref: '#/components/responses/BadRequest'
         '403':
@@ -4736,8 +4747,6 @@ paths:
           $ref: '#/components/responses/Overloaded'
         '500':
           $ref: '#/components/responses/ServerError'
-        '501':
-          $ref: '#/components/responses/NotSupported'
         '503':
           $ref: '#/components/responses/Unavailable'
         '507':
@@ -7846,8 +7855,7 @@ components:
           type: integer
           minimum: 1
           maximum: 2592000
-          default: 3600
-          description: After how many seconds it expires.
+          description: After how many seconds it expires. By default, 3600.
         replaces:
           type: string
           description: The new machine takes the place and the id of this node, which must be down.

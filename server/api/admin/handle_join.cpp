@@ -34,7 +34,7 @@ struct JoinBody {
 Result<void> check_can_certify(const ClusterServices& services, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) return known;
   if (services.authority != nullptr) return {};
-  return fail(ErrorCode::not_supported,
+  return fail(ErrorCode::not_found,
               "This node cannot issue certificates. Joining by token requires a cluster from "
               "`quorate cluster init`, or --ca-key on every node.");
 }
