@@ -15,6 +15,7 @@
 
 #include "core/text/text_file.hpp"
 #include "core/util/ascii.hpp"
+#include "core/util/hex.hpp"
 
 namespace quorate {
 namespace {
@@ -67,10 +68,7 @@ std::string sha256_of(const T* object, int (*encode)(const T*, unsigned char**))
   std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
   EVP_Digest(bytes, static_cast<std::size_t>(size), digest.data(), nullptr, EVP_sha256(), nullptr);
   OPENSSL_free(bytes);
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
-  for (const unsigned byte : digest) text.append({kDigits[byte / 16], kDigits[byte % 16]});
-  return text;
+  return to_hex(std::string(digest.begin(), digest.end()));
 }
 
 std::int64_t unix_time_of(const ASN1_TIME* time) {

@@ -24,6 +24,17 @@ boost::asio::awaitable<Result<SharedAccounts>> accounts_with_node_keys(
   co_return accounts;
 }
 
+// Returns the node's record, or a new one.
+NodeKey record_of_node(const Accounts& accounts, const NodeId& node) {
+  return find_node_key(accounts, node).value_or(NodeKey{.node = node});
+}
+
+AccountsChange change_to(const NodeKey& record) {
+  AccountsChange change;
+  put(change, record);
+  return change;
+}
+
 }  // namespace
 
 boost::asio::awaitable<Result<ClusterStatus>> status_of_leader(const ClusterServices& services,
@@ -59,14 +70,12 @@ boost::asio::awaitable<Result<std::optional<std::uint64_t>>> revoke_certificate(
                                ? own_node_key(services)
                                : services.node_gate->key_of(node);
   const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
-    NodeKey record = find_node_key(accounts, node).value_or(NodeKey{.node = node});
+    NodeKey record = record_of_node(accounts, node);
     // It may have come back with a new certificate since it was last removed.
     if (!seen.empty() && (record.key.empty() || record.removed_ms != 0))
       record = with_key(accounts, node, seen);
     record.removed_ms = unix_ms();
-    AccountsChange changed;
-    put(changed, record);
-    return changed;
+    return change_to(record);
   };
   co_return co_await change_accounts(services.process, services.limits.core, request, change);
 }
@@ -74,11 +83,9 @@ boost::asio::awaitable<Result<std::optional<std::uint64_t>>> revoke_certificate(
 boost::asio::awaitable<void> withdraw_revocation(const ClusterServices& services,
                                                  const HttpRequest& request, NodeId node) {
   const auto change = [&node](const Accounts& accounts) -> Result<AccountsChange> {
-    NodeKey record = find_node_key(accounts, node).value_or(NodeKey{.node = node});
+    NodeKey record = record_of_node(accounts, node);
     record.removed_ms = 0;
-    AccountsChange changed;
-    put(changed, record);
-    return changed;
+    return change_to(record);
   };
   [[maybe_unused]] const Result<std::uint64_t> index =
       co_await change_accounts(services.process, services.limits.core, request, change);
@@ -92,11 +99,9 @@ boost::asio::awaitable<Result<void>> accept_certificate(const ClusterServices& s
   const std::optional<NodeKey> former = find_node_key(**known, node);
   if (former ? former->removed_ms == 0 : services.authority == nullptr) co_return Result<void>();
   const auto change = [&node](const Accounts& accounts) -> Result<AccountsChange> {
-    NodeKey record = find_node_key(accounts, node).value_or(NodeKey{.node = node});
+    NodeKey record = record_of_node(accounts, node);
     if (std::exchange(record.removed_ms, 0) != 0) record.key.clear();
-    AccountsChange changed;
-    put(changed, record);
-    return changed;
+    return change_to(record);
   };
   const Result<std::uint64_t> index =
       co_await change_accounts(services.process, services.limits.core, request, change);
