@@ -61,6 +61,8 @@ class EngineDraft {
   // changes can still be applied. Must be called when a sealed batch will not be the next to be
   // committed. Committing changes other than those of the oldest sealed batch does the same.
   virtual void drop_draft() noexcept = 0;
+  // Whether it knows Transaction::is_series. May be called on any thread.
+  virtual bool runs_series() const { return false; }
   // Whether the engine has work of its own to add to the next batch, which should therefore come
   // soon, even if its transaction has no statements.
   virtual bool needs_batch() const { return false; }

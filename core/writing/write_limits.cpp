@@ -121,7 +121,9 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission,
                      "The transaction kept others from writing for too long. Send queries "
                      "to POST /v1/query, where they do not delay writes."};
   }
-  if (is_step(transaction)) {
+  // Its transactions are sent again one by one, so that only a slow one fails.
+  if (transaction.is_series && to_us(ran) > WriteAllowance::kFullUs) return too_long(to_us(ran));
+  if (is_step(transaction) && batches_.empty()) {
     // Putting it back would undo all steps before it.
     const CoreLimits& limits = node_.limits();
     if (!others_wait || ran <= limits.busy_write_time + limits.turn_time) return std::nullopt;

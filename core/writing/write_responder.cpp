@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/data/series.hpp"
 #include "core/telemetry/histogram.hpp"
 #include "core/telemetry/spans.hpp"
 
@@ -35,7 +36,9 @@ void WriteResponder::acknowledge(WriteBatch& done) {
   const std::int64_t now = node_.now_us();
   if (done.kind == EntryKind::batch) {
     write_histograms().commits.add(static_cast<double>(now - done.begun_us) / 1e6);
-    write_histograms().batches.add(static_cast<double>(done.submissions.size()));
+    std::size_t count = 0;
+    for (const Transaction& each : done.transactions) count += transactions_in(each);
+    write_histograms().batches.add(static_cast<double>(count));
     if (spans().has_receiver()) report_spans(done, now);
   }
   scheduler_.expect_clients_of(done, now);

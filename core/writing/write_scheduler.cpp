@@ -29,6 +29,8 @@ std::vector<Submission> alone(Submission&& submission) {
 
 void WriteScheduler::submit(Submission&& submission) {
   if (!cluster_.leads) return return_to_sender(router_, std::move(submission));
+  if (submission.transaction.is_series && !draft_.runs_series())
+    return submission.done(fail(ErrorCode::not_supported, "The engine cannot run a series."));
   if (!node_.keeps(Rule::keep_sequences_in_order)) submission.place.follows = 0;
   if (!node_.keeps(Rule::compare_answers)) {
     for (Statement& statement : submission.transaction.statements) statement.repetition.reset();
