@@ -16,7 +16,8 @@ def outcomes_of(server, table, sql, rows, together):
     """A line with a short timeout always goes by itself."""
     server.must_write(SCHEMA.format(t=table))
     fields = {} if together else {"timeout_ms": 9999}
-    data = "".join(json.dumps({"statements": [{"sql": sql.format(t=table), "params": row}], **fields}) + "\n" for row in rows)
+    sql = sql.format(t=table)
+    data = "".join(json.dumps({"statements": [{"sql": sql, "params": row}], **fields}) + "\n" for row in rows)
     *outcomes, end = stream(server, data)
     told = [each.get("results") or (each["error"]["code"], each["error"]["line"]) for each in outcomes]
     return told, end, server.rows(f"SELECT * FROM {table}", max_rows=ALL_LINES)
@@ -40,7 +41,8 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_lines_have_the_outcomes_that_they_have_alone(server, case):
     sql, rows = CASES[case]
-    assert outcomes_of(server, f"{case}_series", sql, rows, True) == outcomes_of(server, f"{case}_alone", sql, rows, False)
+    together = outcomes_of(server, f"{case}_series", sql, rows, True)
+    assert together == outcomes_of(server, f"{case}_alone", sql, rows, False)
 
 
 def test_the_lines_before_a_slow_one_do_not_fail_with_it(make_server):
