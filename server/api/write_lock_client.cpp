@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -60,22 +59,14 @@ void WriteLockClient::forget() {
 }
 
 void WriteLockClient::release() {
-  if (is_requested()) send_release([](const Result<WriteReceipt>&) {});
+  const std::uint64_t id = state_.id;
   forget();
-}
-
-// Nothing is committed, whatever the response is.
-awaitable<void> WriteLockClient::roll_back(Deadline deadline) {
-  auto start = [this](Database::Callback<WriteReceipt> done) { send_release(std::move(done)); };
-  if (is_requested()) std::ignore = co_await await_result<WriteReceipt>(deadline, std::move(start));
-  forget();
-}
-
-void WriteLockClient::send_release(Database::Callback<WriteReceipt> done) {
+  if (id == 0) return;
   WriteOptions options{.deadline = deadline_after(limits_.default_timeout), .context = context_};
   // Others wait for it, also if the client has left.
   options.context.is_abandoned.reset();
-  database_.write({.lock = LockStep::release(state_.id)}, std::move(options), std::move(done));
+  database_.write({.lock = LockStep::release(id)}, std::move(options),
+                  [](const Result<WriteReceipt>&) {});
 }
 
 awaitable<Result<WriteReceipt>> WriteLockClient::send(Transaction step, Deadline deadline,

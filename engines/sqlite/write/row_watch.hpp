@@ -86,7 +86,4 @@ class RowWatch {
   BatchSummary summary_;
 };
 
-// Adds what a later batch has done.
-void add_to(BatchSummary& summary, const BatchSummary& later);
-
 }  // namespace quorate

@@ -18,7 +18,10 @@ bool runs_at_once_after(const std::string& key) {
   pair.wait();
   pair.settle();
   const bool is_at_once = second.has_value();
-  pair.pass_first_moments();
+  for (int i = 0; i < 30; ++i) {
+    pair.wait();
+    pair.settle();
+  }
   pair.executor.run_later();
   pair.settle();
   CHECK(NodePair::is_applied(second));
