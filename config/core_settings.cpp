@@ -16,10 +16,19 @@ Applied apply_snapshot_rate(ServeConfig& config, std::string_view given) {
   return {};
 }
 
-Applied apply_snapshot_compression(ServeConfig& config, std::string_view given) {
-  if (given != "on" && given != "off") return std::unexpected("must be on or off");
-  config.cluster.limits.snapshot_compression = given == "on";
-  return {};
+Setting on_or_off(std::string name, std::string group, bool CoreLimits::* limit,
+                  std::string documentation) {
+  const auto apply = [limit](ServeConfig& config, std::string_view given) -> Applied {
+    if (given != "on" && given != "off") return std::unexpected("must be on or off");
+    config.cluster.limits.*limit = given == "on";
+    return {};
+  };
+  return {.name = std::move(name),
+          .group = std::move(group),
+          .value_name = "on|off",
+          .documentation = std::move(documentation),
+          .default_text = ServeConfig().cluster.limits.*limit ? "on" : "off",
+          .apply = apply};
 }
 
 }  // namespace
@@ -110,6 +119,9 @@ void add_core_limits(std::vector<Setting>& settings) {
       "turn-time-ms", limits, [](ServeConfig& c) -> auto& { return c.cluster.limits.turn_time; },
       "How long an interactive transaction may hold the write lock in total while other writes "
       "wait."));
+  add(on_or_off("early-lock-release", limits, &CoreLimits::early_lock_release,
+                "Whether an interactive transaction gets the write lock before earlier writes "
+                "are committed. With off, it never reads uncommitted data, and is slower."));
   add(milliseconds(
       "idle-transaction-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.idle_transaction_time; },
@@ -159,12 +171,8 @@ void add_catch_up(std::vector<Setting>& settings) {
        .documentation = "How fast a node receives a snapshot.",
        .default_text = "unlimited",
        .apply = apply_snapshot_rate});
-  add({.name = "snapshot-compression",
-       .group = catch_up,
-       .value_name = "on|off",
-       .documentation = "Whether a node requests snapshots in compressed chunks.",
-       .default_text = ServeConfig().cluster.limits.snapshot_compression ? "on" : "off",
-       .apply = apply_snapshot_compression});
+  add(on_or_off("snapshot-compression", catch_up, &CoreLimits::snapshot_compression,
+                "Whether a node requests snapshots in compressed chunks."));
 }
 
 void add_timing(std::vector<Setting>& settings) {

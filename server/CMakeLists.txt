@@ -105,6 +105,7 @@ add_library(quorate_server STATIC
   api/transactions/transaction_reads.cpp
   api/transactions/transaction_json.cpp
   api/transactions/transaction_stream.cpp
+  api/transactions/waiting_lines.cpp
   api/web_socket_upgrade.cpp
   api/write_lock_client.cpp
   app/access_options.cpp

@@ -96,6 +96,8 @@ struct CoreLimits {
   // how long it may hold the writer in all.
   std::chrono::milliseconds turn_silence{1'000};
   std::chrono::milliseconds turn_time{3'000};
+  // Whether such a transaction may run on top of undecided ones.
+  bool early_lock_release = true;
   // In a database that replicates itself: after so much silence, it is rolled back.
   std::chrono::milliseconds idle_transaction_time{10'000};
   // Results being read in chunks, per node.

@@ -132,6 +132,10 @@ enum class Rule {
   replay_after_lost_turn,
   // Its first step sees every write that was acknowledged before it was sent.
   open_turns_on_current_data,
+  // A step's error, and a rollback, are reported only once all that the step rests on is decided.
+  end_steps_once_decided,
+  // Transactions on the shelf are run again if the engine has dropped its draft.
+  notice_lost_shelf,
   // Every node keeps the outcomes of transactions with keys, because any of them may become leader.
   keep_outcomes_everywhere,
   // One wrong clock cannot make kept outcomes expire.
@@ -242,6 +246,8 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::compare_answers, "compare_answers"},
     {Rule::replay_after_lost_turn, "replay_after_lost_turn"},
     {Rule::open_turns_on_current_data, "open_turns_on_current_data"},
+    {Rule::end_steps_once_decided, "end_steps_once_decided"},
+    {Rule::notice_lost_shelf, "notice_lost_shelf"},
     {Rule::keep_outcomes_everywhere, "keep_outcomes_everywhere"},
     {Rule::bound_clock_steps, "bound_clock_steps"},
     {Rule::restore_only_whole_files, "restore_only_whole_files"},

@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "core/data/series.hpp"
+
 namespace quorate {
 namespace {
 
@@ -136,8 +138,10 @@ void MultiDbCoordinator::Routing::submit(Submission&& submission) {
   const bool is_accepted = has_room && !draining;
   const std::uint64_t sequence = is_accepted ? submission.place.sequence : 0;
   submission.done = [self = shared_from_this(), bytes, has_key, sequence,
+                     count = transactions_in(submission.transaction),
                      done = std::move(submission.done)](Result<WriteReceipt> r) mutable {
-    ++(r ? self->decided : self->refused[static_cast<std::size_t>(r.error().code)]);
+    if (r || count == 1 || holds_for_each(r.error()))
+      (r ? self->decided : self->refused[static_cast<std::size_t>(r.error().code)]) += count;
     if (sequence != 0 && self->sequences.finish(sequence)) self->start_over(sequence);
     done(has_key ? doubted(std::move(r)) : std::move(r));
     self->finish_one(bytes);

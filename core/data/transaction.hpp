@@ -77,6 +77,9 @@ struct Transaction {
   // Its statements are not SQL: see core/history/history_commands.hpp and
   // core/pages/page_step.hpp.
   bool is_command = false;
+  // It has one statement, and each of its parameter rows is a transaction of its own, whose id is
+  // this one's, a dot and a number. See core/data/series.hpp.
+  bool is_series = false;
 };
 
 inline bool is_step(const Transaction& transaction) {

@@ -9,6 +9,7 @@ namespace {
 
 // Marks a continuation. Its clock is 0, and its answer is the progress.
 constexpr std::string_view kContinuationSql = "SELECT 'continued'";
+constexpr std::string_view kSeriesSql = "SELECT 'series'";
 
 // Minimum encoded size of each item.
 constexpr std::size_t kValueBytes = 1;
@@ -123,24 +124,31 @@ std::vector<Statement> get_statements(Decoder& in) {
 }
 
 void put_statements(Encoder& out, const Transaction& transaction) {
-  if (!is_continuation(transaction)) return put(out, transaction.statements);
+  if (!is_continuation(transaction) && !transaction.is_series)
+    return put(out, transaction.statements);
   out.put(static_cast<std::uint32_t>(transaction.statements.size() + 1));
-  put(out, Statement{.sql = std::string(kContinuationSql),
+  put(out, Statement{.sql = std::string(transaction.is_series ? kSeriesSql : kContinuationSql),
                      .repetition = Repetition{.answer = transaction.lock.progress}});
   for (const Statement& statement : transaction.statements) put(out, statement);
 }
 
-void decode_step(Transaction& transaction) {
-  if (!is_step(transaction)) return;
+void decode_marks(Transaction& transaction) {
   std::vector<Statement>& statements = transaction.statements;
   if (statements.empty()) {
-    transaction.lock.kind = StepKind::release;
+    if (is_step(transaction)) transaction.lock.kind = StepKind::release;
     return;
   }
   const std::optional<Repetition>& mark = statements.front().repetition;
-  if (!mark || mark->clock_ms != 0 || !mark->answer || statements.front().sql != kContinuationSql)
+  if (!mark || mark->clock_ms != 0 || !mark->answer) return;
+  const std::string& sql = statements.front().sql;
+  if (is_step(transaction) && sql == kContinuationSql) {
+    transaction.lock = LockStep::continuation(transaction.lock.id, *mark->answer);
+  } else if (!is_step(transaction) && sql == kSeriesSql && statements.size() == 2 &&
+             !statements.back().rows.empty()) {
+    transaction.is_series = true;
+  } else {
     return;
-  transaction.lock = LockStep::continuation(transaction.lock.id, *mark->answer);
+  }
   statements.erase(statements.begin());
 }
 

@@ -3,7 +3,8 @@
 //
 // The format has no field for a StepKind. A release is a step without statements, so an opening
 // must have some. A continuation begins with a statement that never gives the answer it claims, so
-// a leader that knows nothing of steps refuses it, and cannot commit a part of a transaction.
+// a leader that knows nothing of steps refuses it, and cannot commit a part of a transaction. A
+// series is marked in the same way, so that such a leader cannot take it for one transaction.
 #pragma once
 
 #include <vector>
@@ -19,11 +20,11 @@ Parameters get_parameters(Decoder& in);
 void put(Encoder& out, const std::vector<Statement>& statements);
 std::vector<Statement> get_statements(Decoder& in);
 
-// Writes its statements, after the one that marks a continuation. The digests of requests under
-// idempotency keys are stored, and are computed from these bytes.
+// Writes its statements, after the one that marks a continuation or a series. The digests of
+// requests under idempotency keys are stored, and are computed from these bytes.
 void put_statements(Encoder& out, const Transaction& transaction);
-// Reverses that, once the statements and LockStep::id are read: sets the kind and the progress.
-void decode_step(Transaction& transaction);
+// Reverses that, once the statements and LockStep::id are read.
+void decode_marks(Transaction& transaction);
 // Gives a reason to another node's error for `sent`, if it refuses a continuation. Formats before
 // 20 have no reasons, and the same bytes in response to an opening are a real conflict.
 void decode_step_error(const Transaction& sent, Error& error);

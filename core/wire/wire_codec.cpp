@@ -57,7 +57,7 @@ void fields(auto& visit, Like<Transaction> auto& m) {
   visit(m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights, m.login);
   if (visit.version() >= 17) visit(m.lock.id, m.keeps_orphans, m.is_load);
   if (visit.version() >= 19) visit(m.user, m.is_command);
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) decode_step(m);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) decode_marks(m);
 }
 void fields(auto& visit, Like<Repetition> auto& m) {
   visit(m.clock_ms, m.seed);

@@ -210,7 +210,7 @@ void BatchDecider::complete_unapplied(const Entry& entry) {
 void BatchDecider::complete_first() {
   WriteBatch done = std::move(batches_.in_flight.front());
   batches_.in_flight.pop_front();
-  batches_.led_at_us = done.closed_us;
+  batches_.led_at_us = std::max(batches_.led_at_us, done.closed_us);
   responder_.acknowledge(done);
 }
 
@@ -241,7 +241,7 @@ void BatchDecider::abandon(const Error& error) {
 // Rolls the batch back on all nodes before it can be committed, and returns its transactions.
 std::vector<Submission> BatchDecider::withdraw() {
   assert(!batches_.in_flight.back().may_commit && !batches_.open);
-  drop_draft();
+  scheduler_.drop_draft();
   WriteBatch batch = remove_last();
   // The next entry tells all nodes to release the parts that are in the log.
   if (batch.proposal != 0) {
@@ -261,15 +261,6 @@ WriteBatch BatchDecider::remove_last() {
   if (held_ && held_->id == batch.id) held_.release();
   round_.cancel(batch.id);
   return batch;
-}
-
-void BatchDecider::drop_draft() {
-  if (node_.keeps(Rule::drop_draft_with_batch)) {
-    draft_.drop_draft();
-  } else {
-    draft_.discard_batch();
-  }
-  scheduler_.note_dropped_draft();
 }
 
 void BatchDecider::expire(std::int64_t now_us) {
@@ -298,7 +289,7 @@ void BatchDecider::on_leadership_lost() {
 // and the batches in flight from this one on, which must be certain never to be committed.
 void BatchDecider::give_back_from(std::size_t first) {
   scheduler_.start_over();
-  drop_draft();
+  scheduler_.drop_draft();
   std::vector<Submission> back = responder_.take_unanswered();
   const auto kept = static_cast<std::ptrdiff_t>(back.size());
   const auto prepend = [&](std::vector<Submission> some) {

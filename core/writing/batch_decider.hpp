@@ -105,7 +105,6 @@ class BatchDecider {
   WriteBatch* batch_of(const Entry& entry);
   void complete_first();
   WriteBatch remove_last();
-  void drop_draft();
   void give_back_from(std::size_t first);
   void advance_soon() const;
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/runtime/last_words.hpp"
+#include "core/writing/step_overlap.hpp"
 #include "core/writing/write_admission.hpp"
 
 namespace quorate {
@@ -46,6 +47,7 @@ void BatchRunner::run(std::vector<Submission> submissions) {
   // A user who may write nowhere does not get the write lock.
   if (first.reads_only && !releases_lock(first.transaction)) first.transaction.lock.id = 0;
   if (is_step(first.transaction)) return run_step(std::move(submissions));
+  if (batches_.open && batches_.open->is_shelved) return scheduler_.requeue(std::move(submissions));
   batches_.open ? extend(std::move(submissions)) : begin(std::move(submissions));
 }
 
@@ -87,8 +89,8 @@ bool BatchRunner::drop_culprit(std::vector<Submission>& submissions, Batch& batc
   // Copies that arrive later get the same response.
   responder_.refuse(*verdict->culprit, std::move(verdict->error));
   submissions.erase(submissions.begin() + (verdict->culprit - submissions.data()));
-  scheduler_.requeue(batches_.open ? take_open_before(std::move(submissions))
-                                   : std::move(submissions));
+  const bool was_open = batches_.open && !batches_.open->is_shelved;
+  scheduler_.requeue(was_open ? take_open_before(std::move(submissions)) : std::move(submissions));
   return true;
 }
 
@@ -103,40 +105,84 @@ void BatchRunner::open_batch(std::vector<Submission> submissions, Batch batch,
       .term = cluster_.leadership.term,
       .mode = mode,
       .id = {node_.writer().random(), node_.writer().random()},
-      .is_full = outcome->transactions.size() < batch.size() || submissions.front().runs_alone};
+      .is_full = outcome->transactions.size() < batch.size() || submissions.front().runs_alone,
+      .opened_us = since_us};
   add_results(std::move(submissions), std::move(batch), *outcome, since_us);
 }
 
-// A step runs alone, with nothing in flight.
+// A step runs alone. If a batch is open, it is on the shelf.
 void BatchRunner::run_step(std::vector<Submission> submissions) {
+  if (batches_.open && draft_.shelved() != batches_.open->submissions.size() &&
+      node_.keeps(Rule::notice_lost_shelf)) {
+    scheduler_.drop_draft();
+    return scheduler_.requeue(take_open_before(std::move(submissions)));
+  }
+  const ConsistencyMode mode = mode_of(submissions, cluster_.mode);
+  if (mode == ConsistencyMode::dual_write && !batches_.empty())
+    return scheduler_.requeue(std::move(submissions));
   if (answer_without_running(submissions.front())) return;
   const std::int64_t since_us = node_.now_us();
-  const ConsistencyMode mode = mode_of(submissions, cluster_.mode);
   Batch batch = take_transactions(submissions);
   const Transaction& step = batch.front();
   auto outcome = draft_.prepare_step(step, limits_.of(submissions, batch, mode));
   if (drop_culprit(submissions, batch)) return;
+  if (std::exchange(submissions.front().is_put_back, false)) {
+    // A holder keeps the lock, so its replay finds the same data.
+    draft_.discard_batch();
+    return_transactions(std::move(batch), submissions);
+    scheduler_.drain();
+    return scheduler_.requeue(std::move(submissions));
+  }
   outcome ? scheduler_.note_step(step, outcome->transactions.front(), submissions.front().via)
           : scheduler_.free_lock();
-  if (!outcome || !is_only_tried(step))
-    return open_batch(std::move(submissions), std::move(batch), std::move(outcome), mode, since_us);
-  Result<TransactionResult>& result = outcome->transactions.front();
-  Result<WriteReceipt> answer =
-      result ? Result<WriteReceipt>(WriteReceipt{.transaction_id = step.id,
-                                                 .index = progress_.applied.index,
-                                                 .term = progress_.applied.term,
-                                                 .mode = mode,
-                                                 .result = std::move(*result)})
-             : fail(result);
+  const bool retries = outcome && scheduler_.retries_replay(step, outcome->transactions.front());
+  if (!outcome || !(retries || is_only_tried(step)))
+    return end_step(std::move(submissions), std::move(batch), std::move(outcome), mode, since_us);
   return_transactions(std::move(batch), submissions);
-  Submission& submission = submissions.front();
-  // Later steps see what the opening has seen, so its confirmation holds for them. An opening that
-  // has waited for a batch needs none: it sees the data as they were when that was committed.
-  const bool is_current =
-      submission.arrived_us < batches_.led_at_us || !node_.keeps(Rule::open_turns_on_current_data);
-  if (!is_continuation(submission.transaction) && !(answer && is_current))
-    return responder_.confirm(std::move(submission), std::move(answer));
-  answer ? submission.done(std::move(answer)) : responder_.refuse(submission, answer.error());
+  if (retries) return scheduler_.requeue(std::move(submissions));
+  answer_tried(std::move(submissions.front()), std::move(outcome->transactions.front()), mode);
+}
+
+void BatchRunner::answer_tried(Submission submission, Result<TransactionResult> result,
+                               ConsistencyMode mode) {
+  const bool goes_on = is_continuation(submission.transaction);
+  if (!result) {
+    // Its sender keeps the lock while it waits.
+    if (batches_.open) batches_.open->is_full = true;
+    return responder_.answer_once_decided(std::move(submission), fail(result), goes_on);
+  }
+  WriteReceipt answer{.transaction_id = submission.transaction.id,
+                      .index = progress_.applied.index,
+                      .term = progress_.applied.term,
+                      .mode = mode,
+                      .result = std::move(*result)};
+  // Later steps see what the opening has seen, so its confirmation holds for them. An opening needs
+  // none if the leader was confirmed while it waited.
+  const bool is_current = goes_on || submission.arrived_us < batches_.led_at_us ||
+                          !node_.keeps(Rule::open_turns_on_current_data);
+  is_current ? submission.done(std::move(answer))
+             : responder_.confirm(std::move(submission), std::move(answer));
+}
+
+// Adds a step that has committed, or has failed for good, to the open batch or a new one.
+void BatchRunner::end_step(std::vector<Submission> submissions, Batch batch,
+                           Result<BatchOutcome> outcome, ConsistencyMode mode,
+                           std::int64_t since_us) {
+  const bool has_committed = outcome && outcome->transactions.front();
+  const Result<bool> is_shelved =
+      has_committed && may_overlap(batch.front(), mode, node_.limits()) ? draft_.shelve() : false;
+  if (!is_shelved) outcome = fail(is_shelved);
+  const bool is_committed = has_committed && is_shelved;
+  if (outcome && batches_.open) {
+    add_results(std::move(submissions), std::move(batch), *outcome, since_us);
+  } else {
+    open_batch(std::move(submissions), std::move(batch), std::move(outcome), mode, since_us);
+  }
+  if (!is_committed) return;
+  WriteBatch& open = *batches_.open;
+  open.is_shelved = *is_shelved;
+  open.is_full = !open.is_shelved || open.size() >= node_.limits().batch_transactions ||
+                 open.bytes >= node_.limits().batch_bytes;
 }
 
 // Answers a step that releases the write lock, or continues a transaction that is not open.
@@ -148,7 +194,8 @@ bool BatchRunner::answer_without_running(Submission& submission) {
       draft_.discard_batch();
       scheduler_.free_lock();
     }
-    submission.done(WriteReceipt{.transaction_id = step.id, .index = progress_.applied.index});
+    WriteReceipt released{.transaction_id = step.id, .index = progress_.applied.index};
+    responder_.answer_once_decided(std::move(submission), std::move(released), true);
     return true;
   }
   if (!is_continuation(step)) return false;
@@ -172,7 +219,7 @@ std::vector<Submission> BatchRunner::take_open_before(std::vector<Submission> su
 void BatchRunner::fail_all(std::vector<Submission> submissions, Error error) {
   if (error.code == ErrorCode::disk_full) {
     // Most of them may fit, and the batches in flight may leave more room than was set aside.
-    if (submissions.size() > 1 || !batches_.in_flight.empty()) {
+    if (submissions.size() > 1 || !batches_.empty()) {
       space_.take_one_at_a_time();
       return scheduler_.requeue(std::move(submissions));
     }
@@ -182,7 +229,11 @@ void BatchRunner::fail_all(std::vector<Submission> submissions, Error error) {
     return health_.go_down(std::move(error));
   }
   // Other nodes would hardly do better.
-  for (Submission& submission : submissions) responder_.refuse(submission, error);
+  for (Submission& submission : submissions) {
+    is_step(submission.transaction)
+        ? responder_.answer_once_decided(std::move(submission), fail(error), true)
+        : responder_.refuse(submission, error);
+  }
 }
 
 void BatchRunner::add_results(std::vector<Submission> submissions, Batch batch,
@@ -256,7 +307,7 @@ void BatchRunner::expire(std::int64_t now_us) {
   if (std::ranges::none_of(batches_.open->submissions, is_late) &&
       std::ranges::none_of(batches_.open->refused, is_late, &PendingAnswer::submission))
     return;
-  draft_.discard_batch();
+  draft_.shelved() != 0 ? scheduler_.drop_draft() : draft_.discard_batch();
   scheduler_.requeue(take_open_before({}));
 }
 

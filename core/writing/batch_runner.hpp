@@ -58,6 +58,9 @@ class BatchRunner {
                   ConsistencyMode mode, std::int64_t since_us);
   void run_step(std::vector<Submission> submissions);
   bool answer_without_running(Submission& submission);
+  void answer_tried(Submission submission, Result<TransactionResult> result, ConsistencyMode mode);
+  void end_step(std::vector<Submission> submissions, Batch batch, Result<BatchOutcome> outcome,
+                ConsistencyMode mode, std::int64_t since_us);
   std::vector<Submission> take_open_before(std::vector<Submission> submissions);
   void fail_all(std::vector<Submission> submissions, Error error);
   void add_results(std::vector<Submission> submissions, Batch batch, BatchOutcome& outcome,

@@ -110,6 +110,12 @@ std::optional<Submission> CommitQueue::take_first(const Filter& matches) {
   return take(static_cast<std::size_t>(found - submissions_.begin()));
 }
 
+std::optional<Submission> CommitQueue::take_next_if(const Filter& matches) {
+  const std::lock_guard lock(mutex_);
+  if (submissions_.empty() || !matches(submissions_.front())) return std::nullopt;
+  return take();
+}
+
 void CommitQueue::move_back(const Filter& matches) {
   const std::lock_guard lock(mutex_);
   std::vector<Submission> moved;

@@ -67,6 +67,8 @@ class CommitQueue {
   using Filter = std::function<bool(const Submission&)>;
   bool has_any(const Filter& matches) const;
   std::optional<Submission> take_first(const Filter& matches);
+  // Takes the submission that is next, if it matches.
+  std::optional<Submission> take_next_if(const Filter& matches);
   // Lets all others that are not slow go first.
   void move_back(const Filter& matches);
 

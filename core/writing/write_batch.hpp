@@ -26,6 +26,8 @@ struct PendingAnswer {
   Result<WriteReceipt> answer;
   // How many of the batch's successful transactions ran before it.
   std::size_t after = 0;
+  // It was computed after the batch was closed, so that commit does not confirm the leader for it.
+  bool needs_confirmation = false;
 };
 
 // Transactions that are committed together, or one entry of another kind.
@@ -64,6 +66,9 @@ struct WriteBatch {
   std::int64_t begun_us = 0;
   // No more transactions may be added.
   bool is_full = false;
+  // Its transactions are on the engine's shelf, so steps can run on top while it is open.
+  bool is_shelved = false;
+  std::int64_t opened_us = 0;
 
   // --- its way into the log ---
   std::int64_t closed_us = 0;
@@ -91,7 +96,7 @@ struct WriteBatch {
   bool is_answered = false;
 };
 
-// While the write lock is held, no batch is open or in flight.
+// The holder of the write lock runs on top of these. Its own batch is not among them yet.
 struct UndecidedBatches {
   bool empty() const { return !open && in_flight.empty(); }
   // Whether the predicate holds for the open batch or one in flight.
@@ -106,7 +111,7 @@ struct UndecidedBatches {
   std::optional<WriteBatch> open;
   // In log order. All but the last have been accepted by the log.
   std::deque<WriteBatch> in_flight;
-  // When the last batch that is committed was closed. A majority has followed this node since.
+  // A majority is known to have followed this node at a later time than this.
   std::int64_t led_at_us = std::numeric_limits<std::int64_t>::min();
 };
 

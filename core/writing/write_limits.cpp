@@ -13,6 +13,8 @@ namespace {
 constexpr std::int64_t kLongerTurn = 4;
 // How long a transaction that cannot write anything may keep others from writing.
 constexpr std::int64_t kReadOnlyUs = 50'000;
+// How long a step may delay the responses to the batches under it.
+constexpr std::int64_t kOverlapUs = 20'000;
 
 // The batches in flight have not taken their room yet.
 std::uint64_t room_on_top(std::uint64_t bytes, std::size_t in_flight) {
@@ -54,13 +56,15 @@ PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch&
     return reason_to_stop(submission, batch[place], others_wait && !submission.is_patient, ran);
   };
   const SpaceForWrites::Room room = space_.room_for_batch(mode);
+  // An opening's room must last for all its steps. It overlaps only while there is plenty.
+  const std::size_t below = is_step(batch.front()) ? 0 : batches_.in_flight.size();
   return {.statement_time = is_patient ? std::chrono::microseconds::max()
                                        : std::chrono::microseconds(node_.limits().statement_time),
           .max_rows = node_.limits().result_rows,
           .max_bytes = node_.limits().result_bytes,
           .max_kept_bytes = node_.limits().kept_result_bytes,
-          .growth_bytes = room_on_top(room.growth_bytes, batches_.in_flight.size()),
-          .write_bytes = room_on_top(room.write_bytes, batches_.in_flight.size()),
+          .growth_bytes = room_on_top(room.growth_bytes, below),
+          .write_bytes = room_on_top(room.write_bytes, below),
           .definitions = why_not_define(),
           // Only one transaction runs at a time.
           .memory_bytes = result_memory().limit() / 2,
@@ -117,11 +121,17 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission,
                      "The transaction kept others from writing for too long. Send queries "
                      "to POST /v1/query, where they do not delay writes."};
   }
-  if (is_step(transaction)) {
+  // Its transactions are sent again one by one, so that only a slow one fails.
+  if (transaction.is_series && to_us(ran) > WriteAllowance::kFullUs) return too_long(to_us(ran));
+  if (is_step(transaction) && batches_.empty()) {
     // Putting it back would undo all steps before it.
     const CoreLimits& limits = node_.limits();
     if (!others_wait || ran <= limits.busy_write_time + limits.turn_time) return std::nullopt;
     return too_long(to_us(ran));
+  }
+  if (is_step(transaction)) {
+    if (to_us(ran) <= kOverlapUs) return std::nullopt;
+    submission.is_put_back = true;
   }
   if (!submission.is_put_back && !scheduler_.is_early(submission)) {
     const std::int64_t most = to_us(node_.limits().busy_write_time);

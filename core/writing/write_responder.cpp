@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/data/series.hpp"
 #include "core/telemetry/histogram.hpp"
 #include "core/telemetry/spans.hpp"
 
@@ -35,7 +36,9 @@ void WriteResponder::acknowledge(WriteBatch& done) {
   const std::int64_t now = node_.now_us();
   if (done.kind == EntryKind::batch) {
     write_histograms().commits.add(static_cast<double>(now - done.begun_us) / 1e6);
-    write_histograms().batches.add(static_cast<double>(done.submissions.size()));
+    std::size_t count = 0;
+    for (const Transaction& each : done.transactions) count += transactions_in(each);
+    write_histograms().batches.add(static_cast<double>(count));
     if (spans().has_receiver()) report_spans(done, now);
   }
   scheduler_.expect_clients_of(done, now);
@@ -56,10 +59,14 @@ void WriteResponder::answer_all(WriteBatch& done) {
     if (done.submissions[i].done) std::exchange(done.submissions[i].done, nullptr)(std::move(own));
   }
   // Transactions that were only tried may have seen what the others have written.
-  for (PendingAnswer& tried : done.refused) {
+  std::vector<PendingAnswer> certain;
+  std::vector<PendingAnswer> later;
+  for (PendingAnswer& tried : std::exchange(done.refused, {})) {
     if (tried.answer) tried.answer->index = receipt.index;
+    (tried.needs_confirmation ? later : certain).push_back(std::move(tried));
   }
-  tell(std::exchange(done.refused, {}));
+  tell(std::move(certain));
+  confirm(std::move(later));
 }
 
 void WriteResponder::refuse(Submission& submission, Error error) {
@@ -73,8 +80,8 @@ void WriteResponder::confirm(std::vector<PendingAnswer> answers) {
   if (!node_.keeps(Rule::confirm_leadership_for_refusals)) return tell(std::move(answers));
   const std::uint64_t round = ++rounds_;
   unconfirmed_.emplace(round, std::move(answers));
-  consensus_.read_index([this, round](ReadAnswer answer) {
-    node_.post([this, round, leads = answer.confirmed] { on_confirmed(round, leads); });
+  consensus_.read_index([this, round, asked_us = node_.now_us()](ReadAnswer answer) {
+    node_.post([=, this, leads = answer.confirmed] { on_confirmed(round, asked_us, leads); });
   });
 }
 
@@ -84,12 +91,31 @@ void WriteResponder::confirm(Submission submission, Result<WriteReceipt> answer)
   confirm(std::move(answers));
 }
 
+void WriteResponder::answer_once_decided(Submission submission, Result<WriteReceipt> answer,
+                                         bool is_current) {
+  WriteBatch* const last = batches_.open                ? &*batches_.open
+                           : batches_.in_flight.empty() ? nullptr
+                                                        : &batches_.in_flight.back();
+  std::vector<PendingAnswer> answers;
+  const bool waits =
+      last != nullptr && !last->is_answered && node_.keeps(Rule::end_steps_once_decided);
+  (waits ? last->refused : answers)
+      .push_back({.submission = std::move(submission),
+                  .answer = std::move(answer),
+                  .after = waits ? last->submissions.size() : 0,
+                  .needs_confirmation = !is_current && !batches_.open});
+  is_current ? tell(std::move(answers)) : confirm(std::move(answers));
+}
+
 // If leadership was lost in between, take_unanswered() has removed the answers, even if this node
 // is the leader again.
-void WriteResponder::on_confirmed(std::uint64_t round, bool leads) {
+void WriteResponder::on_confirmed(std::uint64_t round, std::int64_t asked_us, bool leads) {
   auto found = unconfirmed_.extract(round);
   if (found.empty()) return;
-  if (leads) return tell(std::move(found.mapped()));
+  if (leads) {
+    batches_.led_at_us = std::max(batches_.led_at_us, asked_us);
+    return tell(std::move(found.mapped()));
+  }
   std::vector<Submission> back;
   for (PendingAnswer& pending : found.mapped()) {
     if (pending.submission.done) back.push_back(std::move(pending.submission));
@@ -98,7 +124,7 @@ void WriteResponder::on_confirmed(std::uint64_t round, bool leads) {
 }
 
 void WriteResponder::tell(std::vector<PendingAnswer> answers) {
-  for (auto& [submission, answer, after] : answers) {
+  for (auto& [submission, answer, after, needs_confirmation] : answers) {
     if (!submission.done) continue;
     if (answer) {
       submission.done(std::move(answer));
@@ -124,7 +150,7 @@ void WriteResponder::expire(std::int64_t now_us) {
 
 // None of these transactions was applied, whatever happens to those in flight.
 void WriteResponder::expire(std::vector<PendingAnswer>& answers, std::int64_t now_us) {
-  for (auto& [submission, answer, after] : answers) {
+  for (auto& [submission, answer, after, needs_confirmation] : answers) {
     if (!submission.done || submission.deadline_us > now_us) continue;
     // Whoever leads, this transaction takes too long.
     const bool is_slow = !answer && answer.error().code == ErrorCode::statement_timeout;

@@ -43,6 +43,9 @@ class WriteResponder {
   // Sends answers that depend only on committed data, once leadership is confirmed.
   void confirm(std::vector<PendingAnswer> answers);
   void confirm(Submission submission, Result<WriteReceipt> answer);
+  // Sends a step's answer once the batches under it are committed, and leadership is confirmed or
+  // `is_current` already. If they are lost, the step runs again.
+  void answer_once_decided(Submission submission, Result<WriteReceipt> answer, bool is_current);
 
   // Fails those whose deadline has passed and who wait for a confirmation or a batch in flight.
   void expire(std::int64_t now_us);
@@ -51,7 +54,7 @@ class WriteResponder {
   Result<CallResponse> state_of_key(const std::string& key) const;
 
  private:
-  void on_confirmed(std::uint64_t round, bool leads);
+  void on_confirmed(std::uint64_t round, std::int64_t asked_us, bool leads);
   void tell(std::vector<PendingAnswer> answers);
   void expire(std::vector<PendingAnswer>& answers, std::int64_t now_us);
   bool is_pending(const std::string& key) const;

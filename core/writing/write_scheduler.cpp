@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/data/maintenance.hpp"
+#include "core/writing/step_overlap.hpp"
 
 namespace quorate {
 namespace {
@@ -14,11 +15,22 @@ namespace {
 // that is in flight only after this long, which is about a commit between nodes next to each other.
 // Where a commit takes longer, the nodes would mostly wait.
 constexpr std::int64_t kFollowUs = 1'000;
+// How long the shelf gathers while more wait for the write lock than are on it. Each entry that is
+// saved shortens their wait.
+constexpr std::int64_t kShelfUs = 8'000;
+
+std::vector<Submission> alone(Submission&& submission) {
+  std::vector<Submission> one;
+  one.push_back(std::move(submission));
+  return one;
+}
 
 }  // namespace
 
 void WriteScheduler::submit(Submission&& submission) {
   if (!cluster_.leads) return return_to_sender(router_, std::move(submission));
+  if (submission.transaction.is_series && !draft_.runs_series())
+    return submission.done(fail(ErrorCode::not_supported, "The engine cannot run a series."));
   if (!node_.keeps(Rule::keep_sequences_in_order)) submission.place.follows = 0;
   if (!node_.keeps(Rule::compare_answers)) {
     for (Statement& statement : submission.transaction.statements) statement.repetition.reset();
@@ -96,43 +108,74 @@ void WriteScheduler::go_on_at(std::int64_t when_us) {
   });
 }
 
+// Returns when the next batch may follow those in flight.
+std::int64_t WriteScheduler::closing_due_us() const {
+  const auto& open = batches_.open;
+  if (open && open->is_shelved && queue_.size() > open->size() + 1)
+    return open->opened_us + kShelfUs;
+  return batches_.in_flight.empty() ? 0 : batches_.in_flight.back().closed_us + kFollowUs;
+}
+
 // Runs what is queued, and closes the open batch if it is complete. Returns false if there was
 // nothing to do.
 bool WriteScheduler::advance(std::int64_t now_us) {
-  const std::int64_t due_us =
-      batches_.in_flight.empty() ? 0 : batches_.in_flight.back().closed_us + kFollowUs;
+  const bool has_run = lock_.is_held()
+                           ? serve_holder(now_us)
+                           : may_run(now_us) && run_next(now_us, now_us >= closing_due_us());
+  const std::int64_t due_us = closing_due_us();
   const bool is_due = now_us >= due_us;
-  const bool is_worth_a_run = is_due || queue_.size() >= node_.limits().batch_part_transactions;
-  const bool has_run = is_worth_a_run && may_run(now_us) && run_next(now_us);
   if (const auto& open = batches_.open) {
     const bool is_complete = open->is_full || open->submissions.empty() || is_draining_ ||
                              space_.takes_one_at_a_time() ||
                              (is_due && !(has_run && queue_.expects_more(node_.now_us())));
     if (is_complete && stages_.close_batch()) return true;
   }
-  if (!is_due && (batches_.open || !queue_.empty())) go_on_at(due_us);
+  if (!is_due && (batches_.open || (!queue_.empty() && !lock_.is_held()))) go_on_at(due_us);
   return has_run;
 }
 
 bool WriteScheduler::may_run(std::int64_t now_us) const {
   if (is_draining_) return false;
-  if (batches_.open) return !batches_.open->is_full && !queue_.empty();
-  return batches_.in_flight.empty() ||
+  const auto& open = batches_.open;
+  if (open && !open->is_shelved) return !open->is_full && !queue_.empty();
+  return batches_.empty() ||
          (!space_.takes_one_at_a_time() && !space_.is_low() && !queue_.has_slow_due(now_us));
 }
 
+bool WriteScheduler::overlaps(const Submission& submission) const {
+  return may_overlap(submission.transaction, cluster_.mode, node_.limits());
+}
+
+// Whether all that is open in the draft is the holder's.
+bool WriteScheduler::is_draft_free() const {
+  return batches_.empty() || (!is_draining_ && (!batches_.open || batches_.open->is_shelved));
+}
+
+bool WriteScheduler::may_run_step(const Submission& step) const {
+  if (batches_.empty()) return true;
+  const bool commits = !is_only_tried(step.transaction) && !releases_lock(step.transaction);
+  return is_draft_free() && overlaps(step) && !(commits && batches_.open && batches_.open->is_full);
+}
+
 // Returns false if nothing in the queue can run now.
-bool WriteScheduler::run_next(std::int64_t now_us) {
+bool WriteScheduler::run_next(std::int64_t now_us, bool is_due) {
   auto& open = batches_.open;
-  if (lock_.is_held()) return serve_holder(now_us);
   if (members_.holds_writes()) {
     if (open) open->is_full = true;
     return false;
   }
-  if (now_us < former_holder_.awaited_until_us() &&
-      (outcomes_.is_write_lock_in_use() ||
-       queue_.has_any([](const Submission& each) { return is_step(each.transaction); })))
-    return serve_former_holder(now_us);
+  if (awaits_former_holder(now_us)) return serve_former_holder(now_us);
+  if (!batches_.empty()) {
+    if (auto step = queue_.take_next_if([this](auto& each) { return may_run_step(each); })) {
+      run_taken(alone(std::move(*step)));
+      return true;
+    }
+  }
+  if (open && open->is_shelved) {
+    open->is_full |= !queue_.empty();
+    return false;
+  }
+  if (!is_due && queue_.size() < node_.limits().batch_part_transactions) return false;
   std::optional<CommitQueue::GatheringBatch> begun;
   if (open) {
     begun = {.mode = open->mode, .transactions = open->size(), .bytes = open->bytes};
@@ -147,6 +190,11 @@ bool WriteScheduler::run_next(std::int64_t now_us) {
     if (open) open->is_full = true;
     return false;
   }
+  run_taken(std::move(submissions));
+  return true;
+}
+
+void WriteScheduler::run_taken(std::vector<Submission> submissions) {
   const Submission& first = submissions.front();
   const bool takes_lock = is_step(first.transaction) && is_only_tried(first.transaction);
   if (takes_lock && forwarders_.is_gone(first.via, first.arrived_us)) {
@@ -157,28 +205,31 @@ bool WriteScheduler::run_next(std::int64_t now_us) {
   } else {
     stages_.propose_other(std::move(submissions.front()));
   }
-  return true;
 }
 
 // Runs the holder's next step, or frees the lock if others have waited long enough. Returns false
 // if they must wait longer.
 bool WriteScheduler::serve_holder(std::int64_t now_us) {
-  // A mount may keep the lock beyond its commit, and steps run with nothing in flight.
-  if (!batches_.empty()) return false;
+  // A mount may keep the lock beyond its commit.
+  if (!is_draft_free() || (!batches_.empty() && !draft_.has_open_turn())) return false;
   const bool must_yield = lock_.is_overdue(now_us) && queue_.has_any([&](const Submission& each) {
     return !lock_.is_holder(each.transaction);
   });
+  bool must_wait = false;
   std::optional<Submission> next = queue_.take_first([&](const Submission& each) {
     const Transaction& step = each.transaction;
-    return releases_lock(step) || (lock_.is_holder(step) && !(must_yield && is_only_tried(step)));
+    const bool is_its_own = lock_.is_holder(step) && !(must_yield && is_only_tried(step));
+    if (must_wait || !(is_its_own || releases_lock(step))) return false;
+    const bool may_run_now = may_run_step(each);
+    must_wait = is_its_own && !may_run_now;
+    return may_run_now;
   });
   if (next) {
-    std::vector<Submission> alone;
-    alone.push_back(std::move(*next));
-    stages_.run(stages_.admit(std::move(alone)));
+    stages_.run(stages_.admit(alone(std::move(*next))));
     return true;
   }
-  if (queue_.empty()) return false;
+  if (must_wait && batches_.open) batches_.open->is_full = true;
+  if (must_wait || queue_.empty()) return false;
   if (now_us < lock_.held_until_us()) {
     go_on_at(lock_.held_until_us());
     return false;
@@ -194,19 +245,34 @@ bool WriteScheduler::serve_holder(std::int64_t now_us) {
   return true;
 }
 
+bool WriteScheduler::awaits_former_holder(std::int64_t now_us) {
+  if (now_us < former_holder_.awaited_until_us()) {
+    return former_holder_.knows_any() || outcomes_.is_write_lock_in_use() ||
+           queue_.has_any([](const Submission& each) { return is_step(each.transaction); });
+  }
+  if (!former_holder_.knows_any()) return false;
+  const bool is_queued = queue_.has_any([&](const Submission& each) {
+    return former_holder_.goes_first(each.transaction, overlaps(each), now_us);
+  });
+  if (!is_queued) former_holder_.forget_all();
+  return is_queued;
+}
+
 // Returns false if its step has not come yet, or has to wait for other batches.
 bool WriteScheduler::serve_former_holder(std::int64_t now_us) {
-  go_on_at(former_holder_.awaited_until_us());
-  if (batches_.open) batches_.open->is_full = true;
-  if (batches_.open || !batches_.in_flight.empty()) return false;
-  std::optional<Submission> next = queue_.take_first(
-      [this](const Submission& each) { return former_holder_.may_have_sent(each.transaction); });
-  if (!next) return false;
-  std::vector<Submission> alone;
-  alone.push_back(std::move(*next));
-  alone = stages_.admit(std::move(alone));
-  if (!alone.empty()) former_holder_.note(alone.front().transaction, now_us);
-  stages_.run(std::move(alone));
+  if (now_us < former_holder_.awaited_until_us()) go_on_at(former_holder_.awaited_until_us());
+  std::optional<Submission> next = queue_.take_first([&](const Submission& each) {
+    return former_holder_.goes_first(each.transaction, overlaps(each), now_us) &&
+           may_run_step(each);
+  });
+  if (!next) {
+    if (batches_.open) batches_.open->is_full = true;
+    return false;
+  }
+  std::vector<Submission> admitted = stages_.admit(alone(std::move(*next)));
+  for (const Submission& each : admitted)
+    former_holder_.note(each.transaction, overlaps(each), now_us);
+  stages_.run(std::move(admitted));
   return true;
 }
 
@@ -233,13 +299,21 @@ void WriteScheduler::retry_as_slow(Submission&& submission, std::int64_t now_us)
 // A transaction that misses a batch has to wait for about two batches until the next one is
 // committed. So that is also how long a batch may wait for it.
 void WriteScheduler::expect_clients_of(const WriteBatch& done, std::int64_t now_us) {
+  // Steps run one at a time.
+  if (done.is_shelved || lock_.is_held()) return;
   queue_.expect(done.size(),
                 now_us + std::min(2 * (now_us - done.begun_us), to_us(node_.timing().gather)),
                 batches_.open ? batches_.open->size() : 0);
 }
 
+void WriteScheduler::drop_draft() {
+  if (draft_.has_open_turn()) lock_.end();
+  node_.keeps(Rule::drop_draft_with_batch) ? draft_.drop_draft() : draft_.discard_batch();
+  is_draining_ = node_.keeps(Rule::drain_after_dropping);
+}
+
 void WriteScheduler::expire_lock(std::int64_t now_us) {
-  if (!lock_.is_expired(now_us)) return;
+  if (!lock_.is_expired(now_us) || !is_draft_free()) return;
   draft_.discard_batch();
   lock_.end();
 }

@@ -4,7 +4,8 @@
 //
 // In quorum mode, the next batch runs in the draft while earlier ones are being decided. Batches in
 // dual_write, batches of several parts, slow transactions and entries of other kinds have nothing
-// on top of them. While an interactive transaction has the write lock, only its steps run.
+// on top of them. While an interactive transaction has the write lock, only its steps run. They too
+// may run on top of undecided batches, and such transactions gather in a batch of their own.
 //
 // Threads: members marked [any] may be called from any thread and return immediately, the others
 // only on the writer thread.
@@ -121,8 +122,9 @@ class WriteScheduler {
 
   // Runs nothing more until the open batch and all in flight are decided.
   void drain() { is_draining_ = true; }
-  // Until the batches that stay in flight are applied, the next one would run without them.
-  void note_dropped_draft() { is_draining_ = node_.keeps(Rule::drain_after_dropping); }
+  // Drops the draft with the holder's transaction. Nothing runs until the batches that stay in
+  // flight are applied, because it would run without them.
+  void drop_draft();
   // Lets the next batch wait for the clients that are about to get their responses.
   void expect_clients_of(const WriteBatch& done, std::int64_t now_us);
 
@@ -133,6 +135,10 @@ class WriteScheduler {
   void note_step(const Transaction& step, const Result<TransactionResult>& result,
                  const NodeId& via) {
     lock_.note(step, result, node_.now_us(), via);
+  }
+  // See FormerHolder::retries().
+  bool retries_replay(const Transaction& step, const Result<TransactionResult>& result) {
+    return former_holder_.retries(step, result, node_.now_us());
   }
   // The holder's transaction is no longer in the draft.
   void free_lock() { lock_.end(); }
@@ -150,9 +156,15 @@ class WriteScheduler {
   void schedule();
   void go_on_at(std::int64_t when_us);
   bool advance(std::int64_t now_us);
+  std::int64_t closing_due_us() const;
   bool may_run(std::int64_t now_us) const;
-  bool run_next(std::int64_t now_us);
+  bool overlaps(const Submission& submission) const;
+  bool is_draft_free() const;
+  bool may_run_step(const Submission& step) const;
+  bool run_next(std::int64_t now_us, bool is_due);
+  void run_taken(std::vector<Submission> submissions);
   bool serve_holder(std::int64_t now_us);
+  bool awaits_former_holder(std::int64_t now_us);
   bool serve_former_holder(std::int64_t now_us);
 
   const NodeRuntime& node_;

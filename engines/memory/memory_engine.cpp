@@ -176,15 +176,24 @@ Result<TransactionResult> MemoryEngine::run_part(MemoryContent& content,
   return result;
 }
 
-Result<BatchOutcome> MemoryEngine::prepare(const Batch& batch, const PrepareLimits& limits) {
+Result<void> MemoryEngine::open_batch() {
   if (has_open_turn()) discard_batch();
   turn_insert_id_.reset();
-  if (open_) return fail(ErrorCode::internal, "prepare() needs that no batch is open.");
-  if (auto fault = check_fault("prepare"); !fault) return fail(fault);
-  before_open_ = sealed_.empty() ? *disk_->current() : sealed_.back();
+  if (open_ || (shelf_ && shelf_->after.has_changes))
+    return fail(ErrorCode::internal, "prepare() needs that no batch is open.");
+  if (auto fault = check_fault("prepare"); !fault) return fault;
+  before_open_ = shelf_            ? shelf_->after.content
+                 : sealed_.empty() ? *disk_->current()
+                                   : sealed_.back();
   if (!before_open_.meta) return fail(ErrorCode::internal, "The engine has no meta.");
   open_.emplace(before_open_);
   touched_.clear();
+  return {};
+}
+
+Result<BatchOutcome> MemoryEngine::prepare(const Batch& batch, const PrepareLimits& limits) {
+  if (shelf_) return fail(ErrorCode::internal, "prepare() needs an empty shelf.");
+  if (auto opened = open_batch(); !opened) return fail(opened);
   return run_in_open_batch(batch, limits);
 }
 
@@ -192,8 +201,7 @@ Result<BatchOutcome> MemoryEngine::prepare_step(const Transaction& step,
                                                 const PrepareLimits& limits) {
   const bool goes_on = is_continuation(step);
   if (goes_on && !has_open_turn()) return fail(ErrorCode::internal, "No transaction is open.");
-  if (auto begun = goes_on ? BatchOutcome() : MemoryEngine::prepare({}, limits); !begun)
-    return begun;
+  if (auto opened = goes_on ? Result<void>() : open_batch(); !opened) return fail(opened);
   std::int64_t insert_id = std::exchange(turn_insert_id_, std::nullopt).value_or(0);
   const std::size_t fresh = first_new(step);
   const auto stop = limits.stop ? limits.stop(0, std::chrono::microseconds(0)) : std::nullopt;
@@ -250,27 +258,51 @@ Result<BatchOutcome> MemoryEngine::run_in_open_batch(const Batch& batch,
   return outcome;
 }
 
+void MemoryEngine::move_to_shelf() {
+  if (!shelf_) shelf_ = std::make_unique<Shelf>(before_open_);
+  shelf_->after.content = std::move(open_->content);
+  open_.reset();
+  for (auto& [table, rows] : touched_) shelf_->touched[table].merge(rows);
+  ++shelf_->transactions;
+}
+
+Result<bool> MemoryEngine::shelve() {
+  if (!open_ || has_open_turn()) return fail(ErrorCode::internal, "No step has committed.");
+  move_to_shelf();
+  return true;
+}
+
 Result<ChangesPart> MemoryEngine::changes(std::size_t max_bytes) {
-  if (!open_) return fail(ErrorCode::internal, "changes() needs an open batch.");
+  const bool seals_open = open_ && !has_open_turn();
+  if (!seals_open && !shelf_) return fail(ErrorCode::internal, "changes() needs an open batch.");
   if (auto fault = check_fault("changes"); !fault) {
     discard_batch();
     return fail(fault);
   }
-  ChangesPart part = write_changes(before_open_, open_->content, touched_, max_bytes);
-  open_->note(part.bytes);
+  if (seals_open) move_to_shelf();
+  ChangedContent& after = shelf_->after;
+  ChangesPart part = write_changes(shelf_->before, after.content, shelf_->touched, max_bytes);
+  after.note(part.bytes);
   if (!part.is_last) return part;
-  if (open_->has_changes) sealed_.push_back(open_->finish());
-  open_.reset();
+  if (after.has_changes) {
+    sealed_.push_back(after.finish());
+    if (open_) open_->content.meta = before_open_.meta = sealed_.back().meta;
+  }
+  shelf_.reset();
   return part;
 }
 
 void MemoryEngine::discard_batch() noexcept {
-  if (open_ && open_->has_changes) sealed_.clear();
+  if (shelf_ && shelf_->after.has_changes) {
+    shelf_.reset();
+    sealed_.clear();
+  }
   open_.reset();
 }
 
 void MemoryEngine::drop_draft() noexcept {
   open_.reset();
+  shelf_.reset();
   sealed_.clear();
 }
 

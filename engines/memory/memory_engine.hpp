@@ -31,6 +31,8 @@ class MemoryEngine : public ReplicatedEngine {
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
   bool has_open_turn() const override { return open_ && turn_insert_id_; }
+  Result<bool> shelve() override;
+  std::size_t shelved() const override { return shelf_ ? shelf_->transactions : 0; }
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override;
   Result<ChangesPart> changes(std::size_t max_bytes) override;
@@ -66,7 +68,18 @@ class MemoryEngine : public ReplicatedEngine {
   virtual Result<MemoryContent> load(const std::filesystem::path& source);
 
  private:
+  struct Shelf {
+    explicit Shelf(const MemoryContent& base) : before(base), after(base) {}
+
+    MemoryContent before;
+    ChangedContent after;
+    TouchedRows touched = {};
+    std::size_t transactions = 0;
+  };
+
   Result<void> check_fault(std::string_view operation) const;
+  Result<void> open_batch();
+  void move_to_shelf();
   // Discards the open batch if it is too large.
   Result<void> check_growth(const PrepareLimits& limits);
   Result<BatchOutcome> run_in_open_batch(const Batch& batch, const PrepareLimits& limits);
@@ -88,6 +101,7 @@ class MemoryEngine : public ReplicatedEngine {
   std::optional<std::int64_t> turn_insert_id_;
   // Rows that may have changed in open_.
   TouchedRows touched_;
+  std::unique_ptr<Shelf> shelf_;
   // The content after each sealed batch, oldest first.
   std::deque<MemoryContent> sealed_;
   // The copy with the changes that are held; nullopt if there are none.

@@ -147,6 +147,14 @@ bool SqliteEngine::has_open_turn() const {
   return writer_ && writer_->has_open_turn();
 }
 
+Result<bool> SqliteEngine::shelve() {
+  return guarded([&] { return writer().shelve(); });
+}
+
+std::size_t SqliteEngine::shelved() const {
+  return writer_ ? writer_->shelved() : 0;
+}
+
 Result<std::optional<BatchOutcome>> SqliteEngine::extend(const Batch& more,
                                                          const PrepareLimits& limits) {
   if (!writer_) return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -59,14 +60,22 @@ void WriteLockClient::forget() {
 }
 
 void WriteLockClient::release() {
-  const std::uint64_t id = state_.id;
+  if (is_requested()) send_release([](const Result<WriteReceipt>&) {});
   forget();
-  if (id == 0) return;
+}
+
+// Nothing is committed, whatever the response is.
+awaitable<void> WriteLockClient::roll_back(Deadline deadline) {
+  auto start = [this](Database::Callback<WriteReceipt> done) { send_release(std::move(done)); };
+  if (is_requested()) std::ignore = co_await await_result<WriteReceipt>(deadline, std::move(start));
+  forget();
+}
+
+void WriteLockClient::send_release(Database::Callback<WriteReceipt> done) {
   WriteOptions options{.deadline = deadline_after(limits_.default_timeout), .context = context_};
   // Others wait for it, also if the client has left.
   options.context.is_abandoned.reset();
-  database_.write({.lock = LockStep::release(id)}, std::move(options),
-                  [](const Result<WriteReceipt>&) {});
+  database_.write({.lock = LockStep::release(state_.id)}, std::move(options), std::move(done));
 }
 
 awaitable<Result<WriteReceipt>> WriteLockClient::send(Transaction step, Deadline deadline,

@@ -56,6 +56,8 @@ class WriteLockClient {
   void forget();
   // Rolls back and frees the lock, if it is requested. Does not wait for that.
   void release();
+  // Like release(), but waits until all that the transaction may have read is decided.
+  boost::asio::awaitable<void> roll_back(Deadline deadline);
 
   // Sends a step, and sets its Transaction::lock. An opening begins with `replayed` earlier
   // statements; results and Error::statement count only the new ones. The caller decides which
@@ -76,6 +78,7 @@ class WriteLockClient {
 
  private:
   void request_if_necessary();
+  void send_release(Database::Callback<WriteReceipt> done);
 
   Database& database_;
   const CoreLimits& limits_;

@@ -163,7 +163,20 @@ bool QuorateTarget::set_up(const DataSizes& sizes) {
 
 std::unique_ptr<Workload> QuorateTarget::client(const ClientPlan& client) {
   if (options_.is_secure && client.form != Form::request) return nullptr;
-  return quorate_client({client.application, client.form, client.connections, token_});
+  if (!client.is_spread)
+    return quorate_client({client.application, client.form, client.connections, token_});
+  const DataSizes sizes{.accounts = client.application.sizes().accounts / client.connections,
+                        .events = 0};
+  nlohmann::json tables;
+  for (const std::string& sql : set_up_sql(Dialect::sqlite, sizes))
+    tables["statements"].push_back({{"sql", sql}});
+  std::vector<std::string> prefixes;
+  while (prefixes.size() < client.connections) {
+    const std::string name = "part" + std::to_string(prefixes.size());
+    call_json(port(), "PUT", "/v1/databases/" + name, "{}");
+    ask(prefixes.emplace_back("/db/" + name) + "/v1/transactions", tables);
+  }
+  return spread_client(prefixes, client.application.work(), sizes, client.form, client.connections);
 }
 
 std::string QuorateTarget::first_value(const std::string& query) {

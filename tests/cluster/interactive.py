@@ -1,6 +1,6 @@
 """Transactions over several requests, from many clients that want the same rows, while the leader is killed again and again.
 Half of them use the libSQL protocol. Then checks that what they saw is what one transaction after the other would have
-shown, in the order of the log.
+shown, in the order of the log, and that no query or constraint error rests on a write that was lost.
 
 `./dev chaos-interactive --transactions 10000`"""
 
@@ -77,6 +77,13 @@ class PlainTransaction:
             self.state = {"state": answer["state"]}
         return answer["results"][0].get("rows")
 
+    def collides_with(self, value):
+        """Returns whether a constraint proves that the value was written, and rolls back."""
+        body = {**self.state, "statements": [{"sql": f"INSERT INTO history (value) VALUES ({value})"}]}
+        _, answer = self.client.post("/v1/transactions/interactive", body)
+        self.client.post("/v1/transactions/interactive", {**self.state, "rollback": True})
+        return answer.get("code") == "constraint_failed"
+
 
 class LibsqlTransaction:
     """With BEGIN and COMMIT, as libSQL clients send it."""
@@ -117,6 +124,7 @@ class Load:
         self.values = itertools.count(1)
         self.lock = threading.Lock()
         self.history = []
+        self.shown = set()  # values that clients were told are committed
         self.conflicts = 0
         self.errors = []
 
@@ -130,10 +138,24 @@ class Load:
         client = Client(self.cluster, rng)
         try:
             while self.take():
+                if rng.random() < 0.2:
+                    self.look(client, rng)
                 while not self.attempt(client, rng):
                     self.conflicts += 1
         except Exception as error:  # pylint: disable=broad-except  # reported by run()
             self.errors.append(error)
+
+    def look(self, client, rng):
+        """Learns of the latest write by a query, and by a constraint error."""
+        latest = "SELECT max(value) FROM register"
+        status, answer = client.post("/v1/query", {"sql": latest, "consistency": rng.choice(("local", "leader"))})
+        shown = {answer["rows"][0][0]} if status == 200 else set()
+        transaction = PlainTransaction(client)
+        [[value]] = transaction.run(latest)
+        if transaction.collides_with(value):
+            shown.add(value)
+        with self.lock:
+            self.shown |= shown - {0}
 
     def attempt(self, client, rng):
         """Reads a few registers one by one, and then writes some of them. Returns False after a conflict."""
@@ -159,7 +181,7 @@ class Load:
         """Returns how often the leader was killed."""
         values = ", ".join(f"({number}, 0)" for number in range(REGISTERS))
         self.cluster.leader().must_write("CREATE TABLE register (id INTEGER PRIMARY KEY, value INTEGER)",
-                                         "CREATE TABLE history (n INTEGER PRIMARY KEY, value INTEGER)",
+                                         "CREATE TABLE history (n INTEGER PRIMARY KEY, value INTEGER UNIQUE)",
                                          "CREATE TRIGGER notes AFTER UPDATE ON register "
                                          "BEGIN INSERT INTO history (value) VALUES (new.value); END",
                                          f"INSERT INTO register VALUES {values}")
@@ -184,13 +206,15 @@ class Load:
         return kills
 
 
-def check(history, order, final):
+def check(history, order, final, shown=frozenset()):
     """`order` has the values of all writes as the log has them. Returns what is wrong; empty if all is well."""
     places = {value: place for place, value in enumerate(order)}
     state = dict.fromkeys(range(REGISTERS), 0)
     lost = [one for one in history if not all(value in places for value in one.writes.values())]
     if lost:
         return f"lost: {lost[0]}"
+    if never := shown - places.keys():
+        return f"a query or an error has shown what was never committed: {sorted(never)}"
     for one in sorted(history, key=lambda one: places[one.mark]):
         outdated = {register: state[register] for register, value in one.reads.items() if state[register] != value}
         if outdated:
@@ -221,7 +245,7 @@ def run(folder, transactions, seed):
             local = {"consistency": "local", "node": node.id}
             order = [value for [value] in node.rows("SELECT value FROM history ORDER BY n", **local)]
             final = dict(node.rows("SELECT id, value FROM register", **local))
-            problem = check(load.history, order, final)
+            problem = check(load.history, order, final, load.shown)
             assert not problem, f"{node.name}: {problem}"
         return load.history, order, (f"{len(load.history)} transactions in {seconds:.0f} s, {load.conflicts} conflicts, {kills} "
                               f"leaders killed: as if one after the other")

@@ -34,6 +34,7 @@ def test_they_are_as_if_one_after_the_other(tmp_path):
     assert "saw other values" in interactive.check([outdated, *others], order, state)
     assert "lost" in interactive.check(history, [value for value in order if value != first.mark], state)
     assert "nobody has made" in interactive.check(history, [*order, -1], state)
+    assert "never committed" in interactive.check(history, order, state, {order[0], -1})
     assert "the end is" in interactive.check(history, order, {**state, 0: -1})
     last = max(history, key=lambda one: order.index(one.mark))
     early = dataclasses.replace(last, begin=0, end=0.1)

@@ -1,4 +1,7 @@
 // Tests transactions that stay open between their steps.
+#include <random>
+#include <set>
+
 #include "core/data/turn_step.hpp"
 #include "tests/contract/support.hpp"
 
@@ -99,6 +102,82 @@ TEST_CASE("an opening checks the answers before it, also of statements that were
     CHECK(changed.error().code == ErrorCode::version_conflict);
     CHECK_FALSE(must_reopen(changed.error()));
     CHECK_FALSE(engine->has_open_turn());
+  });
+}
+
+// Commits the transaction in the draft, and returns whether the shelf takes more.
+bool shelve(TestEngine& engine, const std::string& sql) {
+  expect_value(outcome_of_step(engine, step_with({}, {sql})));
+  expect_value(outcome_of_step(engine, next_step({})));
+  return expect_value(engine->shelve());
+}
+
+// The follower gets it too.
+void commit_shelf(TestEngine& engine) {
+  const Position applied = engine->get_version();
+  engine.commit(PreparedBatch(*engine, {}), {.index = applied.index + 1, .term = applied.term});
+}
+
+TEST_CASE("the shelf is sealed under an open transaction, which stays open and out of it") {
+  for_every_replicated_engine([](const std::string& name) {
+    TestEngine engine(name);
+    engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY)"});
+    REQUIRE(shelve(engine, "INSERT INTO t VALUES (1)"));
+    REQUIRE(shelve(engine, "INSERT INTO t VALUES (2)"));
+    CHECK_FALSE(engine->prepare(batch({"DELETE FROM t"}), {}));
+    expect_value(outcome_of_step(engine, step_with({}, {"DELETE FROM t WHERE a = 1"})));
+    CHECK(engine->shelved() == 2);
+    CHECK(engine.rows("SELECT a FROM t").empty());
+    commit_shelf(engine);
+    CHECK(engine.rows("SELECT a FROM t") == std::vector<Row>{{integer(1)}, {integer(2)}});
+    REQUIRE(engine->has_open_turn());
+    CHECK_FALSE(engine->shelved());
+    expect_value(outcome_of_step(engine, next_step({})));
+    commit_shelf(engine);
+    CHECK(engine.rows("SELECT a FROM t") == std::vector<Row>{{integer(2)}});
+  });
+}
+
+// Rows of many sizes make the file grow and shrink, and large ones overflow SQLite's cache.
+TEST_CASE("whatever is shelved, discarded and sealed, the copies get the committed transactions") {
+  for_every_replicated_engine([](const std::string& name) {
+    TestEngine engine(name);
+    if (name != "memory") engine.apply({"PRAGMA auto_vacuum = FULL"});
+    engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY, b TEXT)"});
+    std::mt19937 random(7);
+    std::set<std::int64_t> stored;
+    std::set<std::int64_t> shelved;
+    const auto seal = [&] {
+      if (engine->shelved() != 0) commit_shelf(engine);
+      stored = shelved;
+    };
+    for (std::int64_t id = 1; id <= 300; ++id) {
+      const bool deletes = random() % 4 == 0;
+      const std::string value(random() % (random() % 20 == 0 ? 700'000 : 9'000), 'x');
+      Transaction step = step_with(
+          {}, {deletes ? "DELETE FROM t WHERE a > ?" : "INSERT INTO t (a, b) VALUES (?, ?)"});
+      step.statements[0].parameters.positional = {integer(deletes ? id - 8 : id)};
+      if (!deletes) step.statements[0].parameters.positional.push_back(text(value));
+      expect_value(outcome_of_step(engine, step));
+      if (random() % 4 == 0) seal();
+      if (random() % 5 == 0) {
+        engine->discard_batch();
+      } else if (random() % 20 == 0) {
+        engine->drop_draft();
+        shelved = stored;
+      } else {
+        expect_value(outcome_of_step(engine, next_step({})));
+        if (deletes) std::erase_if(shelved, [id](std::int64_t each) { return each > id - 8; });
+        if (!deletes) shelved.insert(id);
+        if (!expect_value(engine->shelve())) seal();
+      }
+      std::set<std::int64_t> found;
+      for (const Row& row : engine.rows("SELECT a FROM t"))
+        found.insert(std::get<std::int64_t>(row[0]));
+      REQUIRE(found == stored);
+    }
+    engine->drop_draft();
+    if (name != "memory") CHECK(engine.value("PRAGMA integrity_check") == text("ok"));
   });
 }
 

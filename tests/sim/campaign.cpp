@@ -70,6 +70,8 @@ class Campaign {
     total_.drafts.sealed_on_top += one.drafts.sealed_on_top;
     total_.drafts.dropped += one.drafts.dropped;
     total_.drafts.continued += one.drafts.continued;
+    total_.drafts.steps_on_top += one.drafts.steps_on_top;
+    total_.drafts.shared_shelves += one.drafts.shared_shelves;
     total_.replays += one.replays;
     total_.leaders += one.leaders;
     total_.crashes += one.crashes;
@@ -109,7 +111,11 @@ class Campaign {
         "  batches:  %llu times extended, %llu run and %llu sealed on top of undecided ones\n",
         number(total_.extensions), number(total_.drafts.run_on_top),
         number(total_.drafts.sealed_on_top));
-    std::printf("  turns:    %llu steps in open transactions\n", number(total_.drafts.continued));
+    std::printf(
+        "  turns:    %llu steps in open transactions, %llu on top of undecided ones, %llu shared "
+        "entries\n",
+        number(total_.drafts.continued), number(total_.drafts.steps_on_top),
+        number(total_.drafts.shared_shelves));
     std::printf("  engines:  %llu drafts dropped, %llu bases, %llu replays of missing entries\n",
                 number(total_.drafts.dropped), number(total_.restores), number(total_.replays));
     std::printf("  nodes:    %llu leaders, %llu crashes, %llu quarantines\n",

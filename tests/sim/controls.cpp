@@ -17,8 +17,8 @@ namespace {
 // Breaking these rules only costs messages or time, or matters only in a coincidence that random
 // runs hardly ever produce. Their controls drive the core directly, in
 // tests/unit/core: raft_test.cpp, raft_membership_test.cpp, snapshot_install_test.cpp,
-// early_answer_test.cpp, pipelining_test.cpp, turn_opening_test.cpp, log_epoch_test.cpp and
-// lane_rules_test.cpp.
+// early_answer_test.cpp, pipelining_test.cpp, turn_opening_test.cpp, step_overlap_test.cpp,
+// log_epoch_test.cpp and lane_rules_test.cpp.
 constexpr std::array kControlledByHand{
     Rule::conflict_hint,
     Rule::speak_only_as_owner,
@@ -38,6 +38,7 @@ constexpr std::array kControlledByHand{
     Rule::propose_after_acceptance,
     Rule::drain_after_dropping,
     Rule::open_turns_on_current_data,
+    Rule::notice_lost_shelf,
     Rule::wait_for_own_proposals,
     Rule::keep_outcomes_when_closed,
     Rule::follow_cluster_entries,

@@ -1,7 +1,8 @@
 // A client whose transactions take turns: it reads the counter, writes a row, and in a last step
 // sets the counter and deletes that row. Sometimes it is slow, gives up, or just leaves.
 //
-// The checks of every run notice if a write in between is overwritten, or the row is ever seen.
+// The checks of every run notice if a write in between is overwritten, or the row is ever seen. The
+// counter may be undecided when it is read, but not once a statement has failed because of it.
 #include <utility>
 
 #include "core/data/turn_step.hpp"
@@ -39,7 +40,8 @@ void World::write_in_turn(int client, Ledger& ledger) {
 
 void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
   if (!clients_run_) return;
-  if (turn->to_send.empty()) return commit_turn(turn, replays);
+  if (turn->to_send.empty())
+    return scheduler_.random.chance(200) ? fail_turn(turn, replays) : commit_turn(turn, replays);
   Transaction step{.id = "s" + std::to_string(++next_turn_),
                    .statements = turn->earlier(replays),
                    .lock = turn->lock(replays)};
@@ -67,8 +69,34 @@ void World::send_step(const std::shared_ptr<Turn>& turn, bool replays) {
     turn->progress = progress_after(turn->progress, told);
     turn->answered.push_back(std::move(answered));
     turn->to_send.pop_back();
-    const std::int64_t most_us = scheduler_.random.chance(300) ? 150'000 : 2'000;
+    const std::int64_t most_us =
+        scheduler_.random.chance(turn_share_ > 100 ? 30 : 300) ? 150'000 : 2'000;
     later(scheduler_.random.between(0, most_us), [this, turn] { send_step(turn, false); });
+  };
+  way_to(turn->ledger)
+      ->write(std::move(step), {.deadline = deadline_at(scheduler_.now_us() + kSecond)},
+              std::move(go_on));
+}
+
+void World::fail_turn(const std::shared_ptr<Turn>& turn, bool replays) {
+  Transaction step{.id = "s" + std::to_string(++next_turn_),
+                   .statements = turn->earlier(replays),
+                   .lock = turn->lock(replays)};
+  const std::size_t number = first_number(step) + step.statements.size();
+  step.statements.push_back({.sql = "UPDATE counter SET value = 0 WHERE id = 1 AND value < ?",
+                             .parameters = {.positional = {turn->counter}, .named = {}},
+                             .repetition = Repetition{.clock_ms = 1}});
+  auto go_on = [this, turn, number](const Result<WriteReceipt>& receipt) {
+    if (receipt) throw Violation("the counter fell within a transaction" + in(turn->ledger));
+    if (must_reopen(receipt.error())) return later(0, [this, turn] { send_step(turn, true); });
+    if (is_answer(receipt.error().code) && receipt.error().statement == number)
+      acknowledge(turn->ledger, turn->counter);
+    if (!clients_run_) return;
+    way_to(turn->ledger)
+        ->write({.id = "s" + std::to_string(++next_turn_), .lock = LockStep::release(turn->number)},
+                {.deadline = deadline_at(scheduler_.now_us() + kSecond)}, [](const auto&) {});
+    read_from(coordinator_for_client(), turn->ledger, ReadConsistency::linearizable, "",
+              [this, turn] { run_client(turn->client); });
   };
   way_to(turn->ledger)
       ->write(std::move(step), {.deadline = deadline_at(scheduler_.now_us() + kSecond)},

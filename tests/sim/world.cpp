@@ -69,6 +69,8 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
     timing_.gather = std::chrono::milliseconds(100);
     if (random.chance(500)) impatient_clients_ = 700;
   }
+  if (seed % 5 == 0) turn_share_ = 600;
+  limits_.early_lock_release = seed % 7 != 0;
   degrades_ = random.chance(500);
   const auto count =
       static_cast<std::size_t>(size + (has_witness && size == 2 ? 1 : 0) + (has_spare ? 1 : 0));

@@ -238,6 +238,7 @@ class World {
   struct Turn;
   void write_in_turn(int client, Ledger& ledger);
   void send_step(const std::shared_ptr<Turn>& turn, bool replays);
+  void fail_turn(const std::shared_ptr<Turn>& turn, bool replays);
   void commit_turn(const std::shared_ptr<Turn>& turn, bool replays);
   Write& new_write(Ledger& ledger, bool changes_register);
   void send_write(Write& write, std::function<void()> then);
@@ -454,6 +455,8 @@ class World {
   std::int64_t calm_pause_us_ = 120'000;
   // Number of short pauses per thousand pauses of a client.
   int hurried_clients_ = 0;
+  // Of a thousand writes, so many take the write lock.
+  int turn_share_ = 60;
   // Number of writes per thousand whose deadline may be only milliseconds away.
   int impatient_clients_ = 20;
   bool embedded_ = true;

@@ -53,6 +53,8 @@ class BatchHistory {
 
   // --- the batch ---
 
+  // Whether no transaction has added anything to it.
+  bool is_empty() const { return kept_.empty() && kept_items_.empty(); }
   void discard();
   // Returns the next items for its log entry, about `max_bytes` of them. After the last ones, the
   // batch is sealed and the next one begins.

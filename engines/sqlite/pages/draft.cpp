@@ -18,7 +18,8 @@ Draft::Draft(PageCopy& copy, VacuumProgress& vacuum)
       digest_(copy.row().pages_digest),
       sqlite_version_(copy.row().sqlite_version),
       copy_digest_(digest_),
-      pages_(layout_.pages) {}
+      pages_(layout_.pages),
+      pages_with_shelf_(pages_) {}
 
 bool Draft::is_in_file(Slot slot) const {
   return std::uint64_t{slot} * layout_.page_bytes >= kMemoryBytes;
@@ -41,20 +42,26 @@ std::uint64_t Draft::sealed_checksum(PageNumber page) const {
   return found == sealed_.end() ? copy_.checksums().of(page) : found->second.checksum;
 }
 
-void Draft::read(PageNumber page, std::string& bytes) {
-  if (const auto found = open_.find(page); found != open_.end())
+void Draft::read_shelved(PageNumber page, std::string& bytes) {
+  if (const auto found = shelf_.find(page); found != shelf_.end())
     return load(page, found->second.slot, found->second.checksum, bytes);
   if (page <= layout_.pages) return read_sealed(page, bytes);
   bytes.assign(layout_.page_bytes, '\0');
 }
 
-void Draft::write(PageNumber page, std::string_view bytes) {
+void Draft::read(PageNumber page, std::string& bytes) {
+  const auto found = open_.find(page);
+  if (found == open_.end()) return read_shelved(page, bytes);
+  load(page, found->second.slot, found->second.checksum, bytes);
+}
+
+void Draft::put(Layer& layer, PageNumber page, std::string_view bytes) {
   if (page == 1) {
     after_ = bytes;
     clear_local_fields(after_);
     bytes = after_;
   }
-  const auto [found, is_first] = open_.try_emplace(page);
+  const auto [found, is_first] = layer.try_emplace(page);
   OpenPage& open = found->second;
   if (is_first && free_slots_.empty()) {
     open.slot = slots_++;
@@ -64,13 +71,21 @@ void Draft::write(PageNumber page, std::string_view bytes) {
   }
   if (is_in_file(open.slot)) open.checksum = checksum_of(page, bytes);
   store_.write(std::uint64_t{open.slot} * layout_.page_bytes, bytes);
+}
+
+void Draft::write(PageNumber page, std::string_view bytes) {
+  put(open_, page, bytes);
   pages_ = std::max(pages_, page);
+}
+
+void Draft::cut(Layer& layer, PageNumber pages) {
+  for (auto page = layer.upper_bound(pages); page != layer.end(); page = layer.erase(page))
+    free(page->second.slot);
 }
 
 void Draft::truncate(PageNumber pages) {
   pages_ = pages;
-  for (auto page = open_.upper_bound(pages); page != open_.end(); page = open_.erase(page))
-    free(page->second.slot);
+  cut(open_, pages);
 }
 
 void Draft::free(Slot slot) {
@@ -83,29 +98,39 @@ void Draft::free(Slot slot) {
 
 void Draft::discard_open() {
   truncate(0);
-  pages_ = layout_.pages;
+  pages_ = pages_with_shelf_;
 }
 
 bool Draft::has_new_schema() {
   if (!open_.contains(1)) return false;
-  read_sealed(1, before_);
+  read_shelved(1, before_);
   read(1, after_);
   return field_at(before_, kSchemaCookieField) != field_at(after_, kSchemaCookieField);
 }
 
-void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary) {
+void Draft::shelve() {
   if (open_.contains(1)) read(1, before_);
-  truncate(open_.contains(1) ? field_at(before_, kPageCountField) : layout_.pages);
+  truncate(open_.contains(1) ? field_at(before_, kPageCountField) : pages_with_shelf_);
+  pages_with_shelf_ = pages_;
+  cut(shelf_, pages_);
+  if (shelf_.empty()) return shelf_.swap(open_);
+  shelf_.merge(open_);
+  // These pages were on the shelf already.
+  for (auto& [page, newer] : open_) std::swap(shelf_.at(page), newer);
+  cut(open_, 0);
+}
+
+void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary) {
   if (own_page == 0) own_page = layout_.own_page;
   // SQLite may leave any bytes in the unused part of an empty page.
-  if (own_page != layout_.own_page || open_.contains(own_page))
-    write(own_page, empty_leaf(layout_));
+  if (own_page != layout_.own_page || shelf_.contains(own_page))
+    put(shelf_, own_page, empty_leaf(layout_));
   // SQLite may grow the file without writing every new page.
-  for (PageNumber page = layout_.pages + 1; page <= pages_; ++page) {
-    if (!open_.contains(page)) write(page, std::string(layout_.page_bytes, '\0'));
+  for (PageNumber page = layout_.pages + 1; page <= pages_with_shelf_; ++page) {
+    if (!shelf_.contains(page)) put(shelf_, page, std::string(layout_.page_bytes, '\0'));
   }
   sealing_ = {.head = {.digest_before = digest_,
-                       .pages = pages_,
+                       .pages = pages_with_shelf_,
                        .own_page = own_page,
                        .sqlite_version = sqlite_version},
               .summary = std::move(summary),
@@ -115,8 +140,8 @@ void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, Bat
 
 void Draft::seal_next_page() {
   count_step();
-  const auto [page, open] = *open_.begin();
-  open_.erase(open_.begin());
+  const auto [page, open] = *shelf_.begin();
+  shelf_.erase(shelf_.begin());
   load(page, open.slot, open.checksum, after_);
   before_.clear();
   if (page <= layout_.pages) read_sealed(page, before_);
@@ -131,7 +156,7 @@ void Draft::seal_next_page() {
 }
 
 void Draft::finish_sealing() {
-  for (PageNumber page = layout_.pages; page > pages_; --page) {
+  for (PageNumber page = layout_.pages; page > pages_with_shelf_; --page) {
     digest_ -= sealed_checksum(page);
     if (const auto gone = sealed_.extract(page)) free(gone.mapped().slot);
   }
@@ -149,9 +174,9 @@ ChangesPart Draft::take(std::size_t max_bytes, std::string_view history, bool ha
     const std::size_t size = history.size() + changes_.size();
     return !has_more_history && (size < max_bytes || size == 0);
   };
-  while (!open_.empty() && has_room()) seal_next_page();
+  while (!shelf_.empty() && has_room()) seal_next_page();
   sealing_->has_changes |= !history.empty();
-  ChangesPart part{.is_last = open_.empty() && !has_more_history};
+  ChangesPart part{.is_last = shelf_.empty() && !has_more_history};
   if (part.is_last) finish_sealing();
   if (sealing_->has_changes) part.bytes = changes_.take(sealing_->head, sealing_->summary, history);
   if (part.is_last) sealing_.reset();

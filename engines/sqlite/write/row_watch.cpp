@@ -23,7 +23,18 @@ void append_definition(std::string& all, std::string_view sql) {
   all += sql.substr(0, kMaxDefinitionBytes);
 }
 
+void add_rows(BatchSummary::Rows& rows, const BatchSummary::Rows& more) {
+  rows.inserted += more.inserted;
+  rows.changed += more.changed;
+  rows.deleted += more.deleted;
+}
+
 }  // namespace
+
+void add_to(BatchSummary& summary, const BatchSummary& later) {
+  append_definition(summary.definitions, later.definitions);
+  for (const auto& [table, rows] : later.tables) add_rows(summary.tables[table], rows);
+}
 
 RowWatch::RowWatch(SQLite::Database& database, RowRecorder& recorder)
     : database_(database), recorder_(recorder) {
@@ -127,12 +138,7 @@ void RowWatch::go_back_to(const Mark& mark) {
 
 void RowWatch::keep_transaction() {
   append_definition(summary_.definitions, definitions_);
-  for (const auto& table : written_) {
-    BatchSummary::Rows& rows = summary_.tables[table->first];
-    rows.inserted += table->second.rows.inserted;
-    rows.changed += table->second.rows.changed;
-    rows.deleted += table->second.rows.deleted;
-  }
+  for (const auto& table : written_) add_rows(summary_.tables[table->first], table->second.rows);
 }
 
 BatchSummary RowWatch::take_summary() {

@@ -86,4 +86,7 @@ class RowWatch {
   BatchSummary summary_;
 };
 
+// Adds what a later batch has done.
+void add_to(BatchSummary& summary, const BatchSummary& later);
+
 }  // namespace quorate

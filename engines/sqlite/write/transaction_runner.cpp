@@ -10,6 +10,7 @@
 #include <span>
 #include <string>
 
+#include "core/data/series.hpp"
 #include "core/data/turn_step.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/common/repetition.hpp"
@@ -99,7 +100,9 @@ Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
   const bool is_changed = session_.is_changed();
   has_committed_ |= is_changed;
   const bool is_kept = result && !is_only_tried(transaction);
-  if (is_kept) keep(transaction);
+  if (is_kept && !transaction.is_series) keep(transaction);
+  // What it has kept for the history goes only with the whole batch.
+  if (!is_kept && transaction.is_series && !is_ended()) run_once(roll_back_);
   if (is_ended()) return result;
   if (is_kept) {
     if (in_savepoint && !is_changed) run_once(release_);
@@ -222,7 +225,9 @@ Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& tran
   // An error in Quorate's own SQL fails only this transaction, unless the database itself has
   // failed.
   Result<TransactionResult> result = guarded([&] {
-    Result<TransactionResult> done = run_statements(transaction, part, limits);
+    Result<TransactionResult> done = transaction.is_series
+                                         ? run_series(transaction, limits)
+                                         : run_statements(transaction, part, limits);
     if (done) executor_.settle();
     // SQLite does not check the guard while it writes one large value.
     guard.is_over_throttled();
@@ -233,6 +238,33 @@ Result<TransactionResult> TransactionRunner::run_guarded(const Transaction& tran
   Error error = *guard.refusal();
   if (!result) error.statement = result.error().statement;
   return fail(std::move(error));
+}
+
+// Each row takes the way of a transaction that is sent alone, so no SQL can tell the difference.
+Result<TransactionResult> TransactionRunner::run_series(const Transaction& series,
+                                                        const PrepareLimits& limits) {
+  Transaction one = series;
+  one.is_series = false;
+  Statement& statement = one.statements.front();
+  const ParameterRows rows = std::exchange(statement.rows, {});
+  statement.parameters = rows.places();
+  TransactionResult all;
+  all.statements.reserve(rows.count());
+  for (ParameterRowsReader reader(rows); reader.next();) {
+    set_values(statement.parameters, reader.row());
+    one.id.resize(series.id.size());
+    one.id.append(".").append(std::to_string(all.statements.size() + 1));
+    begin();
+    session_.begin(one);
+    Result<TransactionResult> done = run_statements(one, {.end = 1}, limits);
+    if (!done) return done;
+    if (!done->statements.front().columns.empty() || session_.is_changed())
+      return fail(ErrorCode::not_supported, "A series can only write rows.");
+    executor_.settle();
+    keep(one);
+    all.statements.push_back(std::move(done->statements.front()));
+  }
+  return all;
 }
 
 Result<TransactionResult> TransactionRunner::run_statements(const Transaction& transaction,

@@ -70,6 +70,7 @@ class TransactionRunner {
                                         const PrepareLimits& limits, std::size_t place);
   Result<TransactionResult> run_statements(const Transaction& transaction, Part part,
                                            const PrepareLimits& limits);
+  Result<TransactionResult> run_series(const Transaction& series, const PrepareLimits& limits);
   std::int64_t schema_cookie();
   void begin();
   void keep(const Transaction& transaction);

@@ -25,6 +25,9 @@ constexpr int kBatchesInSavepoints = 64;
 // rows are overwritten as usual.
 constexpr std::uint64_t kAmpleWriteBytes = 256UL * 1024 * 1024;
 
+// Beyond this, transactions gain nothing from sharing a log entry.
+constexpr std::uint64_t kShelfBytes = 512UL * 1024;
+
 // All pages have matched their checksums, so every copy is the same, and none is to blame.
 Error own_damage(Error error) {
   if (error.code != ErrorCode::corrupt) return error;
@@ -105,6 +108,7 @@ Result<void> Writer::execute(const std::string& sql) {
 
 Result<BatchOutcome> Writer::prepare(const Batch& batch, const PrepareLimits& limits) {
   if (auto closed = check_closed(); !closed) return fail(closed);
+  if (shelved() != 0) return fail(ErrorCode::internal, "prepare() needs an empty shelf.");
   return attempt([&]() -> Result<BatchOutcome> {
     Result<BatchOutcome> outcome = run_batch(batch, limits);
     Result<void> fits = outcome ? session_->check_written(limits) : Result<void>();
@@ -220,36 +224,64 @@ Result<bool> Writer::run_pass(std::span<const Transaction> batch, const PrepareL
   return true;
 }
 
+Result<void> Writer::commit_to_shelf() {
+  const Result<void> committed = guarded([this]() -> Result<void> {
+    session_->commit();
+    return {};
+  });
+  if (!committed) return std::unexpected(own_damage(committed.error()));
+  // From here on, a failure leaves the connection with a cache that a rollback does not undo.
+  std::unique_ptr<DraftSession> session = std::move(session_);
+  if (session->failure()) return std::unexpected(*session->failure());
+  const PageNumber own_page = draft_.has_new_schema() ? session->find_own_page() : shelf_.own_page;
+  draft_.shelve();
+  ++shelf_.transactions;
+  shelf_.own_page = own_page;
+  add_to(shelf_.summary, session->runner().take_summary());
+  session_ = std::move(session);
+  is_open_ = false;
+  return {};
+}
+
+Result<bool> Writer::shelve() {
+  if (!is_open_ || has_open_turn_) return fail(ErrorCode::internal, "No step has committed.");
+  const std::uint32_t version = draft_.sqlite_version();
+  // The next transaction would discard that history, or rebuild indexes once more.
+  if (!session_ || !history_.is_empty() ||
+      (version != SQLITE_VERSION_NUMBER && version != kApplicationsSqlite))
+    return false;
+  return attempt([this]() -> Result<bool> {
+    if (auto committed = commit_to_shelf(); !committed) return fail(committed);
+    return draft_.shelved_pages() * draft_.layout().page_bytes < kShelfBytes;
+  });
+}
+
+// The history of a transaction that is still open belongs to a later batch.
 ChangesPart Writer::take(std::size_t max_bytes) {
-  std::string history = history_.take(max_bytes);
+  std::string history = has_open_turn_ ? std::string() : history_.take(max_bytes);
   if (history.empty() && copy_.needs_tick()) append_item(history, HistoryItem::tick, {});
   return draft_.take(max_bytes, history, history_.has_more());
 }
 
 Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
-  if (!is_open_ && !draft_.is_sealing())
+  const bool seals_open = is_open_ && !has_open_turn_;
+  if (!seals_open && shelved() == 0 && !draft_.is_sealing())
     return fail(ErrorCode::internal, "changes() needs an open batch.");
   return attempt([&]() -> Result<ChangesPart> {
     if (draft_.is_sealing()) return take(max_bytes);
-    if (const std::optional<std::uint32_t> sqlite_version = mounts_.seal()) {
-      draft_.begin_sealing(0, *sqlite_version, {});
+    const std::optional<std::uint32_t> of_mount = mounts_.seal();
+    if (of_mount) {
+      draft_.shelve();
       is_open_ = false;
-      return take(max_bytes);
+    } else if (auto committed = seals_open ? commit_to_shelf() : Result<void>(); !committed) {
+      return fail(committed);
     }
-    const Result<void> committed = guarded([this]() -> Result<void> {
-      session_->commit();
-      return {};
-    });
-    if (!committed) return std::unexpected(own_damage(committed.error()));
-    // From here on, a failure leaves the connection with a cache that a rollback does not undo.
-    std::unique_ptr<DraftSession> session = std::move(session_);
-    if (session->failure()) return std::unexpected(*session->failure());
-    const PageNumber own_page = draft_.has_new_schema() ? session->find_own_page() : 0;
     const bool is_applications = draft_.sqlite_version() == kApplicationsSqlite;
-    draft_.begin_sealing(own_page, is_applications ? kApplicationsSqlite : SQLITE_VERSION_NUMBER,
-                         session->runner().take_summary());
-    session_ = std::move(session);
-    is_open_ = false;
+    Shelf shelf = std::exchange(shelf_, {});
+    draft_.begin_sealing(
+        shelf.own_page,
+        of_mount.value_or(is_applications ? kApplicationsSqlite : SQLITE_VERSION_NUMBER),
+        std::move(shelf.summary));
     return take(max_bytes);
   });
 }

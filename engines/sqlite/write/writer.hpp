@@ -29,6 +29,8 @@ class Writer {
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits);
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits);
   bool has_open_turn() const { return has_open_turn_; }
+  Result<bool> shelve();
+  std::size_t shelved() const { return shelf_.transactions; }
   Result<std::optional<BatchOutcome>> extend(const Batch& more, const PrepareLimits& limits);
   // Opens a batch with SQL that is not a client's.
   Result<void> execute(const std::string& sql);
@@ -41,11 +43,20 @@ class Writer {
   // For each transaction in the batch that must not run again: what came of it. It has failed, or
   // was only tried.
   using Settled = std::vector<std::optional<Result<TransactionResult>>>;
+  // What is known about the pages on the draft's shelf.
+  struct Shelf {
+    std::size_t transactions = 0;
+    // See Draft::begin_sealing().
+    PageNumber own_page = 0;
+    BatchSummary summary = {};
+  };
 
   // Runs work in the draft. If it fails, the open batch is discarded.
   template <typename Work>
   auto attempt(Work work) -> decltype(work());
   Result<void> check_closed() const;
+  // Commits the open batch's write transaction, and moves its pages to the shelf.
+  Result<void> commit_to_shelf();
   ChangesPart take(std::size_t max_bytes);
   // Discards what the open batch has done, and begins its write transaction.
   void begin(const PrepareLimits& limits);
@@ -65,6 +76,7 @@ class Writer {
   MountWrites mounts_;
   // Opened when needed, and closed when what it has cached may be wrong.
   std::unique_ptr<DraftSession> session_;
+  Shelf shelf_;
   // Number of the next batches that are to use savepoints.
   int batches_in_savepoints_ = 0;
   bool is_open_ = false;

@@ -316,6 +316,7 @@ awaitable<Error> OpenTransaction::explain(Error error) {
 // A commit has its id as the key, which another transaction can take.
 awaitable<Result<void>> OpenTransaction::roll_back() {
   if (!may_be_committed_ || kind_ == TransactionKind::read_only) {
+    co_await lock_.roll_back(deadline_);
     give_up_turn();
     co_return Result<void>();
   }

@@ -194,7 +194,7 @@ Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits&
 
 namespace {
 
-void append_results(std::string& out, const std::vector<StatementResult>& results,
+void append_results(std::string& out, std::span<const StatementResult> results,
                     IntegerStyle integers) {
   out += "\"results\":[";
   bool first = true;
@@ -252,11 +252,12 @@ void append_receipt(std::string& out, const WriteReceipt& receipt, IntegerStyle 
   out += '}';
 }
 
-void append_outcome(std::string& out, const WriteReceipt& receipt, IntegerStyle integers) {
+void append_outcome(std::string& out, std::uint64_t index, std::span<const StatementResult> results,
+                    IntegerStyle integers) {
   out += "{\"index\":";
-  append_json_integer(out, receipt.index);
+  append_json_integer(out, index);
   out += ',';
-  append_results(out, receipt.result.statements, integers);
+  append_results(out, results, integers);
   out += '}';
 }
 

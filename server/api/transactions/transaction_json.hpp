@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <span>
 #include <string>
 
 #include "core/cluster/cluster_config.hpp"
@@ -43,7 +44,8 @@ void append_open_transaction(std::string& out, std::string_view state,
 
 void append_receipt(std::string& out, const WriteReceipt& receipt, IntegerStyle integers);
 // Appends {"index":7,"results":[...]}
-void append_outcome(std::string& out, const WriteReceipt& receipt, IntegerStyle integers);
+void append_outcome(std::string& out, std::uint64_t index, std::span<const StatementResult> results,
+                    IntegerStyle integers);
 
 // Appends the outcome of the transaction with this key. Not for State::unknown.
 void append_key_state(std::string& out, std::string_view key, const KeyState& state,

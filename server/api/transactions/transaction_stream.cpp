@@ -6,9 +6,11 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <mutex>
+#include <span>
 #include <utility>
 #include <vector>
 
+#include "core/data/series.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
@@ -27,6 +29,8 @@ constexpr std::chrono::milliseconds kMostQueueTime{250};
 // While they take a small part of that, each outcome makes room for several more.
 constexpr std::chrono::milliseconds kQuickTime = kMostQueueTime / 16;
 constexpr std::size_t kQuickGrowth = 7;
+// A series takes one place in the core's queue, so it may have more lines than a stream has places.
+constexpr std::size_t kLongestSeries = 2'000;
 // The core usually keeps the deadline itself.
 constexpr std::chrono::seconds kGrace{1};
 
@@ -81,6 +85,7 @@ TransactionStream::TransactionStream(const ServedDatabase& served, const HttpReq
       key_(std::move(key)),
       sequence_(random_number() | 1),
       lines_(source),
+      waiting_(served.limits.core.default_timeout),
       arrivals_(std::make_shared<Arrivals>(strand)) {
   source.end_on_stop();
 }
@@ -92,12 +97,15 @@ TransactionStream::~TransactionStream() = default;
 boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string& out) {
   while (true) {
     collect();
+    // The core works on these while the outcomes are written.
+    begin_waiting();
     append_outcomes(out);
+    begin_waiting();
     if (out.size() >= kChunkBytes) co_return Progress::more;
     if (served_.process.stopping && !lines_.is_over()) failure_ = stopping();
     if (served_.is_deleted() && !lines_.is_over()) failure_ = database_gone();
     const bool may_read = has_room() && !lines_.is_over() && failure_.message.empty();
-    if (may_read && begin_lines()) continue;
+    if (may_read && take_lines()) continue;
     const bool is_idle = pending_.empty() && out.empty();
     if (pending_.empty()) turn_ = nullptr;
     if (may_read && (is_idle || lines_.is_ready())) {
@@ -112,13 +120,18 @@ boost::asio::awaitable<BodyStream::Progress> TransactionStream::next(std::string
   }
 }
 
+std::size_t TransactionStream::most_at_once() const {
+  const std::size_t share = served_.limits.core.queue_transactions / served_.limits.http.ingests;
+  return std::max<std::size_t>(std::min(window_, share), 1);
+}
+
+// The next series is gathered while one is under way.
 bool TransactionStream::has_room() {
   if (pending_.empty()) return true;
   if (!turn_)
     turn_ = served_.process.ingests.take(client_name(request_), served_.limits.http.ingests);
-  const std::size_t share = served_.limits.core.queue_transactions / served_.limits.http.ingests;
   return turn_ && served_.access.database.keeps_sequences() &&
-         pending_.size() < std::min(window_, share) &&
+         pending_.size() < std::min(window_, kLongestSeries) + waiting_.series().count &&
          pending_bytes_ + pending_.size() * outcome_bytes_ < kMostPendingBytes;
 }
 
@@ -136,21 +149,21 @@ void TransactionStream::adjust_window(const Pending& done, Deadline now,
   outcome_bytes_ = std::max(outcome_bytes, outcome_bytes_ - outcome_bytes_ / 16);
 }
 
-// Begins the transactions that have arrived. Returns false if there is none.
-bool TransactionStream::begin_lines() {
-  bool has_begun = false;
+// Decodes the lines that have arrived. Returns false if there is none.
+bool TransactionStream::take_lines() {
+  bool has_taken = false;
   while (has_room()) {
     const Result<std::optional<std::string_view>> line = lines_.take();
     if (!line) failure_ = line.error();
     if (!line || !*line) break;
     if ((*line)->find_first_not_of(" \t\r") == std::string_view::npos) continue;
-    begin(**line);
-    has_begun = true;
+    take(**line);
+    has_taken = true;
   }
-  return has_begun;
+  return has_taken;
 }
 
-void TransactionStream::begin(std::string_view line) {
+void TransactionStream::take(std::string_view line) {
   const std::uint64_t number = first_ + pending_.size();
   Pending& pending = pending_.emplace_back(Pending{.line = lines_.number(), .bytes = line.size()});
   pending_bytes_ += line.size();
@@ -158,25 +171,41 @@ void TransactionStream::begin(std::string_view line) {
   Result<TransactionRequest> request =
       decode_line(served_.access, served_.limits.json, line, std::move(key));
   if (!request) {
-    pending.outcome = fail(request);
+    pending.outcome = std::make_shared<Result<WriteReceipt>>(fail(request));
     return;
   }
   pending.has_key = request->transaction.key.has_value();
-  pending.deadline = deadline_after(request->timeout);
-  pending.begun_at = pending.deadline - request->timeout;
-  served_.access.database.write(
-      std::move(request->transaction),
-      {.deadline = pending.deadline, .context = request_.context, .sequence = sequence_},
-      [arrivals = arrivals_, number](Result<WriteReceipt> outcome) {
-        bool is_awaited = false;
-        {
-          const std::lock_guard lock(arrivals->mutex);
-          arrivals->outcomes.emplace_back(number, std::move(outcome));
-          is_awaited = std::exchange(arrivals->is_awaited, false);
-        }
-        if (is_awaited)
-          boost::asio::post(arrivals->wake.get_executor(), [arrivals] { arrivals->wake.cancel(); });
-      });
+  waiting_.add(number, std::move(*request), std::min(window_, kLongestSeries));
+}
+
+void TransactionStream::begin_waiting() {
+  while (waiting_.has_next()) {
+    const std::uint64_t number = waiting_.next();
+    // After a series, no earlier line is in the core's queue.
+    if (number - first_ >= most_at_once() && !pending_[number - first_ - 1].outcome) return;
+    TransactionRequest request = waiting_.take();
+    const Deadline deadline = deadline_after(request.timeout);
+    for (std::size_t i = 0, count = transactions_in(request.transaction); i < count; ++i) {
+      Pending& pending = pending_[number + i - first_];
+      pending.deadline = deadline;
+      pending.begun_at = deadline - request.timeout;
+    }
+    served_.access.database.write(
+        std::move(request.transaction),
+        {.deadline = deadline, .context = request_.context, .sequence = sequence_},
+        [arrivals = arrivals_, number](Result<WriteReceipt> outcome) {
+          bool is_awaited = false;
+          {
+            const std::lock_guard lock(arrivals->mutex);
+            arrivals->outcomes.emplace_back(number, std::move(outcome));
+            is_awaited = std::exchange(arrivals->is_awaited, false);
+          }
+          if (is_awaited) {
+            boost::asio::post(arrivals->wake.get_executor(),
+                              [arrivals] { arrivals->wake.cancel(); });
+          }
+        });
+  }
 }
 
 void TransactionStream::collect() {
@@ -187,8 +216,24 @@ void TransactionStream::collect() {
   }
   for (auto& [number, outcome] : outcomes) {
     // It may have been overdue.
-    if (number >= first_) pending_[number - first_].outcome = std::move(outcome);
+    if (number >= first_) settle(number, std::move(outcome));
   }
+}
+
+// A series has the number of its first line.
+void TransactionStream::settle(std::uint64_t number, Result<WriteReceipt> outcome) {
+  const WaitingLines::Numbers series = waiting_.series();
+  const bool is_series = series.first == number;
+  if (pending_[number - first_].outcome) return;
+  if (is_series && !outcome && !holds_for_each(outcome.error())) return waiting_.end_series(true);
+  const auto shared = std::make_shared<const Result<WriteReceipt>>(std::move(outcome));
+  pending_[number - first_].outcome = shared;
+  if (!is_series) return;
+  for (std::size_t i = 0; i < series.count; ++i) {
+    pending_[number + i - first_].outcome = shared;
+    pending_[number + i - first_].in_series = i;
+  }
+  waiting_.end_series(false);
 }
 
 void TransactionStream::append_outcomes(std::string& out) {
@@ -197,7 +242,10 @@ void TransactionStream::append_outcomes(std::string& out) {
     const Pending& pending = pending_.front();
     const std::size_t before = out.size();
     if (*pending.outcome) {
-      append_outcome(out, **pending.outcome, integers_);
+      const WriteReceipt& receipt = **pending.outcome;
+      const std::span all(receipt.result.statements);
+      append_outcome(out, receipt.index,
+                     pending.in_series ? all.subspan(*pending.in_series, 1) : all, integers_);
       ++applied_;
     } else {
       Error error = pending.outcome->error();
@@ -239,8 +287,7 @@ boost::asio::awaitable<void> TransactionStream::wait() {
   const Deadline overdue_at = pending_.front().deadline + kGrace;
   arrivals_->wake.expires_at(overdue_at);
   co_await arrivals_->wake.async_wait(boost::asio::as_tuple(boost::asio::use_awaitable));
-  if (std::chrono::steady_clock::now() >= overdue_at)
-    pending_.front().outcome = fail(no_response(true));
+  if (std::chrono::steady_clock::now() >= overdue_at) settle(first_, fail(no_response(true)));
 }
 
 BodyStream::Progress TransactionStream::end(std::string& out) const {

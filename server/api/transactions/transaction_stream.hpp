@@ -11,6 +11,7 @@
 #include "server/access/shared_slots.hpp"
 #include "server/api/line_reader.hpp"
 #include "server/api/served_database.hpp"
+#include "server/api/transactions/waiting_lines.hpp"
 #include "server/http/body_stream.hpp"
 #include "server/json/json_writer.hpp"
 
@@ -38,15 +39,21 @@ class TransactionStream final : public BodyStream {
     // nullopt if it has not been begun.
     std::optional<Deadline> begun_at = {};
     bool has_key = false;
-    std::optional<Result<WriteReceipt>> outcome = {};
+    // The lines of a series share it.
+    std::shared_ptr<const Result<WriteReceipt>> outcome = {};
+    // Its place in a series, if it is in one.
+    std::optional<std::size_t> in_series = {};
   };
   struct Arrivals;
 
+  std::size_t most_at_once() const;
   bool has_room();
   void adjust_window(const Pending& done, Deadline now, std::size_t outcome_bytes);
-  bool begin_lines();
-  void begin(std::string_view line);
+  bool take_lines();
+  void take(std::string_view line);
+  void begin_waiting();
   void collect();
+  void settle(std::uint64_t number, Result<WriteReceipt> outcome);
   void append_outcomes(std::string& out);
   boost::asio::awaitable<void> read();
   boost::asio::awaitable<void> wait();
@@ -65,6 +72,7 @@ class TransactionStream final : public BodyStream {
   LineReader lines_;
   // In the order of their lines. The first has the number first_.
   std::deque<Pending> pending_;
+  WaitingLines waiting_;
   std::uint64_t first_ = 1;
   std::size_t pending_bytes_ = 0;
   // How many may be pending. Nobody knows in advance how long they take or how much they return,

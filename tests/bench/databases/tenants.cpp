@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <nlohmann/json.hpp>
-#include <random>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -18,31 +18,6 @@ namespace {
 // The default of --database-idle-ms.
 constexpr std::chrono::milliseconds kCloseAfter{10'000};
 constexpr std::chrono::milliseconds kQuickCloseAfter{300};
-
-// Gives each connection to one of several workloads.
-class SpreadWorkload : public Workload {
- public:
-  explicit SpreadWorkload(std::vector<std::unique_ptr<Workload>> parts)
-      : parts_(std::move(parts)) {}
-
-  // The load generator makes its connections in the order of their numbers.
-  std::unique_ptr<Connection> make_connection(const boost::asio::any_io_executor& executor,
-                                              std::uint16_t port) override {
-    return part_of(made_++).make_connection(executor, port);
-  }
-  std::string_view next(std::size_t connection) override {
-    return part_of(connection).next(connection / parts_.size());
-  }
-  bool accept(std::size_t connection, const Response& response) override {
-    return part_of(connection).accept(connection / parts_.size(), response);
-  }
-
- private:
-  Workload& part_of(std::size_t connection) { return *parts_[connection % parts_.size()]; }
-
-  std::vector<std::unique_ptr<Workload>> parts_;
-  std::size_t made_ = 0;
-};
 
 std::string prefix_of(const std::string& name) {
   return name == "main" ? "" : "/db/" + name;
@@ -117,14 +92,9 @@ void TenantCluster::stop() {
 
 std::unique_ptr<Workload> TenantCluster::spread(const std::vector<std::string>& names, Work work,
                                                 Form form, std::size_t connections) const {
-  std::vector<std::unique_ptr<Workload>> parts;
-  for (const std::string& name : names) {
-    parts.push_back(quorate_client({.application = {work, sizes_, std::random_device()()},
-                                    .form = form,
-                                    .connections = connections / names.size(),
-                                    .prefix = prefix_of(name)}));
-  }
-  return std::make_unique<SpreadWorkload>(std::move(parts));
+  std::vector<std::string> prefixes;
+  std::ranges::transform(names, std::back_inserter(prefixes), prefix_of);
+  return spread_client(prefixes, work, sizes_, form, connections);
 }
 
 void require_no_errors(const RunResult& run) {

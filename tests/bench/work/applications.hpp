@@ -68,6 +68,7 @@ class Application {
   // Applications on the same database need different seeds, for different UUIDs.
   Application(Work work, const DataSizes& sizes, std::uint64_t seed);
 
+  const DataSizes& sizes() const { return sizes_; }
   Work work() const { return work_; }
   const std::vector<Program>& programs() const { return programs_; }
   // Valid until the next call.

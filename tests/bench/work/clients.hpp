@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "tests/bench/load.hpp"
 #include "tests/bench/work/applications.hpp"
@@ -31,11 +32,16 @@ struct ClientPlan {
   std::string token = {};
   // Quorate only: /db/NAME, or empty for `main`.
   std::string prefix = {};
+  // Quorate divides the accounts among a database for each connection. Others keep them in one.
+  bool is_spread = false;
 };
 
 // These return null if the system has no such form.
 std::unique_ptr<Workload> quorate_client(ClientPlan client);
 std::unique_ptr<Workload> rqlite_client(ClientPlan client);
 std::unique_ptr<Workload> postgres_client(ClientPlan client);
+// Divides the connections among Quorate's databases with these ClientPlan::prefix.
+std::unique_ptr<Workload> spread_client(const std::vector<std::string>& prefixes, Work work,
+                                        const DataSizes& sizes, Form form, std::size_t connections);
 
 }  // namespace quorate::bench

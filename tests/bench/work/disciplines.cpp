@@ -55,8 +55,18 @@ std::vector<Discipline> far_disciplines(const DataSizes& sizes, std::size_t many
   return {of_inserts("links of 2 ms: INSERT one row", 1),
           of_inserts("links of 2 ms: INSERT one row", many),
           of_application("links of 2 ms: transfers in one request", many, sizes, Work::transfers),
-          of_application("links of 2 ms: transfers statement by statement", kStepConnections, sizes,
-                         Work::transfers, Form::statements)};
+          of_application(kFarTransferSteps, kStepConnections, sizes, Work::transfers,
+                         Form::statements)};
+}
+
+std::vector<Discipline> spread_disciplines(const DataSizes& sizes) {
+  const auto make = [sizes](Target& target, std::size_t count) {
+    return target.client({.application = {Work::transfers, sizes, std::random_device()()},
+                          .form = Form::statements,
+                          .connections = count,
+                          .is_spread = true});
+  };
+  return {{kSpreadTransferSteps, kStepConnections, 1, make, true}};
 }
 
 std::vector<Discipline> large_disciplines(const DataSizes& sizes, std::size_t many) {

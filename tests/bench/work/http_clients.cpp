@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <random>
 #include <ranges>
 #include <utility>
 #include <vector>
@@ -151,6 +152,31 @@ class QuorateClient : public HttpClient {
   const std::string write_path_ = client_.prefix + "/v1/transactions";
 };
 
+// Gives each connection to one of several workloads.
+class SpreadWorkload : public Workload {
+ public:
+  explicit SpreadWorkload(std::vector<std::unique_ptr<Workload>> parts)
+      : parts_(std::move(parts)) {}
+
+  // The load generator makes its connections in the order of their numbers.
+  std::unique_ptr<Connection> make_connection(const boost::asio::any_io_executor& executor,
+                                              std::uint16_t port) override {
+    return part_of(made_++).make_connection(executor, port);
+  }
+  std::string_view next(std::size_t connection) override {
+    return part_of(connection).next(connection / parts_.size());
+  }
+  bool accept(std::size_t connection, const Response& response) override {
+    return part_of(connection).accept(connection / parts_.size(), response);
+  }
+
+ private:
+  Workload& part_of(std::size_t connection) { return *parts_[connection % parts_.size()]; }
+
+  std::vector<std::unique_ptr<Workload>> parts_;
+  std::size_t made_ = 0;
+};
+
 class RqliteClient : public HttpClient {
  public:
   explicit RqliteClient(ClientPlan client) : HttpClient(std::move(client), R"("values":[[)") {}
@@ -191,6 +217,20 @@ class RqliteClient : public HttpClient {
 std::unique_ptr<Workload> quorate_client(ClientPlan client) {
   if (client.form == Form::queue) return nullptr;
   return std::make_unique<QuorateClient>(std::move(client));
+}
+
+std::unique_ptr<Workload> spread_client(const std::vector<std::string>& prefixes, Work work,
+                                        const DataSizes& sizes, Form form,
+                                        std::size_t connections) {
+  std::vector<std::unique_ptr<Workload>> parts;
+  parts.reserve(prefixes.size());
+  for (const std::string& prefix : prefixes) {
+    parts.push_back(quorate_client({.application = {work, sizes, std::random_device()()},
+                                    .form = form,
+                                    .connections = connections / prefixes.size(),
+                                    .prefix = prefix}));
+  }
+  return std::make_unique<SpreadWorkload>(std::move(parts));
 }
 
 // A request is one transaction, or has one for each statement.

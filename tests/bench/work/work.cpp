@@ -41,6 +41,7 @@ class Contest {
     }
     take_turns(near, sizes, near_disciplines(sizes, many));
     take_turns(databases(kLinkDelay), sizes, far_disciplines(sizes, many));
+    if (options_.others.empty()) take_turns(databases({}), sizes, spread_disciplines(sizes));
     if (options_.large_gb != 0) run_large();
   }
 

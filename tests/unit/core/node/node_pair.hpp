@@ -16,7 +16,8 @@ class NodePair : public NodeFixture {
  public:
   using Answer = std::optional<Result<WriteReceipt>>;
 
-  explicit NodePair(std::optional<Rule> broken = {}) {
+  explicit NodePair(std::optional<Rule> broken = {}, const CoreLimits& limits = {})
+      : limits_(limits) {
     std::array logs{*FileLogStore::open(directory.path / "a.log"),
                     *FileLogStore::open(directory.path / "b.log")};
     Membership membership;
@@ -55,6 +56,13 @@ class NodePair : public NodeFixture {
   void wait(std::int64_t us = 10'000) {
     lanes.time_us = consensus.time_us = executor.time_us += us;
   }
+  // A new leader waits for a while for the former holder of the write lock.
+  void pass_first_moments() {
+    for (int i = 0; i < 30; ++i) {
+      wait();
+      settle();
+    }
+  }
   // Runs all tasks, but delivers no message.
   void work() {
     while ((!is_writer_busy && executor.run_one()) || consensus.run_one() || lanes.run_one()) {
@@ -80,10 +88,11 @@ class NodePair : public NodeFixture {
                                std::shared_ptr<MemoryDisk> disk, const Membership& membership,
                                std::optional<Rule> broken) {
     auto engine = std::make_unique<MemoryEngine>(std::move(disk));
+    if (id == "a") draft = engine.get();
     REQUIRE(engine->write_meta(
         {.cluster_id = "test", .node_id = id, .role = "backup", .membership = membership}));
     auto node = DbNode::open({.node = {.id = id, .database = {}, .log = {}},
-                              .limits = {},
+                              .limits = limits_,
                               .timing = {.gather = {}},
                               .engine_name = "memory",
                               .engine = std::move(engine),
@@ -103,6 +112,7 @@ class NodePair : public NodeFixture {
     return std::move(*node);
   }
 
+  CoreLimits limits_;
   std::deque<Answer> answers_;
 
  public:
@@ -114,6 +124,7 @@ class NodePair : public NodeFixture {
   DatabaseId database = kMainDatabase;
   // a's database.
   std::shared_ptr<MemoryDisk> content = std::make_shared<MemoryDisk>();
+  EngineDraft* draft = nullptr;
   std::unique_ptr<DbNode> a;
   std::unique_ptr<DbNode> b;
 };

@@ -18,10 +18,7 @@ bool runs_at_once_after(const std::string& key) {
   pair.wait();
   pair.settle();
   const bool is_at_once = second.has_value();
-  for (int i = 0; i < 30; ++i) {
-    pair.wait();
-    pair.settle();
-  }
+  pair.pass_first_moments();
   pair.executor.run_later();
   pair.settle();
   CHECK(NodePair::is_applied(second));

@@ -7,14 +7,6 @@
 namespace quorate {
 namespace {
 
-// A new leader waits for a while for the former holder of the turn.
-void pass_first_moments(NodePair& pair) {
-  for (int i = 0; i < 30; ++i) {
-    pair.wait();
-    pair.settle();
-  }
-}
-
 void send_opening(NodePair& pair, NodePair::Answer& answer) {
   pair.a->submit({.transaction = {.id = "opening",
                                   .statements = {{.sql = "SELECT id FROM t",
@@ -27,7 +19,7 @@ void send_opening(NodePair& pair, NodePair::Answer& answer) {
 bool opens_without_a_majority(std::optional<Rule> broken) {
   NodePair::Answer opening;
   NodePair pair(broken);
-  pass_first_moments(pair);
+  pair.pass_first_moments();
   send_opening(pair, opening);
   pair.work();
   const bool is_answered = opening.has_value();
@@ -36,11 +28,11 @@ bool opens_without_a_majority(std::optional<Rule> broken) {
   return is_answered;
 }
 
-// Returns whether the opening is answered together with the write before it.
+// Returns whether an opening that waits for the write before it is answered together with that.
 bool opens_with_the_commit(bool arrives_before_closing) {
   NodePair::Answer opening;
-  NodePair pair;
-  pass_first_moments(pair);
+  NodePair pair({}, {.early_lock_release = false});
+  pair.pass_first_moments();
   const NodePair::Answer& inserted = pair.insert(1);
   if (!arrives_before_closing) pair.work();
   send_opening(pair, opening);

@@ -51,10 +51,11 @@ TEST_CASE("a mount keeps the lock after a commit only if it asks to, and the com
 }
 
 TEST_CASE("a new leader waits only for a mount that has had the lock") {
-  const FormerHolder former{CoreLimits{}};
-  CHECK(former.may_have_sent(commit_of_pages({.has_held_lock = true})));
-  CHECK_FALSE(former.may_have_sent(commit_of_pages({})));
-  CHECK_FALSE(former.may_have_sent(step_of(7, "ann")));
+  FormerHolder former{CoreLimits{}};
+  former.note_term(1, 0);
+  CHECK(former.goes_first(commit_of_pages({.has_held_lock = true}), false, 0));
+  CHECK_FALSE(former.goes_first(commit_of_pages({}), false, 0));
+  CHECK_FALSE(former.goes_first(step_of(7, "ann"), false, 0));
 }
 
 TEST_CASE("only the holder's next step continues a turn") {
