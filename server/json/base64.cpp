@@ -1,35 +1,40 @@
 #include "server/json/base64.hpp"
 
-#include <sodium.h>
+#include <openssl/evp.h>
 
 #include <algorithm>
-
-#include "core/util/ascii.hpp"
+#include <limits>
 
 namespace quorate {
 
 void append_base64(std::string& out, std::string_view bytes) {
-  // The length includes a terminating zero.
-  const std::size_t length =
-      sodium_base64_encoded_len(bytes.size(), sodium_base64_VARIANT_ORIGINAL);
-  out.resize(out.size() + length);
-  sodium_bin2base64(&out[out.size() - length], length,
-                    reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-                    sodium_base64_VARIANT_ORIGINAL);
+  // OpenSSL counts in an int. Only the last piece needs padding.
+  constexpr std::size_t kPieceBytes = 3UL * 1024 * 1024;
+  std::size_t end = out.size();
+  // It adds a terminating zero.
+  out.resize(end + (bytes.size() + 2) / 3 * 4 + 1);
+  for (std::size_t at = 0; at < bytes.size(); at += kPieceBytes) {
+    const std::string_view piece = bytes.substr(at, kPieceBytes);
+    end += EVP_EncodeBlock(reinterpret_cast<unsigned char*>(&out[end]),
+                           reinterpret_cast<const unsigned char*>(piece.data()),
+                           static_cast<int>(piece.size()));
+  }
   out.pop_back();
 }
 
 std::optional<std::string> decode_base64(std::string_view text) {
   if (text.empty()) return "";
-  // Where char is signed, libsodium 1.0.18 takes any other byte for a digit.
-  if (!std::ranges::all_of(text, is_ascii)) return std::nullopt;
+  if (text.size() % 4 != 0 || text.size() > std::numeric_limits<int>::max()) return std::nullopt;
   std::string bytes(text.size() / 4 * 3, '\0');
-  std::size_t length = 0;
-  if (sodium_base642bin(reinterpret_cast<unsigned char*>(bytes.data()), bytes.size(), text.data(),
-                        text.size(), nullptr, &length, nullptr,
-                        sodium_base64_VARIANT_ORIGINAL) != 0)
+  if (EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
+                      reinterpret_cast<const unsigned char*>(text.data()),
+                      static_cast<int>(text.size())) < 0)
     return std::nullopt;
-  bytes.resize(length);
+  bytes.resize(bytes.size() - std::ranges::count(text.substr(text.size() - 2), '='));
+  // OpenSSL accepts other spellings of the same bytes too.
+  std::string again;
+  append_base64(again, bytes);
+  if (again != text) return std::nullopt;
   return bytes;
 }
 

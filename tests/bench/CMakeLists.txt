@@ -52,7 +52,7 @@ add_library(bench_kit STATIC
   competitors/dqlite_target.cpp
 )
 target_link_libraries(bench_kit PUBLIC Boost::headers nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp Threads::Threads
-                      OpenSSL::SSL PkgConfig::LIBPQ PRIVATE PkgConfig::SODIUM spdlog::spdlog quorate_core)
+                      OpenSSL::SSL PkgConfig::LIBPQ PRIVATE spdlog::spdlog quorate_core)
 compile_by_directory(bench_kit)
 
 add_executable(quorate-bench main.cpp)

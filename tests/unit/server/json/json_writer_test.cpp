@@ -99,6 +99,14 @@ TEST_CASE("base64 is strict") {
   }
 }
 
+TEST_CASE("a long blob has padding only at its end") {
+  const std::string bytes(7'000'000, '\xfb');
+  std::string text = "=";
+  append_base64(text, bytes);
+  CHECK(text.find('=', 1) == text.size() - 2);
+  CHECK((decode_base64(std::string_view(text).substr(1)) == bytes));
+}
+
 TEST_CASE("rows are written as arrays or as objects, in pieces too") {
   const std::vector<std::string> columns{"id", "na\"me"};
   const std::vector<Row> rows{
