@@ -37,9 +37,9 @@ inline const Footprint& footprint_of(bool is_plain) {
   static constexpr Footprint kMain;
   static constexpr Footprint kPlain{.wal = kSmallWal,
                                     .state_wal = kSmallWal,
-                                    .draft_cache_kib = 2'048,
+                                    .draft_cache_kib = 768,
                                     .reader_cache_kib = 1'024,
-                                    .copy_cache_kib = 256,
+                                    .copy_cache_kib = 128,
                                     .kept_bytes = 256UL * 1024};
   return is_plain ? kPlain : kMain;
 }
