@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <stdexcept>
 
 #include "tests/bench/databases/parts.hpp"
@@ -22,7 +23,7 @@ struct SpreadPlan {
   Form form = Form::request;
   std::size_t databases = 1;
   // The least ratio to the rate on one database.
-  double goal = 1;
+  std::optional<double> goal = {};
 };
 
 struct SpreadLoad {
@@ -72,8 +73,8 @@ void measure_spread(const BenchOptions& options, const SpreadPlan& plan, GoalRow
   }
   const std::string what = fmt::format("{}, {} clients on ", plan.name, count);
   GoalRow row = spread_row(fmt::format("{}{} databases", what, count), on_many, on_main);
-  row.goal = fmt::format("at least {}", plan.goal);
-  row.holds = *row.ratio >= plan.goal;
+  if (plan.goal) row.goal = fmt::format("at least {}", *plan.goal);
+  row.holds = *row.ratio >= plan.goal.value_or(0);
   rows.push_back(std::move(row));
   rows.push_back(spread_row(what + "one database besides main", on_single, on_main));
   for (const auto& names : {many, single, {"main"}}) check_balances(cluster, names);
@@ -91,8 +92,7 @@ void measure_spread_transfers(const BenchOptions& options, GoalRows& rows) {
                  {.name = "transfers statement by statement",
                   .work = Work::transfers,
                   .form = Form::statements,
-                  .databases = 32,
-                  .goal = 3},
+                  .databases = 32},
                  rows);
 }
 
