@@ -97,6 +97,7 @@ add_library(quorate_server STATIC
   api/transactions/handle_interactive.cpp
   api/transactions/handle_transactions.cpp
   api/transactions/keyed_request.cpp
+  api/transactions/line_pattern.cpp
   api/transactions/open_transaction.cpp
   api/transactions/savepoints.cpp
   api/transactions/state_token.cpp

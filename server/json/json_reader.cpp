@@ -298,6 +298,8 @@ class Reading {
     return has_more && !code_;
   }
 
+  std::size_t bytes_read() const { return read_; }
+
   Result<JsonValue> take() {
     if (parser_.handler().error()) return std::unexpected(std::move(*parser_.handler().error()));
     if (!code_) return parser_.handler().take();
@@ -327,6 +329,13 @@ Result<JsonValue> read_json(std::string_view text, const JsonLimits& limits,
   Reading reading(text, limits, rows);
   reading.read(text.size());
   return reading.take();
+}
+
+std::size_t leading_json_bytes(std::string_view text) {
+  const JsonLimits limits;
+  Reading reading(text, limits, JsonRowsMember{});
+  reading.read(text.size());
+  return reading.bytes_read();
 }
 
 Result<void> read_json_row(std::string_view text, const JsonLimits& limits,

@@ -53,6 +53,10 @@ class IncrementalJsonReader {
   std::unique_ptr<Impl> impl_;
 };
 
+// Returns the length of the value that `text` begins with, which must be valid, and of the white
+// space after it.
+std::size_t leading_json_bytes(std::string_view text);
+
 // Reads a single row of parameters, which must be the whole text. Errors: as for read_json(). What
 // is wrong with the row itself is reported by rows.failure().
 Result<void> read_json_row(std::string_view text, const JsonLimits& limits,

@@ -28,10 +28,14 @@ def names(repeats):
     return [f"n{rng.randrange(i + 1) if rng.random() < repeats else i}" for i in range(ALL_LINES)]
 
 
+ODD_ROWS = [["few"], ["large", 2**63], [{"base64": "AA=="}, 1.5], [{"base64": "A"}, 1], ["nested", [1]], {"name": "x"},
+            None, ["many", 1, 2], ['"]}]}', True]]
 CASES = {
     "upserts": ("INSERT INTO {t} (name, seen) VALUES (?, last_insert_rowid() + total_changes()) "
                 "ON CONFLICT (name) DO UPDATE SET seen = seen + 1", [[name] for name in names(0.3)]),
     "rare_failures": ("INSERT INTO {t} (name) VALUES (:name)", [{"name": name} for name in names(0.001)]),
+    "odd_values": ("INSERT INTO {t} (name, seen) VALUES (?, ?)",
+                   [ODD_ROWS[i // 300 % len(ODD_ROWS)] if i % 300 == 299 else [f"n{i}", i] for i in range(ALL_LINES)]),
     "rollbacks": ("INSERT OR ROLLBACK INTO {t} (name) VALUES (?)", [[name] for name in names(0.001)]),
     "parent_comes_later": ("INSERT INTO {t} (name, parent) VALUES (?, ?)",
                            [[f"n{i}", f"n{i + 1}" if i == ALL_LINES - 500 else None] for i in range(ALL_LINES)]),

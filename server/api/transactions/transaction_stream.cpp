@@ -85,7 +85,7 @@ TransactionStream::TransactionStream(const ServedDatabase& served, const HttpReq
       key_(std::move(key)),
       sequence_(random_number() | 1),
       lines_(source),
-      waiting_(served.limits.core.default_timeout),
+      waiting_(served.limits.core),
       arrivals_(std::make_shared<Arrivals>(strand)) {
   source.end_on_stop();
 }
@@ -125,13 +125,20 @@ std::size_t TransactionStream::most_at_once() const {
   return std::max<std::size_t>(std::min(window_, share), 1);
 }
 
+// A series returns no rows, and is undone if it is slow. So it may be a step ahead of the window.
+std::size_t TransactionStream::longest_series() const {
+  return std::min(window_ * (1 + kQuickGrowth), kLongestSeries);
+}
+
 // The next series is gathered while one is under way.
 bool TransactionStream::has_room() {
   if (pending_.empty()) return true;
   if (!turn_)
     turn_ = served_.process.ingests.take(client_name(request_), served_.limits.http.ingests);
+  const std::size_t most =
+      waiting_.is_gathering() ? longest_series() : std::min(window_, kLongestSeries);
   return turn_ && served_.access.database.keeps_sequences() &&
-         pending_.size() < std::min(window_, kLongestSeries) + waiting_.series().count &&
+         pending_.size() < most + waiting_.series().count &&
          pending_bytes_ + pending_.size() * outcome_bytes_ < kMostPendingBytes;
 }
 
@@ -167,6 +174,7 @@ void TransactionStream::take(std::string_view line) {
   const std::uint64_t number = first_ + pending_.size();
   Pending& pending = pending_.emplace_back(Pending{.line = lines_.number(), .bytes = line.size()});
   pending_bytes_ += line.size();
+  if (waiting_.add_alike(number, line, longest_series())) return;
   std::string key = key_.empty() ? "" : key_ + "#" + std::to_string(number);
   Result<TransactionRequest> request =
       decode_line(served_.access, served_.limits.json, line, std::move(key));
@@ -175,7 +183,7 @@ void TransactionStream::take(std::string_view line) {
     return;
   }
   pending.has_key = request->transaction.key.has_value();
-  waiting_.add(number, std::move(*request), std::min(window_, kLongestSeries));
+  waiting_.add(number, line, std::move(*request), longest_series());
 }
 
 void TransactionStream::begin_waiting() {

@@ -47,6 +47,7 @@ class TransactionStream final : public BodyStream {
   struct Arrivals;
 
   std::size_t most_at_once() const;
+  std::size_t longest_series() const;
   bool has_room();
   void adjust_window(const Pending& done, Deadline now, std::size_t outcome_bytes);
   bool take_lines();

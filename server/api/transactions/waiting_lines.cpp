@@ -15,6 +15,8 @@ namespace {
 // Later lines wait for a series, which only a long one makes up for.
 constexpr std::size_t kShortestSeries = 128;
 constexpr std::size_t kHighestPenalty = 64;
+// A shorter run would not make up for finding its pattern.
+constexpr std::size_t kLinesBeforePattern = 8;
 
 // Rows would make the results of a series too large.
 bool writes_without_returning(const std::string& sql) {
@@ -30,14 +32,17 @@ bool is_one_plain_statement(const Transaction& transaction) {
   return parameters.positional.empty() != parameters.named.empty();
 }
 
+bool have_same_form(const Parameters& a, const Parameters& b) {
+  const auto name = [](const auto& each) -> const std::string& { return each.first; };
+  return a.positional.size() == b.positional.size() &&
+         std::ranges::equal(a.named, b.named, {}, name, name);
+}
+
 bool differ_only_in_values(const Transaction& first, const Transaction& other) {
   const Statement& a = first.statements.front();
   const Statement& b = other.statements.front();
-  const auto name = [](const auto& each) -> const std::string& { return each.first; };
   return a.sql == b.sql && a.expect_rows == b.expect_rows && a.allow_no_rows == b.allow_no_rows &&
-         first.mode == other.mode &&
-         a.parameters.positional.size() == b.parameters.positional.size() &&
-         std::ranges::equal(a.parameters.named, b.parameters.named, {}, name, name);
+         first.mode == other.mode && have_same_form(a.parameters, b.parameters);
 }
 
 const Parameters& parameters_of(const TransactionRequest& request) {
@@ -58,25 +63,43 @@ ParameterRows take_rows(ParameterRowsWriter& rows, const Parameters& first) {
 
 }  // namespace
 
-bool WaitingLines::continues(const Run& run, std::uint64_t number,
-                             const TransactionRequest& request) const {
+WaitingLines::Run* WaitingLines::run_before(std::uint64_t number, std::size_t most) {
+  if (singles_ != 0 || most < kShortestSeries || runs_.empty()) return nullptr;
+  const Numbers& last = runs_.back().numbers;
+  return last.first + last.count == number && last.count < most ? &runs_.back() : nullptr;
+}
+
+bool WaitingLines::continues(const Run& run, const TransactionRequest& request) const {
   // A short timeout might end because of the other lines.
-  return run.numbers.first + run.numbers.count == number && request.timeout >= usual_timeout_ &&
-         request.timeout == run.first.timeout && is_one_plain_statement(request.transaction) &&
+  return request.timeout >= limits_.default_timeout && request.timeout == run.first.timeout &&
+         is_one_plain_statement(request.transaction) &&
          is_one_plain_statement(run.first.transaction) &&
          differ_only_in_values(run.first.transaction, request.transaction);
 }
 
-void WaitingLines::add(std::uint64_t number, TransactionRequest request, std::size_t most) {
-  Run* const last = runs_.empty() ? nullptr : &runs_.back();
+void WaitingLines::add(std::uint64_t number, std::string_view line, TransactionRequest request,
+                       std::size_t most) {
   if (singles_ != 0) --singles_;
-  if (singles_ != 0 || most < kShortestSeries || last == nullptr || last->numbers.count >= most ||
-      !continues(*last, number, request)) {
+  Run* const last = run_before(number, most);
+  if (last == nullptr || !continues(*last, request)) {
     runs_.push_back({.numbers = {.first = number, .count = 1}, .first = std::move(request)});
     return;
   }
   if (last->numbers.count++ == 1) add_row(last->gathered, parameters_of(last->first));
   add_row(last->gathered, parameters_of(request));
+  if (last->numbers.count == kLinesBeforePattern &&
+      writes_without_returning(request.transaction.statements.front().sql))
+    last->pattern = LinePattern::of(line);
+}
+
+bool WaitingLines::add_alike(std::uint64_t number, std::string_view line, std::size_t most) {
+  Run* const last = run_before(number, most);
+  if (last == nullptr || !last->pattern) return false;
+  const std::optional<Parameters> parameters = last->pattern->parameters_in(line, limits_);
+  if (!parameters || !have_same_form(*parameters, parameters_of(last->first))) return false;
+  ++last->numbers.count;
+  add_row(last->gathered, *parameters);
+  return true;
 }
 
 // Puts each of its lines in front, as a run of its own.

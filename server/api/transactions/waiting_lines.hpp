@@ -2,12 +2,13 @@
 // SQL as a series (core/data/series.hpp), and the others one by one.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <string_view>
 
+#include "server/api/transactions/line_pattern.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 
 namespace quorate {
@@ -20,10 +21,15 @@ class WaitingLines {
     std::size_t count = 0;
   };
 
-  explicit WaitingLines(std::chrono::milliseconds usual_timeout) : usual_timeout_(usual_timeout) {}
+  explicit WaitingLines(const CoreLimits& limits) : limits_(limits) {}
 
   // A series gets `most` lines at most.
-  void add(std::uint64_t number, TransactionRequest request, std::size_t most);
+  void add(std::uint64_t number, std::string_view line, TransactionRequest request,
+           std::size_t most);
+  // Adds a line without decoding all of it. Returns false unless it is like those before it.
+  bool add_alike(std::uint64_t number, std::string_view line, std::size_t most);
+  // Whether the last lines become a series if enough like them follow.
+  bool is_gathering() const { return !runs_.empty() && runs_.back().pattern; }
   // Whether a line may be begun now. None may while a series is under way.
   bool has_next() const { return !series_ && !runs_.empty(); }
   std::uint64_t next() const { return runs_.front().numbers.first; }
@@ -44,12 +50,15 @@ class WaitingLines {
     ParameterRowsWriter gathered = {};
     // They move here when the run is closed.
     ParameterRows rows = {};
+    std::optional<LinePattern> pattern = {};
   };
 
-  bool continues(const Run& run, std::uint64_t number, const TransactionRequest& request) const;
+  // Returns the run that has room for this line, or null.
+  Run* run_before(std::uint64_t number, std::size_t most);
+  bool continues(const Run& run, const TransactionRequest& request) const;
   void split(const Run& run);
 
-  const std::chrono::milliseconds usual_timeout_;
+  const CoreLimits& limits_;
   std::deque<Run> runs_;
   std::optional<Run> series_;
   // So many of the next lines that are added go one by one.
