@@ -37,7 +37,9 @@ std::string describe_json_fault(std::string_view text, std::size_t offset,
            std::string(likely_encoding(text.substr(valid), valid)) + ". Send it as UTF-8.";
   }
   const std::string message = not_json_at(text, offset) + std::string(reason) + ".";
-  const bool follows_cr = text.substr(0, offset).ends_with('\r') && !text.contains('\n');
+  // A CR at the end is what is left of a CRLF.
+  const bool follows_cr =
+      offset < text.size() && text.substr(0, offset).ends_with('\r') && !text.contains('\n');
   return follows_cr ? message + " Its lines end with CR alone. NDJSON needs LF." : message;
 }
 

@@ -71,3 +71,5 @@ def test_json_in_another_encoding_is_refused_by_its_name(server, encoding, name)
 def test_lines_that_end_with_cr_alone_are_named(server):
     body = b'{"statements": [{"sql": "SELECT 1"}]}\r' * 2
     assert "CR alone" in server.post_raw("/v1/transactions", body, "application/x-ndjson").text
+    cut = server.post_raw("/v1/transactions", b'{"statements":[\r\n', "application/x-ndjson").text
+    assert "incomplete JSON" in cut and "CR alone" not in cut
