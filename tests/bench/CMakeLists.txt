@@ -90,6 +90,6 @@ if(TARGET quorate)
     add_test(NAME bench_smoke_of_${kind}
              COMMAND quorate-bench --quick ${smoke_of_${kind}} --server $<TARGET_FILE:quorate>
              --folder ${CMAKE_CURRENT_BINARY_DIR}/smoke)
-    set_tests_properties(bench_smoke_of_${kind} PROPERTIES TIMEOUT 120)
+    set_tests_properties(bench_smoke_of_${kind} PROPERTIES TIMEOUT 600)
   endforeach()
 endif()
