@@ -1,7 +1,6 @@
 """openapi.yaml as a check on responses: the status, the headers, the content type and the body of each must be documented
 for the method and path that it answers. Every response that a `Server` of conftest.py receives is checked."""
 
-import copy
 import json
 import pathlib
 import re
@@ -10,7 +9,7 @@ import jsonschema
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-DOCUMENT = yaml.safe_load((ROOT / "openapi.yaml").read_text())
+DOCUMENT = yaml.load((ROOT / "openapi.yaml").read_text(), yaml.CSafeLoader)
 METHODS = {"get", "put", "post", "delete", "options", "head", "patch", "trace"}
 # Statuses that the response `default` stands for: those that its description names.
 ANYWHERE = set(map(int, re.findall(r"\b[45]\d\d\b", DOCUMENT["components"]["responses"]["HttpError"]["description"])))
@@ -59,14 +58,31 @@ def as_json_schema(node):
     return schema
 
 
-SCHEMAS = {**as_json_schema(copy.deepcopy(DOCUMENT["components"]["schemas"])), **EXACT}
+def linked(node):
+    """Puts the schemas themselves in place of references, which take jsonschema longer to follow than to check."""
+    if isinstance(node, list):
+        return [linked(child) for child in node]
+    if not isinstance(node, dict):
+        return node
+    if "$ref" in node:
+        return SCHEMAS[node["$ref"].removeprefix("#/components/schemas/")]
+    return {key: linked(child) for key, child in node.items()}
+
+
+def link_schemas():
+    for name, schema in {**as_json_schema(DOCUMENT["components"]["schemas"]), **EXACT}.items():
+        SCHEMAS[name].update({"allOf": [linked(schema)]} if "$ref" in schema else linked(schema))
+
+
+# They are filled afterwards, because some contain themselves.
+SCHEMAS = {name: {} for name in [*DOCUMENT["components"]["schemas"], *EXACT]}
+link_schemas()
 
 
 def check(value, schema, where="value"):
     """The value fits the schema, which may refer to those of the document."""
-    root = {"allOf": [as_json_schema(schema)], "components": {"schemas": SCHEMAS}}
     errors = [f"{'/'.join(map(str, error.absolute_path))}: {error.message}"
-              for error in jsonschema.Draft4Validator(root).iter_errors(value)]
+              for error in jsonschema.Draft4Validator(linked(as_json_schema(schema))).iter_errors(value)]
     assert not errors, f"{where}: {errors[:3]}"
 
 
