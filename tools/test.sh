@@ -164,7 +164,12 @@ sanitize() {
 # prepare PRESET GROUP...|all
 command_prepare() {
   (($# > 1)) || die "name a preset, and groups of tests or 'all'"
-  if [[ $2 == all ]]; then prepare "$1" "${TEST_GROUPS[@]}" image; else prepare "$@"; fi
+  if [[ $2 == all ]]; then
+    # They can upgrade the C library. If that came later, ccache would miss everything that was compiled before.
+    install_packages "${SANITIZER_PACKAGES[@]}"
+    set -- "$1" "${TEST_GROUPS[@]}" image
+  fi
+  prepare "$@"
 }
 
 # image [RELEASE] [--build-only]
