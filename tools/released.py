@@ -125,6 +125,7 @@ def check_release(release: str, files: list[str], only_changed: bool, binary: Pa
     command += ["--dist=loadfile", "--durations=20"]
     command += [f"--deselect=tests/api/{name}" for name in read_exceptions(release, is_skipped=True)]
     environment = {**os.environ, "QUORATE_BINARY": str(with_settings(binary, RELEASES[release], tree))}
+    environment.pop("CI", None)  # with it, pytest takes minutes to show how two large documents differ
     with log.open("w") as output:
         limited = ["timeout", "--foreground", "--signal=INT", "--kill-after=60", str(TIMEOUT_S), *command, *tests]
         status = subprocess.run(limited, cwd=tree, env=environment, stdout=output, stderr=output).returncode
