@@ -1,6 +1,7 @@
 add_executable(contract_tests
   support.cpp
   ticking_clock.cpp
+  work_clock.cpp
   batch_test.cpp
   content_test.cpp
   cursor_test.cpp

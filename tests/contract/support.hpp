@@ -14,6 +14,7 @@
 #include "core/storage/prepared_batch.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/registry.hpp"
+#include "tests/contract/work_clock.hpp"
 
 namespace quorate::testing {
 
@@ -132,6 +133,7 @@ class TestEngine final : public TestDatabase {
  private:
   StorageEngine& any_engine() override { return *engine_; }
 
+  WorkClock clock_;
   std::string name_;
   TemporaryDirectory directory_;
   std::unique_ptr<ReplicatedEngine> engine_;

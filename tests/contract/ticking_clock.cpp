@@ -6,6 +6,8 @@
 #include <ctime>
 #include <utility>
 
+#include "tests/contract/work_clock.hpp"
+
 namespace quorate::testing {
 namespace {
 
@@ -30,6 +32,10 @@ extern "C" int clock_gettime(clockid_t clock, timespec* now) noexcept {
   using namespace quorate::testing;
   static const auto real =
       reinterpret_cast<int (*)(clockid_t, timespec*)>(dlsym(RTLD_NEXT, "clock_gettime"));
+  if (const auto worked = clock == CLOCK_MONOTONIC ? WorkClock::now() : std::nullopt) {
+    *now = *worked;
+    return 0;
+  }
   if (clock != CLOCK_MONOTONIC_COARSE || !tick) return real(clock, now);
   tick();
   *now = {.tv_sec = 0, .tv_nsec = ++ticks};

@@ -1,6 +1,7 @@
 // Tests that a statement which ends SQLite's whole transaction affects only its own client
 // transaction.
 #include <chrono>
+#include <thread>
 
 #include "core/storage/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
@@ -9,6 +10,9 @@ namespace quorate::testing {
 namespace {
 
 using std::chrono::milliseconds;
+
+// Ample for the good transactions, also with a sanitizer.
+constexpr milliseconds kStatementTime{150};
 
 constexpr const char* kEndless =
     "INSERT INTO t SELECT i, i FROM (WITH RECURSIVE n(i) AS (SELECT 100 UNION ALL SELECT i + 1 "
@@ -61,13 +65,25 @@ TEST_CASE("sqlite: RAISE(ROLLBACK) is contained") {
 
 TEST_CASE("sqlite: an interrupted write is contained") {
   PrepareLimits limits;
-  limits.statement_time = milliseconds(30);
+  limits.statement_time = kStatementTime;
   check_contained(statement(kEndless), ErrorCode::statement_timeout, limits);
+}
+
+TEST_CASE("sqlite: a test that loses the processor does not use up a time limit") {
+  TestEngine engine("sqlite");
+  const auto reader = expect_value(engine->open_reader());
+  const Query query{.sql = "SELECT 1",
+                    .parameters = {},
+                    .deadline = std::chrono::steady_clock::now() + kStatementTime};
+  std::this_thread::sleep_for(2 * kStatementTime);
+  CHECK(reader->query(query).has_value());
+  // Another thread has the real time.
+  std::jthread([&] { CHECK_FALSE(reader->query(query).has_value()); }).join();
 }
 
 TEST_CASE("sqlite: an interrupted read leaves the rest of the batch alone") {
   PrepareLimits limits;
-  limits.statement_time = milliseconds(30);
+  limits.statement_time = kStatementTime;
   check_contained(
       statement(
           "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT sum(i) FROM n"),

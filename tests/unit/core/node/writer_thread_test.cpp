@@ -81,7 +81,7 @@ TEST_CASE("the consensus never waits for the writer's work on the database") {
     const auto ran = std::make_shared<std::promise<void>>();
     consensus.post([ran] { ran->set_value(); });
     ++asked;
-    if (ran->get_future().wait_for(std::chrono::seconds(1)) != std::future_status::ready) ++blocked;
+    if (ran->get_future().wait_for(kTimeout) != std::future_status::ready) ++blocked;
     return std::nullopt;
   };
   (*node)->start();
