@@ -50,6 +50,10 @@ class Judge {
     return times(fmt::format("{}, {} connections, times {}", name, connections, other), least,
                  {kThreeProcesses, name, connections}, {{other, name, connections}});
   }
+  Goal steps(const char* name, double least) const {
+    return times(fmt::format("{}, with early lock release, times {}", name, kPostgres), least,
+                 {kEarlyRelease, name, kStepConnections}, {{kPostgres, name, kStepConnections}});
+  }
 
   std::optional<double> compare(Side ours, Side theirs, const Figure& figure) const {
     const Measurement* const above = find(measurements_, ours.target, ours.name, ours.connections);
@@ -95,7 +99,7 @@ std::vector<Goal> judge(const std::vector<Measurement>& measurements, std::size_
               .is_most = true};
   Goal memory{.text = "MiB of a node, the most after a burst", .bound = 256, .is_most = true};
   for (const Measurement& each : measurements) {
-    if (each.target != kThreeProcesses) continue;
+    if (each.target != kThreeProcesses && each.target != kEarlyRelease) continue;
     memory.value = std::max(memory.value, {static_cast<double>(each.node_resident_kib()) / 1024});
     if (each.connections != many) continue;
     steady.value = std::max(steady.value, ratio(static_cast<double>(each.latency(0.99).count()),
@@ -115,9 +119,9 @@ std::vector<Goal> judge(const std::vector<Measurement>& measurements, std::size_
                   {{kRqlite, kStream, kStreamConnections}, {kRqlite, kQueue, kStreamConnections}}),
       judge.times(kBulkInserts, 1, 0.33, kSqlite),
       judge.times(kTransfers, many, 3, kPostgres),
-      judge.times(kTransferSteps, kStepConnections, 0.6, kPostgres),
-      judge.times(kFarTransferSteps, kStepConnections, 0.6, kPostgres),
-      judge.times(kSpreadTransferSteps, kStepConnections, 1, kPostgres),
+      judge.steps(kTransferSteps, 0.6),
+      judge.steps(kFarTransferSteps, 0.6),
+      judge.steps(kSpreadTransferSteps, 1),
       judge.times(kIndexedInserts, many, 1.2, kPostgres),
       judge.times("inserts with TLS and a token, of plain", 0.8, {kSecure, kNotes, many},
                   {{kThreeProcesses, kNotes, many}}),

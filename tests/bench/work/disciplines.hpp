@@ -17,6 +17,7 @@ inline constexpr const char* kSpreadTransferSteps =
     "a database for each client: transfers statement by statement";
 inline constexpr const char* kIndexedInserts = "INSERT with a UUID and two indexes";
 inline constexpr const char* kSecure = "Quorate, TLS and a token";
+inline constexpr const char* kEarlyRelease = "Quorate, early lock release";
 inline constexpr std::size_t kStreamConnections = 4;
 inline constexpr std::size_t kStepConnections = 32;
 

@@ -37,6 +37,7 @@ class Entrant {
   void run(const Discipline& discipline);
   // Adds the results. Returns false if the data is wrong, or the target did not stop cleanly.
   bool finish(std::vector<Measurement>& measurements);
+  const std::string& name() const { return name_; }
   const Target& target() const { return *target_; }
 
  private:

@@ -27,6 +27,11 @@ TargetKind three_processes(std::string name, QuorateOptions options) {
           }};
 }
 
+// Early lock release affects only transactions over several requests.
+bool takes_part(const std::string& target, const Discipline& discipline) {
+  return target != kEarlyRelease || discipline.name.contains(kTransferSteps);
+}
+
 class Contest {
  public:
   explicit Contest(const BenchOptions& options) : options_(options) {}
@@ -56,6 +61,7 @@ class Contest {
     const DataSizes sizes{.large_rows =
                               options_.quick ? 1'000 : options_.large_gb * kLargeRowsPerGb};
     for (const TargetKind& kind : databases({})) {
+      if (kind.name == kEarlyRelease) continue;
       // Three copies and their logs. rqlite keeps a snapshot beside each.
       const std::uint64_t bytes = sizes.large_rows * (kind.name == kRqlite ? 8'000 : 5'000);
       if (std::filesystem::space(options_.directory).available >= bytes) {
@@ -76,7 +82,11 @@ class Contest {
           three_processes(fmt::format("{} ({})", other.filename().string(), kinds.size()),
                           {.binary = other, .link_delay = delay}));
     }
-    if (options_.others.empty()) std::ranges::copy(sql_peers(delay), std::back_inserter(kinds));
+    if (!options_.others.empty()) return kinds;
+    kinds.push_back(three_processes(
+        kEarlyRelease,
+        {.binary = options_.server, .flags = {"--early-lock-release=on"}, .link_delay = delay}));
+    std::ranges::copy(sql_peers(delay), std::back_inserter(kinds));
     return kinds;
   }
 
@@ -90,7 +100,11 @@ class Contest {
     std::list<Entrant> entrants;
     std::vector<Entrant*> order;
     for (const TargetKind& kind : kinds) {
-      if (!kind.name.contains(options_.only)) continue;
+      const auto is_for_it = [&kind](const Discipline& each) {
+        return takes_part(kind.name, each);
+      };
+      if (!kind.name.contains(options_.only) || std::ranges::none_of(disciplines, is_for_it))
+        continue;
       order.push_back(&entrants.emplace_back(kind, options_));
       if (needs_tables) order.back()->set_up(sizes);
       const Target& target = order.back()->target();
@@ -101,7 +115,9 @@ class Contest {
     for (int round = 0; round < options_.rounds; ++round) {
       for (const Discipline& discipline : disciplines) {
         std::ranges::shuffle(order, random_);
-        for (Entrant* const entrant : order) entrant->run(discipline);
+        for (Entrant* const entrant : order) {
+          if (takes_part(entrant->name(), discipline)) entrant->run(discipline);
+        }
         if (discipline.name != kBulkInserts) continue;
         const ScratchDirectory directory(options_.directory);
         bare.runs.push_back(measure_bare_sqlite(directory.path(), options_.run_time, kBulkRows));
