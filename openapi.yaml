@@ -324,8 +324,8 @@ paths:
         begin again. After a statement has failed, go on from the problem's `state`. The commit takes effect once, however
         often you send it; the results of its own statements have at most 1 MiB. A transaction may take ten minutes.
 
-        Its statements may read writes that are still being committed, unless the server has `--early-lock-release off`.
-        It commits only if those do, so rely on what it has read only after its commit.
+        If the server has `--early-lock-release on`, its statements may read writes that are still being committed.
+        It then commits only if those do, so rely on what it has read only after its commit.
 
         With `--engine postgres`, it is a transaction of PostgreSQL, and all its requests must reach the same process.
       parameters:

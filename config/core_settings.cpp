@@ -121,7 +121,8 @@ void add_core_limits(std::vector<Setting>& settings) {
       "wait."));
   add(on_or_off("early-lock-release", limits, &CoreLimits::early_lock_release,
                 "Whether an interactive transaction gets the write lock before earlier writes "
-                "are committed. With off, it never reads uncommitted data, and is slower."));
+                "are committed. That is faster under load, but one that never commits may have "
+                "read a write that is lost with its leader."));
   add(milliseconds(
       "idle-transaction-ms", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.idle_transaction_time; },

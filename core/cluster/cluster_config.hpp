@@ -97,7 +97,7 @@ struct CoreLimits {
   std::chrono::milliseconds turn_silence{1'000};
   std::chrono::milliseconds turn_time{3'000};
   // Whether such a transaction may run on top of undecided ones.
-  bool early_lock_release = true;
+  bool early_lock_release = false;
   // In a database that replicates itself: after so much silence, it is rolled back.
   std::chrono::milliseconds idle_transaction_time{10'000};
   // Results being read in chunks, per node.

@@ -21,10 +21,10 @@ def execute(*sqls):
     return [{"type": "execute", "stmt": {"sql": sql}} for sql in sqls]
 
 
-@pytest.fixture
-def start(make_server):
+@pytest.fixture(params=["off", "on"])
+def start(make_server, request):
     def make(*flags):
-        server = make_server(*map(str, flags))
+        server = make_server("--early-lock-release", request.param, *map(str, flags))
         server.must_write(
             "CREATE TABLE purse (id INTEGER PRIMARY KEY, balance INTEGER)",
             "INSERT INTO purse VALUES (1, 100)",

@@ -232,9 +232,9 @@ def check(history, order, final, shown=frozenset()):
     return "" if state == final else f"the end is {final} and not {state}"
 
 
-def run(folder, transactions, seed):
+def run(folder, transactions, seed, early_lock_release):
     """Returns the history, the order of all writes and a summary. Raises if something is wrong."""
-    cluster = processes.Cluster(folder)
+    cluster = processes.Cluster(folder, flags=["--early-lock-release", early_lock_release])
     try:
         load = Load(cluster.start(), transactions, seed)
         begin = time.monotonic()
@@ -257,10 +257,11 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--transactions", type=int, default=10_000)
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
+    parser.add_argument("--early-lock-release", choices=("on", "off"), default="off")
     options = parser.parse_args()
     print("seed", options.seed, flush=True)
     with tempfile.TemporaryDirectory() as folder:
-        print(run(pathlib.Path(folder), options.transactions, options.seed)[-1])
+        print(run(pathlib.Path(folder), options.transactions, options.seed, options.early_lock_release)[-1])
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 import dataclasses
 
 import interactive
+import pytest
 
 
 def test_what_one_has_read_can_be_waited_for(make_cluster):
@@ -19,8 +20,9 @@ def test_what_one_has_read_can_be_waited_for(make_cluster):
         assert int(read.headers["Quorate-Index"]) >= written
 
 
-def test_they_are_as_if_one_after_the_other(tmp_path):
-    history, order, summary = interactive.run(tmp_path, 400, 23)
+@pytest.mark.parametrize("early_lock_release", ["off", "on"])
+def test_they_are_as_if_one_after_the_other(tmp_path, early_lock_release):
+    history, order, summary = interactive.run(tmp_path, 400, 23, early_lock_release)
     print(summary)
     assert len(history) == 400
     state = dict.fromkeys(range(interactive.REGISTERS), 0)

@@ -3,6 +3,7 @@
 import concurrent.futures
 import time
 
+import pytest
 import requests
 
 LONG_TURNS = ["--turn-silence-ms", "60000", "--turn-time-ms", "60000", "--default-timeout-ms", "60000"]
@@ -32,8 +33,9 @@ class Connection:
         self.run("COMMIT")
 
 
-def test_the_holder_goes_first_under_a_new_leader(make_cluster):
-    cluster = make_cluster(flags=LONG_TURNS)
+@pytest.mark.parametrize("early_lock_release", ["off", "on"])
+def test_the_holder_goes_first_under_a_new_leader(make_cluster, early_lock_release):
+    cluster = make_cluster(flags=[*LONG_TURNS, "--early-lock-release", early_lock_release])
     leader = cluster.leader()
     leader.must_write("CREATE TABLE hot AS SELECT 0 AS value")
     followers = list(cluster.others(leader))

@@ -11,6 +11,8 @@
 namespace quorate {
 namespace {
 
+constexpr CoreLimits kReleasingEarly{.early_lock_release = true};
+
 // Sends the steps of one transaction to the leader of a pair.
 class StepSender {
  public:
@@ -63,7 +65,7 @@ class StepSender {
 // SELECT, and the leader is confirmed for all of them.
 struct WaitingSenders {
   explicit WaitingSenders(std::uint64_t count, std::optional<Rule> broken = {},
-                          const CoreLimits& limits = {})
+                          const CoreLimits& limits = kReleasingEarly)
       : pair(broken, limits) {
     pair.pass_first_moments();
     pair.is_writer_busy = true;
@@ -96,8 +98,8 @@ struct WaitingSenders {
   std::vector<const NodePair::Answer*> openings;
 };
 
-bool reads_undecided_row(bool releases_early) {
-  WaitingSenders all(2, {}, {.early_lock_release = releases_early});
+bool reads_undecided_row(const CoreLimits& limits) {
+  WaitingSenders all(2, {}, limits);
   const NodePair::Answer& committed = all.senders[0].commit();
   const bool has_read = all.openings[1]->has_value();
   CHECK_FALSE(committed);
@@ -109,9 +111,9 @@ bool reads_undecided_row(bool releases_early) {
   return has_read;
 }
 
-TEST_CASE("the next transaction gets the lock at the draft's commit, unless that is switched off") {
-  CHECK(reads_undecided_row(true));
-  CHECK_FALSE(reads_undecided_row(false));
+TEST_CASE("the next transaction gets the lock at the draft's commit, but not by default") {
+  CHECK(reads_undecided_row(kReleasingEarly));
+  CHECK_FALSE(reads_undecided_row({}));
 }
 
 TEST_CASE("transactions share a log entry while more wait for the lock") {
@@ -174,7 +176,7 @@ TEST_CASE("a transaction is not acknowledged if the engine has dropped it from t
 }
 
 TEST_CASE("a new leader finds the order of the commits that the last one has lost") {
-  NodePair pair;
+  NodePair pair({}, kReleasingEarly);
   std::deque<StepSender> lost;
   std::vector<const NodePair::Answer*> commits;
   for (std::int64_t row = 3; row >= 1; --row) {

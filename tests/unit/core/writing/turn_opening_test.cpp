@@ -31,7 +31,7 @@ bool opens_without_a_majority(std::optional<Rule> broken) {
 // Returns whether an opening that waits for the write before it is answered together with that.
 bool opens_with_the_commit(bool arrives_before_closing) {
   NodePair::Answer opening;
-  NodePair pair({}, {.early_lock_release = false});
+  NodePair pair;
   pair.pass_first_moments();
   const NodePair::Answer& inserted = pair.insert(1);
   if (!arrives_before_closing) pair.work();
