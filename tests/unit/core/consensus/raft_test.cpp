@@ -59,6 +59,26 @@ TEST_CASE("control: without conflict hints it costs thousands") {
   CHECK(cost_of_stale_tail(Rule::conflict_hint) > 5'000);
 }
 
+// Returns whether a leader confirms a read that no follower hears of.
+bool confirms_read_alone(std::optional<Rule> broken) {
+  const std::vector<NodeId> voters{"a", "b", "c"};
+  Participant a({.id = "a", .broken = broken}, log_with(voters));
+  Participant b({.id = "b", .broken = broken}, log_with(voters));
+  b.step(Tick{.now = 1, .random = 1});
+  converse(a, b, a.step(Tick{.now = 1, .random = 1}), 100);
+  REQUIRE(a.committed == a.raft.term_start());
+  a.step(ReadRequest{});
+  return a.confirmed_reads != 0;
+}
+
+TEST_CASE("a leader that is cut off confirms no read") {
+  CHECK_FALSE(confirms_read_alone(std::nullopt));
+}
+
+TEST_CASE("control: without asking a majority it does") {
+  CHECK(confirms_read_alone(Rule::confirm_leadership_for_reads));
+}
+
 // Three voters, of which a leads.
 struct Trio {
   Trio() {
