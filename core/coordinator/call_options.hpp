@@ -14,6 +14,9 @@ struct ReadOptions {
   ReadConsistency consistency = ReadConsistency::linearizable;
   // Reads only data that includes this index.
   std::uint64_t min_index = 0;
+  // An earlier linearizable read of the same transaction has seen `min_index`, so a query needs no
+  // further confirmation by the leader.
+  bool is_confirmed = false;
   Deadline deadline;
   // The node to read, with ReadConsistency::local. Empty: any running node, preferably the leader.
   std::string node = {};

@@ -76,6 +76,7 @@ void MultiDbCoordinator::query(Query query, ReadOptions options, Callback<QueryR
                .node = std::move(options.node),
                .context = std::move(options.context),
                .database = options.database,
+               .is_confirmed = options.is_confirmed,
                .may_read_early = true});
 }
 

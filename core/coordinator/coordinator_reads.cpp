@@ -50,7 +50,8 @@ void MultiDbCoordinator::Routing::PendingQuery::refuse(Error error) {
 
 void MultiDbCoordinator::Routing::read(PendingQuery pending) {
   if (pending.consistency == ReadConsistency::leader) return read_on_leader(std::move(pending));
-  if (pending.consistency == ReadConsistency::local) return read_on_node(std::move(pending));
+  if (pending.consistency == ReadConsistency::local || pending.is_confirmed)
+    return read_on_node(std::move(pending));
   auto shared = std::make_shared<PendingQuery>(std::move(pending));
   const bool asked = with_own_leader([&](DbNode& leader) {
     shared->read_early(leader);
@@ -118,6 +119,8 @@ void MultiDbCoordinator::Routing::read_on_leader(PendingQuery pending) {
   if (leased) return;
   if (leads_here) {
     pending.consistency = ReadConsistency::linearizable;
+    // Otherwise, a leader that cannot read the database would send the query back here at once.
+    pending.is_confirmed = false;
     return read(std::move(pending));
   }
   ask({.body = QueryCall{.query = std::move(pending.query), .min_index = pending.min_index},

@@ -60,6 +60,8 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
     std::string node;
     RequestContext context = {};
     DatabaseId database = kMainDatabase;
+    // See ReadOptions::is_confirmed.
+    bool is_confirmed = false;
     // A fast linearizable query runs on its caller's thread, before the leader is confirmed.
     // Mostly, that result is still the latest afterwards, and no other thread has to run the query.
     bool may_read_early = false;

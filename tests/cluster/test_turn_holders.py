@@ -3,30 +3,16 @@
 import concurrent.futures
 import time
 
+import libsql_stream
 import pytest
-import requests
 
 LONG_TURNS = ["--turn-silence-ms", "60000", "--turn-time-ms", "60000", "--default-timeout-ms", "60000"]
 
 
-class Connection:
-    def __init__(self, node):
-        self.url = node.url + "/v2/pipeline"
-        self.baton = None
-
-    def send(self, request):
-        answer = requests.post(self.url, json={"baton": self.baton, "requests": [request]}, timeout=90).json()
-        self.baton = answer["baton"]
-        return answer["results"][0]
-
-    def run(self, sql):
-        result = self.send({"type": "execute", "stmt": {"sql": sql}})
-        assert result["type"] == "ok", result
-        return result["response"]["result"]["rows"]
-
+class Connection(libsql_stream.Connection):
     def read_hot(self):
         self.run("BEGIN IMMEDIATE")
-        return int(self.run("SELECT value FROM hot")[0][0]["value"])
+        return self.number("SELECT value FROM hot")
 
     def add_to(self, value):
         self.run(f"UPDATE hot SET value = {value + 1}")

@@ -175,15 +175,16 @@ awaitable<Result<void>> OpenTransaction::roll_back_to(std::size_t depth) {
 // The earlier reads are checked again only if the node could not keep their moment.
 awaitable<Result<WriteReceipt>> OpenTransaction::read(Statement statement) {
   has_read_ = true;
+  const ReadSnapshot snapshot{.moment = turn(), .index = read_index_};
   Result<WriteReceipt> receipt =
-      co_await read_together(access_, request_, {statement}, deadline_, turn());
+      co_await read_together(access_, request_, {statement}, deadline_, snapshot);
   if (receipt && size() != 0 && receipt->index != read_index_) {
     Result<std::vector<Statement>> all = earlier_statements();
     if (!all) co_return fail(all);
     std::erase_if(*all, [](const Statement& each) { return each.repetition->has_failed; });
     const std::size_t earlier = all->size();
     all->push_back(std::move(statement));
-    receipt = co_await read_together(access_, request_, *all, deadline_, turn());
+    receipt = co_await read_together(access_, request_, *all, deadline_, snapshot);
     bool has_changed = !receipt && is_answer(receipt.error().code) &&
                        receipt.error().statement.value_or(earlier) < earlier;
     for (std::size_t i = 0; receipt && i < earlier; ++i)

@@ -35,13 +35,17 @@ boost::asio::awaitable<Result<WriteReceipt>> read_together(const DatabaseAccess&
                                                            const HttpRequest& request,
                                                            std::vector<Statement> statements,
                                                            Deadline deadline,
-                                                           std::uint64_t moment) {
+                                                           ReadSnapshot snapshot) {
   Query query = to_read(std::move(statements.front()), access.limits);
-  query.moment = moment;
+  query.moment = snapshot.moment;
   for (std::size_t i = 1; i < statements.size(); ++i)
     query.others.push_back(to_read(std::move(statements[i]), access.limits));
-  Result<QueryResponse> response = co_await query_database(
-      access, std::move(query), {.deadline = deadline, .context = request.context});
+  ReadOptions options{.min_index = snapshot.index,
+                      .is_confirmed = snapshot.index != 0,
+                      .deadline = deadline,
+                      .context = request.context};
+  Result<QueryResponse> response =
+      co_await query_database(access, std::move(query), std::move(options));
   if (!response) {
     if (statements.size() == 1) response.error().statement = 0;
     co_return fail(response);
