@@ -323,6 +323,7 @@ paths:
         request runs all statements again. If one of them would then answer otherwise, you get 409 `version_conflict`:
         begin again. After a statement has failed, go on from the problem's `state`. The commit takes effect once, however
         often you send it; the results of its own statements have at most 1 MiB. A transaction may take ten minutes.
+        That of a user who may write nothing is always `concurrent`.
 
         If the server has `--early-lock-release on`, its statements may read writes that are still being committed.
         It then commits only if those do, so rely on what it has read only after its commit.
