@@ -258,6 +258,10 @@ def test_a_schema_that_an_application_breaks_takes_no_node_down(cluster, name, m
     application.run("BEGIN", *(f"CREATE TABLE t{number} ({'a' * 500})" for number in range(1, 30)), "COMMIT", breaking)
     assert "A mount has written what SQLite cannot read" in write(cluster, name, "INSERT INTO t1 VALUES (1)").text
     assert not post(cluster, name, "/v1/query", {"sql": "SELECT * FROM t1"}).ok
+    # Most of these nodes have not opened a reader yet.
+    for node in cluster:
+        other = mount(urls=node.url)
+        assert (other / name).read_bytes().count(b"CREATE ?") == 1
     application.run("UPDATE sqlite_schema SET sql = 'CREATE TABLE t0 (a)' WHERE name = 't0'")
     assert write(cluster, name, "INSERT INTO t0 VALUES (1)").ok
     assert application.run("DELETE FROM t1", "SELECT a FROM t0") == [[1]]

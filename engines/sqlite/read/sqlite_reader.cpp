@@ -190,23 +190,30 @@ RequestLimits DatabaseFile::limits_of(const Query& query) const {
 }
 
 SqliteReader::SqliteReader(std::shared_ptr<const DatabaseFile> file) : file_(std::move(file)) {
-  session();
+  try {
+    session();
+  } catch (const SQLite::Exception& failure) {
+    // Queries report a schema that cannot be read. A mount still needs the pages, to mend it.
+    if (failure.getErrorCode() != SQLITE_CORRUPT) throw;
+  }
 }
 SqliteReader::~SqliteReader() {
   unpin();
 }
 
-SqliteReader::Session& SqliteReader::session() {
+void SqliteReader::close_if_restored() {
   const std::uint64_t generation = file_->generation.load();
-  if (!session_ || (generation != generation_ && !pinned_)) {
-    session_.reset();
-    small_session_.reset();
-    history_.reset();
-    pages_.reset();
-    if (pasts_) pasts_->drop_unwanted();
-    session_ = std::make_unique<Session>(*file_, Connection::Access::read);
-    generation_ = generation;
-  }
+  if (pinned_ || std::exchange(generation_, generation) == generation) return;
+  session_.reset();
+  small_session_.reset();
+  history_.reset();
+  pages_.reset();
+  if (pasts_) pasts_->drop_unwanted();
+}
+
+SqliteReader::Session& SqliteReader::session() {
+  close_if_restored();
+  if (!session_) session_ = std::make_unique<Session>(*file_, Connection::Access::read);
   return *session_;
 }
 
@@ -393,7 +400,7 @@ std::optional<SchemaDescription> SqliteReader::try_cached_description(const std:
 
 Result<HistoryPage> SqliteReader::read_history(const HistoryQuery& query) {
   return guarded([&]() -> Result<HistoryPage> {
-    session();
+    close_if_restored();
     const std::uint64_t index = file_->stored_index;
     if (!history_) {
       // A database of release 0.2 has no state yet.
@@ -411,7 +418,7 @@ Result<QueryResult> SqliteReader::read_pages(const Query& query) {
   const Result<PageQuery> asked = page_query_in(query);
   if (!asked) return fail(asked);
   return guarded([&]() -> Result<QueryResult> {
-    session();
+    close_if_restored();
     if (!pages_) {
       std::shared_ptr<CommittedCopy> copy = file_->committed;
       if (!file_->is_plain || !copy)

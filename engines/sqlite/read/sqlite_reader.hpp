@@ -80,6 +80,7 @@ class SqliteReader : public ContentReader {
   // A connection and its statements.
   struct Session;
 
+  void close_if_restored();
   Session& session();
   Result<QueryResult> run(Session& session, const Query& query);
   Result<QueryResult> run_in_past(const Query& query, const AsOf& as_of);
@@ -97,7 +98,7 @@ class SqliteReader : public ContentReader {
   std::unique_ptr<PageReader> pages_;
   std::unique_ptr<HistoryReader> history_;
   std::shared_ptr<IdlePasts> pasts_;
-  // DatabaseFile::generation when session_ was opened.
+  // DatabaseFile::generation of all that is open.
   std::uint64_t generation_ = 0;
   bool pinned_ = false;
 };
