@@ -6,11 +6,7 @@ COPY dev ./
 COPY tools/packages.sh tools/
 RUN ./dev setup build && rm -rf /var/lib/apt/lists/*
 COPY . .
-# If this is set, the build refuses any other sqlite3.c.
-ARG SQLITE_SHA256=
-RUN ./dev package \
-  && { [ -z "$SQLITE_SHA256" ] || echo "$SQLITE_SHA256  build/release/sqlite/sqlite3.c" | sha256sum --check; } \
-  && rm -rf build/release && cd build/packages && sha256sum *.deb >../package.sha256
+RUN ./dev package && rm -rf build/release && cd build/packages && sha256sum *.deb >../package.sha256
 
 # Only the Debian package: docker build --target package --output build/packages .
 FROM scratch AS package

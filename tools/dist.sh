@@ -143,10 +143,6 @@ command_release() {
   done
   ((${#parts[@]})) || parts=("${USUAL_PARTS[@]}")
   check_versions
-  if [[ ${parts[*]} != clients ]]; then
-    install_for_build
-    tools/sqlite_source.sh --pinned build/release/sqlite
-  fi
 
   # A release that fails leaves the former one as it is.
   umask 022

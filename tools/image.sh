@@ -36,13 +36,11 @@ exec 3>&2
 has_recent_base || make_base >>"$LOG" 2>&1
 compiled=$(ccache --get-config cache_dir)
 mkdir -p "$compiled"
-# The image gets the same SQLite as this machine's build. The checksum keeps a layer with another one from being reused.
-sqlite=$TMPDIR/sqlite/$(tools/sqlite_source.sh --version)
-tools/sqlite_source.sh "$sqlite"
+# This saves the image's build a download. It still checks the files.
+tools/sqlite_source.sh --plain "$TMPDIR/sqlite/$(tools/sqlite_source.sh --version)-plain"
 # Behind a proxy or a frozen mirror, apt needs the same settings as on this machine.
 apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' >"$TMPDIR/apt.conf" || true
-build=(buildah build --pull=never --layers --build-arg "DEBIAN=$RELEASE"
-  --build-arg "SQLITE_SHA256=$(sha256sum <"$sqlite/sqlite3.c" | cut -d ' ' -f 1)" --volume "$compiled:/root/.cache/ccache"
+build=(buildah build --pull=never --layers --build-arg "DEBIAN=$RELEASE" --volume "$compiled:/root/.cache/ccache"
   --volume "$TMPDIR/sqlite:/root/.cache/quorate/sqlite" --volume "$TMPDIR/apt.conf:/etc/apt/apt.conf.d/90builder:ro")
 # With a name, the stage's layers outlast the pruning of those that earlier builds have left.
 {

@@ -1,6 +1,15 @@
 # shellcheck shell=bash
 # Builds the servers of earlier releases from git history, for the tests of upgrades.
 
+# unpack_release COMMIT DIRECTORY: the scripts of 0.3 and 0.4 take whichever SQLite Debian testing has, so ours replaces
+# them. These releases apply their own patches.
+unpack_release() {
+  git archive "$1" | tar -x -C "$2"
+  if grep -qs from_debian "$2/tools/sqlite_source.sh"; then
+    printf '#!/usr/bin/env bash\nexec %q --security-only "$@"\n' "$PWD/tools/sqlite_source.sh" >"$2/tools/sqlite_source.sh"
+  fi
+}
+
 # release_binary REF: prints the path of that commit's server. It is built once, without optimisation, which takes a
 # third of the time, and kept in ~/.cache/quorate/releases.
 release_binary() {
@@ -11,7 +20,7 @@ release_binary() {
     echo "dev: building the release $1" >&2
     rm -rf "$source"
     mkdir -p "$source" "${kept%/*}"
-    git archive "$commit" | tar -x -C "$source"
+    unpack_release "$commit" "$source"
     (cd "$source" && cmake --preset release -DCMAKE_CXX_FLAGS_RELEASE=-O0 &&
       cmake --build --preset release -j "$(nproc)" --target quorate) >"$(log_file former)" 2>&1 ||
       { tail -n 40 "$(log_file former)" >&2; die "cannot build the release $1"; }

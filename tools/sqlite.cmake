@@ -1,15 +1,17 @@
 # SQLite, compiled from the source that sqlite_source.sh fetches. Targets:
 #
 #   SQLite::SQLite3  the static library. SQLiteCpp links this name too, so nothing uses the system's SQLite.
-#   sqlite_shared    sqlite/libsqlite3.so.0, for tests that compare Quorate with plain SQLite
-#   sqlite_shell     sqlite/sqlite3, the command-line shell
+#   sqlite_shared    sqlite/libsqlite3.so.0, without our patches, for tests that compare Quorate with plain SQLite
 #
 # Every preset compiles it with the same flags, and so only once with ccache. Sanitizers leave it out: its WAL index is
 # read without locks by design.
 set(SQLITE_DIRECTORY ${CMAKE_BINARY_DIR}/sqlite)
 execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/sqlite_source.sh ${SQLITE_DIRECTORY}
                 WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} COMMAND_ERROR_IS_FATAL ANY)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/sqlite_source.sh)
+execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/sqlite_source.sh --plain ${SQLITE_DIRECTORY}/plain
+                WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} COMMAND_ERROR_IS_FATAL ANY)
+file(GLOB SQLITE_PATCHES CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/engines/sqlite/patches/*.diff)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/sqlite_source.sh ${SQLITE_PATCHES})
 
 # The C compiler that belongs to the C++ compiler.
 if(NOT CMAKE_C_COMPILER AND CMAKE_CXX_COMPILER MATCHES "^(.*)clang\\+\\+([^/]*)$")
@@ -20,11 +22,7 @@ set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
 set(CMAKE_C_FLAGS_RELEASE "")
 set(CMAKE_C_FLAGS_DEBUG "")
 
-include(${PROJECT_SOURCE_DIR}/engines/sqlite/functions/interruptible.cmake)
-make_interruptible(${SQLITE_DIRECTORY}/sqlite3.c ${SQLITE_DIRECTORY}/sqlite3_interruptible.c)
-add_library(sqlite_objects OBJECT ${SQLITE_DIRECTORY}/sqlite3_interruptible.c)
-target_compile_options(sqlite_objects PRIVATE -O2 -g1 -fPIC -fno-semantic-interposition -fno-strict-aliasing)
-target_compile_definitions(sqlite_objects PRIVATE
+set(SQLITE_OPTIONS
   # What SQL can notice of Debian's build.
   SQLITE_ALLOW_ROWID_IN_VIEW
   SQLITE_ENABLE_DBSTAT_VTAB
@@ -50,21 +48,18 @@ target_compile_definitions(sqlite_objects PRIVATE
   # What SQLite's configure script finds on Linux.
   HAVE_FDATASYNC HAVE_GMTIME_R HAVE_ISNAN HAVE_LOCALTIME_R HAVE_NANOSLEEP HAVE_STDINT_H HAVE_USLEEP)
 
-add_library(sqlite_static STATIC $<TARGET_OBJECTS:sqlite_objects>)
+add_library(sqlite_static STATIC ${SQLITE_DIRECTORY}/sqlite3.c)
+target_compile_options(sqlite_static PRIVATE -O2 -g1 -fPIC -fno-semantic-interposition -fno-strict-aliasing)
+target_compile_definitions(sqlite_static PRIVATE ${SQLITE_OPTIONS})
 target_include_directories(sqlite_static INTERFACE ${SQLITE_DIRECTORY})
 target_link_libraries(sqlite_static INTERFACE Threads::Threads ${CMAKE_DL_LIBS} m)
 set_target_properties(sqlite_static PROPERTIES SYSTEM ON ARCHIVE_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
 add_library(SQLite::SQLite3 ALIAS sqlite_static)
 
-add_library(sqlite_shared SHARED EXCLUDE_FROM_ALL $<TARGET_OBJECTS:sqlite_objects>)
+# No benchmark loads it, and optimising it would take minutes.
+add_library(sqlite_shared SHARED EXCLUDE_FROM_ALL ${SQLITE_DIRECTORY}/plain/sqlite3.c)
+target_compile_options(sqlite_shared PRIVATE -O0 -fno-semantic-interposition)
+target_compile_definitions(sqlite_shared PRIVATE ${SQLITE_OPTIONS})
 target_link_libraries(sqlite_shared PRIVATE Threads::Threads ${CMAKE_DL_LIBS} m)
 set_target_properties(sqlite_shared PROPERTIES
   OUTPUT_NAME sqlite3 SOVERSION 0 LIBRARY_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
-
-# The npm package has no shell.
-if(EXISTS ${SQLITE_DIRECTORY}/shell.c)
-  add_executable(sqlite_shell EXCLUDE_FROM_ALL ${SQLITE_DIRECTORY}/shell.c)
-  target_compile_definitions(sqlite_shell PRIVATE SQLITE_ENABLE_DBPAGE_VTAB)
-  target_link_libraries(sqlite_shell PRIVATE sqlite_static)
-  set_target_properties(sqlite_shell PROPERTIES OUTPUT_NAME sqlite3 RUNTIME_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
-endif()

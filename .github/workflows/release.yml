@@ -36,7 +36,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: Fetch SQLite from elsewhere than Debian
+      - name: Fetch SQLite from elsewhere than npm
         if: vars.SQLITE_SOURCE_URL != ''
         env:
           URL: ${{ vars.SQLITE_SOURCE_URL }}

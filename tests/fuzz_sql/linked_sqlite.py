@@ -1,4 +1,4 @@
-"""Makes Python's sqlite3 module use the SQLite that Quorate links, in place of the system's."""
+"""Makes Python's sqlite3 module use the SQLite that Quorate links, without its patches, in place of the system's."""
 
 import ctypes
 import os

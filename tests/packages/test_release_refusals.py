@@ -1,6 +1,5 @@
 """`./dev release` makes nothing of mixed versions, and the workflow that calls it is valid."""
 
-import os
 import shutil
 import subprocess
 
@@ -21,10 +20,8 @@ def checkout(tmp_path):
     return copy
 
 
-def refusal(checkout, *arguments, **variables):
-    environment = {name: value for name, value in os.environ.items() if name != "QUORATE_SQLITE_SOURCE"} | variables
-    done = subprocess.run([checkout / "dev", "release", *arguments], capture_output=True, text=True, env=environment,
-                          timeout=PATIENCE_S)
+def refusal(checkout, *arguments):
+    done = subprocess.run([checkout / "dev", "release", *arguments], capture_output=True, text=True, timeout=PATIENCE_S)
     assert done.returncode == 1 and not (checkout / "build/dist").exists()
     return done.stderr
 
@@ -37,22 +34,6 @@ def test_a_tag_of_another_version(checkout):
 def test_a_manifest_of_another_version(checkout, name):
     (checkout / name).write_text((checkout / name).read_text().replace(VERSION, "9.9.9"))
     assert f"{name} has the version 9.9.9" in refusal(checkout, "clients")
-
-
-def test_another_sqlite_although_its_version_is_the_same(checkout, tmp_path):
-    cached = tmp_path / "cache/quorate/sqlite" / run(ROOT / "tools/sqlite_source.sh", "--version").strip()
-    cached.mkdir(parents=True)
-    shutil.copy(ROOT / "build/release/sqlite/sqlite3.h", cached)
-    (cached / "sqlite3.c").write_bytes((ROOT / "build/release/sqlite/sqlite3.c").read_bytes() + b"\n")
-    assert "a release needs SQLite" in refusal(checkout, "archive", XDG_CACHE_HOME=str(tmp_path / "cache"))
-
-
-def test_the_pinned_sqlite_can_come_from_a_file(tmp_path):
-    pinned = ROOT / "build/release/sqlite"
-    run("tar", "-C", pinned.parent, "-cf", tmp_path / "sqlite.tar", "sqlite/sqlite3.c", "sqlite/sqlite3.h")
-    run(ROOT / "tools/sqlite_source.sh", "--pinned", tmp_path / "source",
-        env={**os.environ, "XDG_CACHE_HOME": str(tmp_path), "QUORATE_SQLITE_SOURCE": str(tmp_path / "sqlite.tar")})
-    assert (tmp_path / "source/sqlite3.c").read_bytes() == (pinned / "sqlite3.c").read_bytes()
 
 
 def test_an_unknown_part_and_a_directory_with_files(checkout):
