@@ -20,6 +20,11 @@ void Authenticator::note_change(const HttpRequest& request, const HttpResponse& 
   const unsigned status = response.status;
   const bool is_told = status < 300 && response.body.size() <= kLongestAnswer;
   const bool is_refused = status == 401 || status == 403 || status == 429;
+  // A standby asks for ownership several times a second, for as long as the owner lives.
+  const bool is_failed_takeover = request.method == HttpMethod::put &&
+                                  request.path == "/v1/owner" && response.problem &&
+                                  response.problem->outcome == Outcome::not_applied;
+  if (is_failed_takeover && !is_refused) return;
   const unsigned times =
       is_refused
           ? events_.note("refused\n" + request.context.user + '\n' + request.client, kFailureTime)
