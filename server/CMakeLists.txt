@@ -408,6 +408,7 @@ add_library(quorate_server STATIC
   remote/mount/fuse_open_files.cpp
   remote/mount/helper_job.cpp
   remote/mount/helper_pool.cpp
+  remote/mount/kernel_mounts.cpp
   remote/mount/local_replica.cpp
   remote/mount/mount_cache.cpp
   remote/mount/mount_command.cpp

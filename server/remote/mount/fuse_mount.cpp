@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "server/remote/mount/fuse_request.hpp"
+#include "server/remote/mount/kernel_mounts.hpp"
 
 namespace quorate::mount {
 namespace {
@@ -40,18 +41,21 @@ bool run_fusermount(std::string option, std::string directory) {
 
 // Starts a process that unmounts the directory if this one leaves it dead. libfuse's auto_unmount
 // gives up if it looks while the kernel is still aborting the connection. Other threads are
-// running, so the child only makes system calls.
-bool start_unmounter(const std::filesystem::path& directory) {
+// running, so the child only makes system calls. Returns a pipe that takes the kernel's id of the
+// mount, or -1.
+int start_unmounter(const std::filesystem::path& directory) {
   std::array<int, 2> life{};
-  if (::pipe2(life.data(), O_CLOEXEC) != 0) return false;
+  if (::pipe2(life.data(), O_CLOEXEC) != 0) return -1;
   if (const pid_t process = ::fork(); process != 0) {
     ::close(life[0]);
-    return process > 0;
+    return process > 0 ? life[1] : -1;
   }
   ::setpgid(0, 0);
   ::dup2(life[0], STDIN_FILENO);
-  ::close_range(STDOUT_FILENO, ~0U, 0);
-  for (char ignored = 0; ::read(STDIN_FILENO, &ignored, 1) != 0;) continue;
+  ::closefrom(STDOUT_FILENO);
+  int id = 0;
+  while (::read(STDIN_FILENO, &id, sizeof(id)) != 0) continue;
+  if (id != 0 && id != kernel_mount_id(directory)) ::_exit(0);
   struct statfs system = {};
   if (::statfs(directory.c_str(), &system) != 0 && (errno == ENOTCONN || errno == ECONNABORTED))
     ::execlp("fusermount3", "fusermount3", "-uzq", directory.c_str(), nullptr);
@@ -78,7 +82,8 @@ Result<std::filesystem::path> FuseMount::prepare(const std::filesystem::path& di
   }
   if (!run_fusermount("--version", ""))
     return cannot_mount("fusermount3 is missing. Install the package fuse3.");
-  if (!File(directory, O_RDONLY).is_open() && errno == ENOTCONN) run_fusermount("-uzq", directory);
+  if (!File(directory, O_RDONLY).is_open() && errno == ENOTCONN && is_quorate_mount(directory))
+    run_fusermount("-uzq", directory);
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   std::filesystem::path path = error ? directory : std::filesystem::canonical(directory, error);
@@ -96,7 +101,8 @@ Result<std::filesystem::path> FuseMount::prepare(const std::filesystem::path& di
 }
 
 Result<void> FuseMount::start(FuseFiles& files) {
-  if (!start_unmounter(files.context.directory)) return cannot_mount("no process can be started.");
+  const int unmounter = start_unmounter(files.context.directory);
+  if (unmounter < 0) return cannot_mount("no process can be started.");
   fuse_lowlevel_ops operations{};
   operations.init = choose_capabilities;
   add_name_operations(operations);
@@ -111,6 +117,8 @@ Result<void> FuseMount::start(FuseFiles& files) {
   if (session == nullptr || fuse_session_mount(session, files.context.directory.c_str()) != 0)
     return cannot_mount("FUSE has refused " + files.context.directory.string() + ", see above.");
   directory_ = files.context.directory;
+  kernel_id_ = kernel_mount_id(directory_);
+  [[maybe_unused]] const ssize_t written = ::write(unmounter, &kernel_id_, sizeof(kernel_id_));
   // A connection that has the former file open must not combine its pages with the new WAL.
   files.directory.on_replacement([session](std::uint64_t entry) {
     fuse_lowlevel_notify_inval_inode(session, inode_of(entry, Part::database), 0, 0);
@@ -128,7 +136,8 @@ Result<void> FuseMount::start(FuseFiles& files) {
 
 // libfuse would close the device, while threads still use its descriptor.
 void FuseMount::unmount() {
-  if (!directory_.empty() && !has_ended()) run_fusermount("-uzq", directory_);
+  if (!directory_.empty() && !has_ended() && kernel_mount_id(directory_) == kernel_id_)
+    run_fusermount("-uzq", directory_);
 }
 
 }  // namespace quorate::mount
