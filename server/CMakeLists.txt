@@ -355,6 +355,10 @@ add_library(quorate_server STATIC
   peer/peer_probe.cpp
   peer/peer_send_queue.cpp
   peer/peer_table.cpp
+  remote/child/command_keeper.cpp
+  remote/child/leased_command.cpp
+  remote/child/process_tree.cpp
+  remote/child/signal_relay.cpp
   remote/client/api_client.cpp
   remote/client/change_reader.cpp
   remote/client/client_command.cpp
@@ -398,7 +402,6 @@ add_library(quorate_server STATIC
   remote/migrations/tool_history.cpp
   remote/mount/byte_locks.cpp
   remote/mount/checked_file.cpp
-  remote/mount/child_command.cpp
   remote/mount/cluster_link.cpp
   remote/mount/database_state.cpp
   remote/mount/database_worker.cpp

@@ -1,11 +1,15 @@
 #include <exception>
 #include <iostream>
+#include <string_view>
 
 #include "engines/registry.hpp"
 #include "server/cli/cli.hpp"
+#include "server/remote/child/command_keeper.hpp"
 
 int main(int argc, char** argv) {
   try {
+    if (argc > 2 && std::string_view(argv[1]) == quorate::child::kKeeperArgument)
+      return quorate::child::run_keeper({argv + 2, argv + argc});
     quorate::prepare_engines();
     return quorate::run_command_line(argc, argv);
   } catch (const std::exception& exception) {

@@ -3,15 +3,14 @@
 #include <spdlog/spdlog.h>
 
 #include <atomic>
-#include <csignal>
 #include <cstdlib>
 #include <functional>
 #include <thread>
 #include <utility>
 
 #include "core/util/error_reason.hpp"
+#include "server/remote/child/leased_command.hpp"
 #include "server/remote/client/client_command.hpp"
-#include "server/remote/mount/child_command.hpp"
 #include "server/remote/mount/fuse_mount.hpp"
 #include "server/remote/mount/mount_cache.hpp"
 #include "server/telemetry/service_manager.hpp"
@@ -23,35 +22,12 @@ constexpr Millis kWatchPause{20};
 constexpr std::chrono::seconds kPrefetchPause{1};
 constexpr std::chrono::seconds kStopTime{2};
 
-// What a signal handler may touch.
-struct Signals {
-  std::atomic<int> last = 0;
-  // Until the files are served, a signal cancels all requests.
-  std::atomic<bool> cancels = true;
-  std::atomic<bool> is_cancelled = false;
-};
-
-Signals& signals() {
-  static constinit Signals all;
-  return all;
-}
-
-void catch_signals() {
-  struct sigaction action = {};
-  action.sa_flags = SA_RESTART;
-  action.sa_handler = [](int number) {
-    signals().last = number;
-    if (signals().cancels) signals().is_cancelled = true;
-  };
-  for (const int number : {SIGHUP, SIGINT, SIGTERM}) ::sigaction(number, &action, nullptr);
-}
-
 class MountProcess {
  public:
   MountProcess(const ApiClient& server, MountOptions options, const ServiceManager& manager)
       : options_(std::move(options)),
         manager_(manager),
-        link_(server.options, server.urls(), signals().is_cancelled),
+        link_(server.options, server.urls(), signals_.is_cancelled()),
         lease_(link_, options_.lease),
         bare_directory_(options_.directory),
         context_{.link = link_,
@@ -75,7 +51,7 @@ class MountProcess {
     int code = EXIT_SUCCESS;
     if (started) {
       code = watch();
-    } else if (!signals().is_cancelled) {
+    } else if (!signals_.is_cancelled()) {
       code = report_failure(started.error().message);
     }
     stop();
@@ -107,14 +83,17 @@ class MountProcess {
     if (options_.mode == MountMode::exclusive) {
       if (auto owned = own_all(*entries); !owned) return owned;
     }
-    signals().cancels = false;
+    signals_.set_cancelling(false);
     if (auto mounted = fuse_.start(files_); !mounted) return mounted;
     is_serving_ = true;
     const std::string status = "Mounted on " + options_.directory.string();
     spdlog::info("{}", status);
     manager_.report_ready(status);
-    if (options_.command.empty() || signals().last != 0 || lease_.is_lost()) return {};
-    return command_.start(options_.command, open_files);
+    if (options_.command.empty() || signals_.is_stop_requested() || lease_.is_lost()) return {};
+    child::CommandOptions command{.words = options_.command, .open_files = open_files};
+    if (options_.mode == MountMode::exclusive)
+      command.lease_left = [this] { return lease_.time_left(); };
+    return command_.start(std::move(command));
   }
 
   // Those that are named must exist, or be created. An exclusive mount needs to know all.
@@ -152,7 +131,7 @@ class MountProcess {
     Clock::time_point next_prefetch;
     bool is_told = false;
     for (auto next = entries.begin(); next != entries.end();) {
-      if (signals().is_cancelled || lease_.is_lost()) return fail(lease_has_ended());
+      if (signals_.is_cancelled() || lease_.is_lost()) return fail(lease_has_ended());
       const Result<void> owned = (*next)->try_to_own();
       if (owned) {
         ++next;
@@ -196,29 +175,27 @@ class MountProcess {
   int watch() {
     for (;; std::this_thread::sleep_for(kWatchPause)) {
       if (lease_.is_lost()) return report_failure(lease_has_ended().message);
-      if (const std::optional<int> code = command_.exit_code()) return *code;
-      if (options_.mode == MountMode::exclusive)
-        command_.allow_for(lease_.time_left() + kWatchPause);
+      const Result<std::optional<int>> code = command_.poll();
+      if (!code) return report_failure(code.error().message);
+      if (code->has_value()) return **code;
       if (has_ended_database_ && options_.mode == MountMode::exclusive)
         return report_failure("The mount stops, because it has lost one of its databases.");
       if (fuse_.has_ended()) return command_.is_started() ? EXIT_FAILURE : EXIT_SUCCESS;
-      const int signal = signals().last.exchange(0);
-      if (signal != 0 && !command_.is_started()) return EXIT_SUCCESS;
-      if (signal != 0) command_.pass_on(signal);
+      if (signals_.is_stop_requested()) return EXIT_SUCCESS;
     }
   }
 
   void stop() {
     command_.kill();
     manager_.report_stopping();
-    signals().cancels = true;
-    signals().is_cancelled = false;
+    signals_.set_cancelling(true);
     const std::vector<MountDirectory::Entry> entries = directory_.entries();
     const Clock::time_point deadline = Clock::now() + kStopTime;
     for (const MountDirectory::Entry& entry : entries) {
       if (const auto database = entry->database()) database->stop(deadline);
     }
     fuse_.unmount();
+    command_.wait(kStopTime);
     if (lease_.is_lost()) return;
     // Each one that is released allows some more time.
     Clock::time_point latest = Clock::now() + kStopTime;
@@ -230,6 +207,7 @@ class MountProcess {
     lease_.leave();
   }
 
+  child::SignalRelay& signals_ = child::SignalRelay::of_process();
   const MountOptions options_;
   const ServiceManager& manager_;
   ClusterLink link_;
@@ -240,7 +218,7 @@ class MountProcess {
   MountDirectory directory_;
   FuseFiles files_;
   FuseMount fuse_;
-  ChildCommand command_;
+  child::LeasedCommand command_{signals_};
   std::atomic<bool> is_serving_ = false;
   std::atomic<bool> has_ended_database_ = false;
 };
@@ -260,7 +238,6 @@ void run_mount(ApiClient& server, MountOptions options) {
   exit_unless(server.send("GET", "/v1/databases?limit=1"));
   options.directory = *directory;
   options.cache = cache->path;
-  catch_signals();
   MountProcess process(server, std::move(options), manager);
   std::_Exit(process.run());
 }

@@ -1,0 +1,23 @@
+// Finds processes by their parents, in /proc. A process can leave its group, its session and its
+// user, but not the tree below a subreaper (PR_SET_CHILD_SUBREAPER).
+//
+// Threads: any.
+#pragma once
+
+#include <sys/types.h>
+
+#include <set>
+#include <vector>
+
+namespace quorate::child {
+
+// Returns parents before their children, and omits the trees of `spared`. Returns nothing if /proc
+// belongs to another PID namespace.
+std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared = {});
+
+// Sends SIGKILL to them, and to those that they start meanwhile. Does not wait: a process in a FUSE
+// request ends only with that request, but runs no more code. Returns those that this user may not
+// kill.
+std::vector<pid_t> kill_descendants(pid_t root, const std::set<pid_t>& spared = {});
+
+}  // namespace quorate::child
