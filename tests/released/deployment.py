@@ -1,5 +1,6 @@
 """Runs a binary of any release on the files of a fixture, with the options that all releases share."""
 
+import copy
 import fcntl
 import json
 import os
@@ -19,9 +20,12 @@ PATIENCE_S = float(os.environ.get("QUORATE_TEST_PATIENCE_S", "90"))
 POLL_S = 0.03
 # Members store each other's addresses, so a fixture keeps its ports: ten, below those of all other tests.
 PORTS_PER_FIXTURE = 10
+BACKUPS = ("--backup-to", "backups", "--backup-every-ms", "50")
 # Of the fixtures that have a history.
 HISTORY_FLAGS = ("--webhook-hosts", "127.0.0.1", "--backup-to", "backups", "--backup-every-ms", "50",
                  "--backup-key-file", "backup.key")
+# Of those that have TLS.
+CA = "n1/ca.crt"
 
 Json = Any
 Found = TypeVar("Found")
@@ -42,6 +46,12 @@ class Process:
         self.log_path = directory.with_name(f"{directory.name}-{name}.log")
         self.headers: dict[str, str] = {}
         self.child: subprocess.Popen[bytes] | None = None
+
+    def on(self, database: str) -> "Process":
+        """Returns a view whose requests go to this database."""
+        view = copy.copy(self)
+        view.url += f"/db/{database}"
+        return view
 
     def start(self, *flags: str, variables: Mapping[str, str] | None = None) -> None:
         settings = [f"{key}={value}" for key, value in (variables or {}).items()]
@@ -73,7 +83,7 @@ class Process:
     def request(self, method: str, path: str, headers: Mapping[str, str] | None = None,
                 **options: Json) -> requests.Response:
         return requests.request(method, self.url + path, headers={**self.headers, **(headers or {})},
-                                timeout=PATIENCE_S, **options)
+                                verify=str(self.directory / CA), timeout=PATIENCE_S, **options)
 
     def call(self, method: str, path: str, **options: Json) -> Json:
         """Returns the body of a request that must succeed, or the last line of a stream."""
@@ -101,18 +111,22 @@ def transaction(*statements: str | Json) -> Json:
 class Deployment:
     """The processes of one cluster. Holds a lock on its ports until it is closed.
 
-    The layouts are `embedded` (three nodes in one process), `processes` (three), `witness` (two and a witness process)
-    and `shared-witness` (two, and a witness in a directory).
+    Layouts are `embedded` (three nodes in one process), `processes` (three), `witness` (two and a witness process),
+    `shared-witness` (two, and a witness in a directory) and `joined` (three, by `cluster init` and `join`).
     """
 
     def __init__(self, binary: pathlib.Path, directory: pathlib.Path, layout: str, first_port: int) -> None:
         self.directory = directory
+        self.binary = binary
+        self.first_port = first_port
         self.layout = layout
         self.receiver_port = first_port + PORTS_PER_FIXTURE - 1
         self.lock = (pathlib.Path(tempfile.gettempdir()) / f"quorate-ports-{first_port}.lock").open("a")
         fcntl.flock(self.lock, fcntl.LOCK_EX)
         if layout == "embedded":
             commands = {"all": ["serve", "--data-dir", "."]}
+        elif layout == "joined":
+            commands = {name: ["serve", "--config", f"{name}/quorate.toml"] for name in ("n1", "n2", "n3")}
         else:
             names = {"processes": ["n1", "n2", "n3"], "witness": ["n1", "n2", "w1"], "shared-witness": ["n1", "n2"]}
             peers = {name: f"127.0.0.1:{first_port + 5 + i}" for i, name in enumerate(names[layout])}
@@ -123,6 +137,9 @@ class Deployment:
                                *common] for name, peer in peers.items()}
         self.processes = {name: Process(name, directory, [str(binary), *command], first_port + i)
                           for i, (name, command) in enumerate(commands.items())}
+        if layout == "joined":
+            for process in self.processes.values():
+                process.url = process.url.replace("http:", "https:")
 
     def __getitem__(self, name: str) -> Process:
         return self.processes[name]
@@ -138,6 +155,16 @@ class Deployment:
     def log_in(self, token: str) -> None:
         for process in self.processes.values():
             process.headers = {"Authorization": f"Bearer {token}"}
+
+    def client_variables(self) -> dict[str, str]:
+        """Returns what a command needs to reach a joined cluster."""
+        return {"QUORATE_URL": ",".join(process.url for process in self.servers()), "QUORATE_CA": CA,
+                "QUORATE_TOKEN": self.first().headers["Authorization"].removeprefix("Bearer ")}
+
+    def run(self, *words: str) -> str:
+        """Returns the output of such a command."""
+        return subprocess.check_output([self.binary, *words], cwd=self.directory, stdin=subprocess.DEVNULL, text=True,
+                                       env=environment() | self.client_variables(), timeout=PATIENCE_S).strip()
 
     def start(self, *flags: str) -> None:
         """Starts what does not run, and waits until all is ready. A witness does not get the flags."""
@@ -163,6 +190,10 @@ class Deployment:
                 for node in status["nodes"])
             return status if is_settled else None
         return self.wait_until(settled)
+
+    def wait_backed_up(self, index: int) -> None:
+        self.wait_until(lambda: any(server.call("GET", "/v1/cluster").get("backup", {}).get("index", 0) >= index
+                                    for server in self.servers()))
 
     def wait_until(self, condition: Callable[[], Found]) -> Found:
         deadline = time.monotonic() + PATIENCE_S

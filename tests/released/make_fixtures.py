@@ -1,6 +1,6 @@
 """Has the binary of a release write the fixtures of that release.
 
-    /usr/bin/python3 tests/released/make_fixtures.py BINARY COMMIT FIRST_PORT
+    /usr/bin/python3 tests/released/make_fixtures.py BINARY COMMIT FIRST_PORT [NAME...]
 
 Each fixture is an archive in tests/released/COMMIT: the files of all nodes, and manifest.json with what clients were
 told. A release needs a hundred ports below 20000 that no other one has.
@@ -10,6 +10,7 @@ import argparse
 import datetime
 import json
 import pathlib
+import re
 import secrets
 import shutil
 import signal
@@ -20,9 +21,11 @@ import time
 from collections.abc import Callable
 
 import shop
-from deployment import HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, Json, Process, transaction
+from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, Json, Process, environment, transaction
+from joined import STORED_DIRECTORY, move_settings
 
-BACKUPS = ("--backup-to", "backups", "--backup-every-ms", "50")
+NOTES = """CREATE TABLE note (id INTEGER PRIMARY KEY, text); CREATE INDEX note_text ON note (lower(text));
+INSERT INTO note (text) SELECT 'Note ' || value FROM generate_series(1, 300); DELETE FROM note WHERE id % 7 = 0"""
 # The tests must find the history for as long as the release is supported.
 KEEP_S = 50 * 365 * 24 * 3600
 
@@ -240,6 +243,67 @@ def history_killed(recording: Recording) -> None:
     recording.cluster.kill()
 
 
+def join_three(cluster: Deployment) -> None:
+    words = ["cluster", "init"]
+    for number, process in enumerate(cluster.servers()):
+        if number > 0:
+            words = cluster.run("cluster", "token").split()[1:]
+        usual = process.command
+        process.command = [usual[0], *words, *usual[-2:]]
+        process.start("--data-dir", process.name, "--peer-listen", f"127.0.0.1:{cluster.first_port + 5 + number}")
+        process.command = usual
+        cluster.log_in(cluster.wait_until(lambda: re.findall(r"QUORATE_TOKEN=(\S+)", cluster["n1"].log()))[0])
+        cluster.run("node", "wait", "--count", str(number + 1))
+
+
+def write_through_killed_mount(cluster: Deployment) -> None:
+    """It leaves its cache and its directory, and stays the owner of app.db."""
+    words = ["mount", "mount", "--cache", "cache", "--exclusive", "--database", "app.db", "--",
+             "sh", "-c", 'sqlite3 mount/app.db "$0" && echo written && sleep 600', NOTES]
+    with subprocess.Popen([cluster.binary, *words], cwd=cluster.directory, stdout=subprocess.PIPE,
+                          env=environment() | cluster.client_variables()) as mount:
+        assert mount.stdout is not None and mount.stdout.readline() == b"written\n"
+        mount.kill()
+    cluster.wait_until(lambda: str(cluster.directory) not in pathlib.Path("/proc/self/mounts").read_text())
+
+
+def joined_killed(recording: Recording) -> None:
+    """With further databases, forks, a deleted database, a mounted one that has an owner, and a backup of them all.
+    One database is older than the backup."""
+    cluster, manifest = recording.cluster, recording.manifest
+    join_three(cluster)
+    recording.begin(with_users=True)
+    server = cluster.first()
+    cluster.run("db", "create", "shop")
+    for statements in (shop.SCHEMA, *shop.writes(1)):
+        server.on("shop").write(*statements)
+    cluster.stop()
+    cluster.start(*BACKUPS)
+    cluster.wait_backed_up(manifest["index"])
+    write_through_killed_mount(cluster)
+    for fork, source in (("staging", "shop"), ("of-main", "main"), ("copy.db", "app.db")):
+        cluster.run("db", "create", fork, "--from", source)
+    cluster.run("db", "create", "gone")
+    manifest["before_deletion"] = server.on("gone").write("CREATE TABLE farewell AS SELECT 'goodbye'")["index"]
+    cluster.wait_backed_up(manifest["before_deletion"])
+    assert server.request("DELETE", "/v1/databases/gone").ok
+    cluster.run("user", "set", "tenant", "--database", "shop", "--role", "read")
+    manifest["tenant_token"] = cluster.run("token", "create", "tenant", "--database", "shop")
+    for number, name in enumerate(("shop", "staging"), 2):
+        for statements in shop.writes(number):
+            server.on(name).write(*statements)
+    recording.write_with_key("POST", "/db/shop/v1/tables/customer/rows", json={"name": "Once"})
+    recording.write_round()
+    notes = ["SELECT * FROM note ORDER BY lower(text)"]
+    queries = dict.fromkeys(("shop", "staging", "of-main"), shop.QUERIES) | {"app.db": notes, "copy.db": notes}
+    manifest["databases"] = {name: {"id": server.call("GET", f"/v1/databases/{name}")["id"],
+                                    "rows": {sql: server.on(name).rows(sql) for sql in queries[name]}}
+                             for name in queries}
+    cluster.wait_backed_up(manifest["index"])
+    cluster.kill()
+    move_settings(cluster.directory, str(cluster.directory), STORED_DIRECTORY)
+
+
 SCENARIOS = [("embedded", embedded_stopped), ("embedded", embedded_killed), ("embedded", embedded_restored),
              ("processes", processes_stopped), ("processes", processes_killed), ("witness", witness_killed),
              ("shared-witness", shared_witness_stopped)]
@@ -257,12 +321,17 @@ def main() -> None:
     parser.add_argument("binary", type=lambda path: pathlib.Path(path).absolute())
     parser.add_argument("commit")
     parser.add_argument("first_port", type=int)
+    parser.add_argument("names", nargs="*", help="only these fixtures")
     arguments = parser.parse_args()
     options = subprocess.run([arguments.binary, "serve", "--help"], capture_output=True, text=True, check=True).stdout
     target = pathlib.Path(__file__).with_name(arguments.commit)
     target.mkdir(exist_ok=True)
     scenarios = SCENARIOS + (HISTORY_SCENARIOS if "--webhook-hosts" in options else [])
+    if "mount" in subprocess.check_output([arguments.binary, "--help"], text=True).split():
+        scenarios.append(("joined", joined_killed))
     for number, (layout, scenario) in enumerate(scenarios):
+        if arguments.names and scenario.__name__ not in arguments.names:
+            continue
         with tempfile.TemporaryDirectory() as scratch:
             directory = pathlib.Path(scratch) / "data"
             directory.mkdir()

@@ -5,6 +5,7 @@ import pathlib
 import subprocess
 
 from deployment import BINARY, Deployment, Json
+from joined import STORED_DIRECTORY, move_settings, redate_authority
 
 HERE = pathlib.Path(__file__).parent
 # Such as "661975b/embedded_stopped".
@@ -22,8 +23,16 @@ class Stored(Deployment):
         subprocess.run(["tar", "-xmf", HERE / f"{fixture}.tar.xz", "-C", directory], check=True)
         self.manifest = json.loads((directory / "manifest.json").read_text())
         super().__init__(BINARY, directory, self.manifest["layout"], self.manifest["first_port"])
+        if self.layout == "joined":
+            move_settings(directory, STORED_DIRECTORY, str(directory))
+            redate_authority(directory)
         if self.manifest["users"]:
             self.log_in(self.manifest["users"][0]["token"])
+
+    def own_backup(self) -> list[str]:
+        """Returns the options that choose the backup which today's binary has written. Since 0.4, a backup knows its
+        files, so unpacked ones are a copy, and get a backup beside it."""
+        return [f"--cluster-id={path.name}" for path in self.directory.glob("backups/*-copy-*")]
 
     def check_rows(self, expected: Json) -> None:
         """Every process has these rows in its own copy, and the copies of all nodes are equal. The values that

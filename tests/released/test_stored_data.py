@@ -62,6 +62,7 @@ def check_restored(cluster, rows, *target):
     run(cluster, "restore", "--from", "backups", *target, "--db", "restored.db")
     server = cluster.servers()[0]
     server.command = [str(BINARY), "serve", *server.command[-2:]]
+    server.url = server.url.replace("https:", "http:")
     server.start("--db", "restored.db")
     cluster.wait_ready(server)
     assert {sql: server.rows(sql) for sql in rows} == rows

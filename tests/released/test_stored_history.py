@@ -56,5 +56,5 @@ def test_the_encrypted_backup_is_restored(unpack, fixture, target):
         rows = {sql: server.rows(sql) for sql in shop.QUERIES}
         cluster.wait_until(lambda: server.call("GET", "/v1/cluster").get("backup", {}).get("index", 0) >= index)
         cluster.stop()
-    run(cluster, "backup", "verify", "--from", "backups", *KEY)
-    check_restored(cluster, rows, "--to", str(index), *KEY)
+    run(cluster, "backup", "verify", "--from", "backups", *KEY, *cluster.own_backup())
+    check_restored(cluster, rows, "--to", str(index), *KEY, *cluster.own_backup())
