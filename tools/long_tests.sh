@@ -75,14 +75,16 @@ command_released() {
   /usr/bin/python3 -m tools.released "$@"
 }
 
-# upgrades [REF]: from the last release, or from 0.2.
+# upgrades [REF]: from the last release, or from 0.2 or 0.3.
 command_upgrades() {
-  local release=${1:-$LAST_RELEASE} binary tests=test_rolling_upgrade.py
+  local release=${1:-$LAST_RELEASE} binary tests=(test_rolling_upgrade.py)
   setup
   build release quorate
   binary=$(release_binary "$release")
-  [[ $release != 661975b* ]] || tests=test_previous_release.py
-  QUORATE_LAST_RELEASE=$binary QUORATE_PREVIOUS=$binary /usr/bin/python3 -m pytest -q -s -p no:cacheprovider "tests/cluster/$tests"
+  [[ $release != 661975b* ]] || tests=(test_previous_release.py)
+  [[ $release != de06dacc* ]] || tests+=(test_databases_upgrade.py)
+  QUORATE_LAST_RELEASE=$binary QUORATE_PREVIOUS=$binary /usr/bin/python3 -m pytest -q -s -p no:cacheprovider \
+    "${tests[@]/#/tests/cluster/}"
 }
 
 command_generators() {

@@ -1,30 +1,36 @@
 """Runs the API tests of earlier releases, taken from git history, against today's binary.
 
 A test may fail only if tests/released_exceptions.toml says why, and then it must fail. One that could only fail by
-waiting for its timeout is marked with `skip` there, and is not run.
+waiting for its timeout, or that only checks the release's own documents, is marked with `skip` there, and is not run.
 """
 
 import argparse
 import os
-import re
 import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 import tomllib
 from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
 
+from tools.changed_tests import changed_tests
 from tools.new_files import NoHistoryError, require_commit
 
-# Each release with the settings that its clients need today.
-RELEASES = {"2aa78ee": {"QUORATE_LEGACY_ROLES": "true"}, "661975b": {}, "de06dacc": {"QUORATE_COMPAT": "0.3"}}
+# Each release with the settings that its clients need today, the oldest first.
+RELEASES = {
+    "2aa78ee": {"QUORATE_LEGACY_ROLES": "true"},
+    "661975b": {},
+    "de06dacc": {"QUORATE_COMPAT": "0.3"},
+    "fde1d31b": {},
+}
 EXCEPTIONS = Path("tests/released_exceptions.toml")
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
 # A test of 661975b stops the commits of the PostgreSQL server that all share.
-WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2}
+WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2, "fde1d31b": 2}
 # With this line, a release's tests reject every field that its openapi.yaml does not name. Its clients do not.
 CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'
 
@@ -48,26 +54,13 @@ def unpack(release: str, tree: Path) -> None:
     contract.write_text(contract.read_text().replace(CLOSES_SCHEMAS, "pass"))
 
 
-def changed_files(released: Path, present: Path) -> list[str]:
-    """Returns the release's test files that do not run unchanged among today's: those that differ, that import a module
-    that differs, or that read the release's own documents."""
-
-    def differs(name: str, seen: set[str]) -> bool:
-        # contract.py sends nothing. It checks responses against openapi.yaml, and grows with that.
-        if name in seen or name == "contract.py" or not (released / name).exists():
-            return False
-        seen.add(name)
-        text = (released / name).read_text()
-        if not (present / name).exists() or (present / name).read_text() != text:
-            return True
-        modules = re.findall(r"^(?:from|import) (\w+)", text, re.MULTILINE)
-        return any(differs(f"{module}.py", seen) for module in [*modules, "conftest"])
-
-    return sorted(
-        file.name
-        for file in released.glob("test_*.py")
-        if differs(file.name, set()) or re.search(r"\b(ROOT|DOCUMENT)\b", file.read_text())
-    )
+def tests_of_its_own(release: str, tree: Path) -> list[str]:
+    """Returns the tests that neither today's tree nor a later release has as they were."""
+    with tempfile.TemporaryDirectory() as scratch:
+        later = [Path(scratch, name) for name in list(RELEASES)[list(RELEASES).index(release) + 1 :]]
+        for path in later:
+            unpack(path.name, path)
+        return changed_tests(tree, [Path.cwd(), *later])
 
 
 def with_settings(binary: Path, settings: dict[str, str], tree: Path) -> Path:
@@ -100,8 +93,8 @@ def read_exceptions(release: str, is_skipped: bool = False) -> set[str]:
 
 
 def judge(outcomes: Outcomes, exceptions: set[str], files: list[str]) -> list[str]:
-    """Returns what is wrong. `files` are those that were run; empty for all."""
-    expected = {name for name in exceptions if not files or name.partition("::")[0] in files}
+    """Returns what is wrong. `files` are the files or tests that were run; empty for all."""
+    expected = {name for name in exceptions if not files or {name.split("::")[0], name.split("[")[0]} & set(files)}
     return [
         *(f"FAILED {name}: {why[:200]}" for name, why in outcomes.failed.items() if name not in exceptions),
         *(
@@ -116,7 +109,10 @@ def check_release(release: str, files: list[str], only_changed: bool, binary: Pa
     tree = Path("build/released", release).resolve()
     unpack(release, tree)
     if only_changed:
-        files = changed_files(tree / "tests/api", Path("tests/api"))
+        files = [test for test in tests_of_its_own(release, tree) if not files or test.split("::")[0] in files]
+        if not set(files) - read_exceptions(release, is_skipped=True):
+            print(f"{release}: none of its tests has changed")
+            return True
     log, report = tree.with_suffix(".log"), tree / "build/report.xml"
     print(f"{release}: running its tests, see {os.path.relpath(log)}", flush=True)
     tests = [f"tests/api/{file}" for file in files] or ["tests/api"]
@@ -147,7 +143,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev released", description=__doc__)
     parser.add_argument("release", nargs="?", choices=RELEASES, help="default: each in turn")
     parser.add_argument("files", nargs="*", metavar="FILE", help="files of its tests/api, such as test_rows.py")
-    parser.add_argument("--changed", action="store_true", help="only files that ./dev test does not run as they were")
+    parser.add_argument("--changed", action="store_true", help="only tests that differ from all later ones")
     arguments = parser.parse_args()
     releases = [arguments.release] if arguments.release else list(RELEASES)
     files = [Path(file).name for file in arguments.files]

@@ -3,7 +3,7 @@
 source tools/build.sh
 source tools/releases.sh
 
-readonly LAST_RELEASE=de06dacc  # .ci/run names it too
+readonly LAST_RELEASE=fde1d31b  # .ci/run names it too
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
 readonly USUAL_GROUPS=(unit contract sim tools api)
 readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster mount released chaos packages)

@@ -7,7 +7,7 @@ import pytest
 import processes
 
 # These need the binary of another release, which `./dev upgrades` builds.
-collect_ignore = [] if "QUORATE_PREVIOUS" in os.environ else ["test_previous_release.py"]
+collect_ignore = [] if "QUORATE_PREVIOUS" in os.environ else ["test_previous_release.py", "test_databases_upgrade.py"]
 
 
 def clusters_of(request):

@@ -1,4 +1,4 @@
-"""The first further database, in a cluster that comes from the release whose binary QUORATE_LAST_RELEASE names."""
+"""The first further database, in a cluster that comes from 0.3, whose binary QUORATE_PREVIOUS names."""
 
 import os
 import pathlib
@@ -10,8 +10,8 @@ from tenants import QUICK_STOP, Tenants
 TOO_OLD = "runs an earlier release"
 
 
-def last_release():
-    return pathlib.Path(os.environ["QUORATE_LAST_RELEASE"])
+def previous_release():
+    return pathlib.Path(os.environ["QUORATE_PREVIOUS"])
 
 
 def start(cluster, node, binary):
@@ -27,7 +27,7 @@ def files_of(node):
 
 def check_refuses_its_files(cluster, node):
     before = files_of(node)
-    start(cluster, node, last_release())
+    start(cluster, node, previous_release())
     assert node.wait_ended() not in (None, 0), node.log()
     after = files_of(node)
     assert [path for path in before | after if before.get(path) != after.get(path)] == [], node.log()
@@ -39,7 +39,7 @@ def test_creation_waits_for_the_last_member_and_there_is_no_way_back(make_cluste
     witness = cluster.add_witness()
     cluster.initial.append(witness)
     for node in cluster.initial:
-        start(cluster, node, last_release())
+        start(cluster, node, previous_release())
     cluster.wait_ready(*cluster.initial)
     with Load(cluster, timeout_ms=30_000) as load:
         for node in (cluster["n2"], cluster["n1"], witness):
@@ -68,7 +68,7 @@ def test_an_earlier_release_cannot_join(make_cluster):
     [member] = cluster
     tenants = Tenants(cluster, "shop")
     added, joining = cluster.add_stranger("n2"), cluster.add_stranger("n3")
-    added.binary = joining.binary = last_release()
+    added.binary = joining.binary = previous_release()
     added.start(added.command())
     response = member.request("POST", "/v1/cluster/nodes", {"node": "n2", "peer": added.peer})
     assert response.status_code == 409 and TOO_OLD in response.json()["detail"], response.text

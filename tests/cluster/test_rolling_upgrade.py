@@ -122,8 +122,11 @@ def test_both_releases_keep_one_history_while_tables_move(make_cluster: Any, las
     assert new.request("PUT", "/v1/users/root", {"role": "admin", "password": password}).ok
     user = {"role": "read", "tables": {"secret": "none"}, "password": password}
     assert new.session.put(new.url + "/v1/users/ann", json=user, auth=("root", password), timeout=60).ok
+    # Release 0.3 did not record that the first table became c, which she may read.
+    is_untraced = " 0.3." in " " + subprocess.check_output([last_release, "--version"], text=True)
+    visible = ["early", "late"] if is_untraced else ["unknown", "early", "late"]
     for node in cluster:
         feed, versions = (node.session.get(node.url + path, auth=("ann", password), timeout=60)
                           for path in (f"/v1/changes?after={start}", "/v1/tables/a/rows/1/versions"))
-        assert [word for word in ("unknown", "early", "hush", "late") if word in feed.text] == ["early", "late"]
+        assert [word for word in ("unknown", "early", "hush", "late") if word in feed.text] == visible
         assert [version["after"]["body"] for version in versions.json()["versions"]] == ["late", "early"]

@@ -5,7 +5,8 @@ import sys
 
 import pytest
 
-from tools.released import changed_files, judge, read_outcomes
+from tools.changed_tests import changed_tests
+from tools.released import judge, read_outcomes
 
 TESTS = """
 import pytest
@@ -44,17 +45,38 @@ def test_an_exception_that_is_not_needed_is_reported(outcomes):
     passes, missing = judge(outcomes, exceptions, [])
     assert "test_passes no longer fails" in passes and "test_other does not exist" in missing
     assert judge(outcomes, exceptions, ["test_a.py"]) == [passes]
+    assert judge(outcomes, exceptions, ["test_a.py::test_passes"]) == [passes]
+    assert judge(outcomes, exceptions, ["test_a.py::test_fails"]) == []
 
 
-def test_only_files_that_run_unchanged_today_are_left_out(tmp_path):
-    released = {"conftest.py": "", "helper.py": "A = 1", "test_same.py": "import os", "test_edited.py": "A = 1",
-                "test_gone.py": "", "test_imports.py": "from helper import A", "test_reads.py": "ROOT / 'docs'"}
-    present = {name: text for name, text in released.items() if name != "test_gone.py"}
-    for directory, files in (("released", released), ("present", present | {"helper.py": "", "test_edited.py": ""})):
-        (tmp_path / directory).mkdir()
-        for name, text in files.items():
-            (tmp_path / directory / name).write_text(text)
-    wanted = ["test_edited.py", "test_gone.py", "test_imports.py", "test_reads.py"]
-    assert changed_files(tmp_path / "released", tmp_path / "present") == wanted
-    (tmp_path / "present/conftest.py").write_text("A = 2")
-    assert "test_same.py" in changed_files(tmp_path / "released", tmp_path / "present")
+RELEASED = {
+    "tests/api/conftest.py": "class Server:\n  def start(self): 'start'\ndef server(): Server()",
+    "tests/api/helper.py": "LIMIT = 1\nOTHER = 2",
+    "tests/api/test_a.py": "from helper import LIMIT\ndef test_plain(): pass\ndef test_helper(): LIMIT\n"
+                           "def test_fixture(server): 0\ndef test_page(): ROOT / 'page.md'",
+    "page.md": "words",
+}
+
+
+def write_tree(tree, old="", new=""):
+    (tree / "tests/api").mkdir(parents=True)
+    for name, text in RELEASED.items():
+        (tree / name).write_text(text.replace(old, new))
+    return tree
+
+
+@pytest.mark.parametrize(("old", "new", "changed"), [
+    ("pass", "pass  # a comment\ndef test_new(): 1", ""),
+    ("OTHER = 2", "OTHER = 3", ""),
+    ("'start'", "'start'\n  def stop(self): 1", ""),
+    ("pass", "assert 1", "plain"),
+    ("test_plain", "test_renamed", "plain"),
+    ("LIMIT = 1", "LIMIT = 2", "helper"),
+    ("'start'", "'begin'", "fixture"),
+    ("words", "other words", "page"),
+    ("Server()", "Server()\n@fixture(autouse=True)\ndef setting(): 1", "plain helper fixture page"),
+])
+def test_only_tests_that_a_later_tree_runs_unchanged_are_left_out(tmp_path, old, new, changed):
+    released, present = write_tree(tmp_path / "released"), write_tree(tmp_path / "present", old, new)
+    assert changed_tests(released, [present]) == [f"test_a.py::test_{name}" for name in changed.split()]
+    assert changed_tests(released, [present, write_tree(tmp_path / "next")]) == []
