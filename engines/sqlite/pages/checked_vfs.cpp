@@ -62,14 +62,14 @@ int read_checked(sqlite3_file* file, void* out, int size, sqlite3_int64 at) {
   });
 }
 
-// Only checkpoints write to the database's file, and their pages have stamps already. The bytes are
-// in SQLite's cache, and a stamp is the part of a page that it never uses.
+// Only checkpoints write to the database's file, and their pages have stamps already. A stamp is
+// the part of a page that SQLite never uses, so it may change in the caller's bytes.
 int write_stamped(sqlite3_file* file, const void* in, int size, sqlite3_int64 at) {
   return unless_out_of_memory([&] {
     const std::span bytes(static_cast<char*>(const_cast<void*>(in)),
                           static_cast<std::size_t>(size));
-    if (checked(file).is_log && !checked(file).checker->stamp_frames(bytes, at))
-      return SQLITE_IOERR_WRITE;
+    if (checked(file).is_log)
+      return checked(file).checker->write_stamped(system_file(file), bytes, at);
     return pass_on<&sqlite3_io_methods::xWrite>(file, in, size, at);
   });
 }

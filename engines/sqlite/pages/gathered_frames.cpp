@@ -7,18 +7,28 @@ namespace {
 
 // SQLite's VFS writes less than 128 KiB at once.
 constexpr std::size_t kMostGatheredBytes = (128UL * 1024) - 1;
-// In a frame's header.
-constexpr std::size_t kSizeAfterCommitField = 4;
 
-bool is_commit_header(std::string_view bytes) {
-  return bytes.size() == kFrameHeadBytes && field_at(bytes, kSizeAfterCommitField) != 0;
+// Returns the field szPage of the WAL index (https://sqlite.org/walformat.html), or 0.
+std::uint32_t page_bytes_in_wal(sqlite3* connection) {
+  constexpr int kRegionBytes = 32 * 1024;
+  constexpr std::size_t kPageSizeHalfWord = 7;
+  sqlite3_file* file = nullptr;
+  sqlite3_file_control(connection, "main", SQLITE_FCNTL_FILE_POINTER, &file);
+  volatile void* index = nullptr;
+  if (file->pMethods->xShmMap(file, 0, kRegionBytes, 0, &index) != SQLITE_OK || index == nullptr)
+    return 0;
+  const std::uint32_t size = static_cast<volatile std::uint16_t*>(index)[kPageSizeHalfWord];
+  return size == 1 ? 65'536 : size;
 }
 
 }  // namespace
 
 GatheredFrames::GatheredFrames(sqlite3* connection, std::string& buffer) : gathered_(buffer) {
+  if (sqlite3_txn_state(connection, "main") != SQLITE_TXN_WRITE) return;
   sqlite3_file_control(connection, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file_);
   if (file_ == nullptr || file_->pMethods == nullptr) return;
+  layout_.page_bytes = page_bytes_in_wal(connection);
+  if (layout_.page_bytes == 0) return;
   gathered_.reserve(kMostGatheredBytes);
   system_ = file_->pMethods;
   methods_ = {.replaced = *system_, .owner = this};
@@ -39,6 +49,10 @@ GatheredFrames::~GatheredFrames() {
   if (system_ != nullptr) file_->pMethods = system_;
 }
 
+void GatheredFrames::check_written() const {
+  if (!gathered_.empty()) throw_damage("a commit has not reached the WAL");
+}
+
 GatheredFrames& GatheredFrames::owner_of(sqlite3_file* file) {
   return *reinterpret_cast<const Methods*>(file->pMethods)->owner;
 }
@@ -50,9 +64,8 @@ int GatheredFrames::after_flush(sqlite3_file* file, Arguments... arguments) {
   return code == SQLITE_OK ? (self.system_->*Method)(file, arguments...) : code;
 }
 
-// Once the last frame is written, SQLite shows the commit to readers without calling the file
-// again. So nothing may be held back from then on. After that frame, SQLite may correct earlier
-// headers.
+// Once all bytes of the commit frame are written, any write may be the last before SQLite shows the
+// commit to readers. So nothing is held back from then on.
 int GatheredFrames::write(std::string_view bytes, sqlite3_int64 at) {
   const bool follows = at == at_ + std::ssize(gathered_);
   if (!follows || gathered_.size() + bytes.size() > kMostGatheredBytes) {
@@ -60,9 +73,10 @@ int GatheredFrames::write(std::string_view bytes, sqlite3_int64 at) {
     at_ = at;
   }
   gathered_ += bytes;
-  if (is_ending_) return flush();
-  is_ending_ = is_commit_header(bytes);
-  return SQLITE_OK;
+  const WalWrite received{.at = static_cast<std::uint64_t>(at), .bytes = bytes};
+  received_.add(received.range());
+  if (!marked_) marked_ = layout_.commit_frame_in(received);
+  return marked_ && received_.has_all(layout_.all_of(*marked_)) ? flush() : SQLITE_OK;
 }
 
 int GatheredFrames::flush() {

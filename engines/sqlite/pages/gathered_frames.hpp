@@ -6,22 +6,25 @@
 
 #include <sqlite3.h>
 
+#include <optional>
 #include <string>
 
-namespace quorate {
+#include "engines/sqlite/pages/wal_layout.hpp"
 
-// https://sqlite.org/fileformat.html#wal_file_format
-inline constexpr std::size_t kFrameHeadBytes = 24;
+namespace quorate {
 
 class GatheredFrames {
  public:
   // To be created right before a COMMIT on this connection, and destroyed after it. Does nothing
-  // unless the connection has a write-ahead log. `buffer` is only kept for its capacity.
+  // unless the connection has a WAL that has had a commit. `buffer` is only kept for its capacity.
   GatheredFrames(sqlite3* connection, std::string& buffer);
   GatheredFrames(const GatheredFrames&) = delete;
   GatheredFrames& operator=(const GatheredFrames&) = delete;
   // What a failed commit has left unwritten is dropped.
   ~GatheredFrames();
+
+  // Must follow a COMMIT that has succeeded. Throws if any of it is still unwritten.
+  void check_written() const;
 
  private:
   // SQLite passes the file to its methods, and the file points here.
@@ -43,8 +46,10 @@ class GatheredFrames {
   Methods methods_{};
   // Where the gathered bytes belong.
   sqlite3_int64 at_ = 0;
-  // The header of the commit's last frame has been seen.
-  bool is_ending_ = false;
+  WalLayout layout_;
+  ByteRanges received_;
+  // The first frame that was marked as a commit.
+  std::optional<std::uint64_t> marked_;
 };
 
 }  // namespace quorate

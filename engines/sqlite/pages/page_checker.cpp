@@ -3,14 +3,12 @@
 #include <bit>
 #include <utility>
 
-#include "engines/sqlite/pages/gathered_frames.hpp"
 #include "engines/sqlite/pages/header_stamp.hpp"
 #include "engines/sqlite/pages/page_stamp.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::size_t kLogHeadBytes = 32;
 constexpr std::size_t kSmallestPageBytes = 512;
 constexpr std::size_t kReservedBytesField = 20;
 constexpr int kFirstReadLock = 3;
@@ -39,6 +37,7 @@ void PageChecker::note_lock(int lock, int flags) {
 }
 
 void PageChecker::end_writing() {
+  written_ = unstamped_ = {};
   if (!commits_before_) return;
   index_word(kCommitsWord) != *commits_before_ ? ledger_.settle() : ledger_.undo();
   commits_before_.reset();
@@ -51,7 +50,7 @@ std::uint32_t PageChecker::index_word(std::uint64_t position) const {
 }
 
 PageNumber PageChecker::page_of_frame(std::uint64_t at) const {
-  return index_word(kIndexHeadWords + (at - kLogHeadBytes) / (kFrameHeadBytes + page_bytes_));
+  return index_word(kIndexHeadWords + layout_.frame_at(at));
 }
 
 bool PageChecker::is_right(PageNumber page, std::span<char> bytes) {
@@ -80,39 +79,63 @@ bool PageChecker::check(PageNumber page, std::span<char> bytes) {
 
 bool PageChecker::check_in_database(std::span<char> bytes, std::uint64_t at) {
   if (!is_whole_page(bytes)) return true;
-  page_bytes_ = bytes.size();
-  return check(static_cast<PageNumber>(at / page_bytes_ + 1), bytes);
+  layout_.page_bytes = static_cast<std::uint32_t>(bytes.size());
+  return check(static_cast<PageNumber>(at / bytes.size() + 1), bytes);
 }
 
 // Outside of a transaction, a checkpoint is copying the page. It stays as wrong as it is.
 bool PageChecker::check_in_log(std::span<char> bytes, std::uint64_t at) {
   if (!is_whole_page(bytes) || !reader_.has_begun()) return true;
-  page_bytes_ = bytes.size();
+  layout_.page_bytes = static_cast<std::uint32_t>(bytes.size());
   const PageNumber page = page_of_frame(at);
   // Where it may not write the WAL index, SQLite keeps one of its own.
   return page == 0 || check(page, bytes);
 }
 
-// The bytes are whole headers and pages. A page without its header replaces one of the same
-// transaction, which the index knows.
-bool PageChecker::stamp_frames(std::span<char> bytes, std::uint64_t at) {
-  if (check_ == CheckedVfs::Check::ledger || page_bytes_ == 0) return false;
-  for (std::size_t size = 0; !bytes.empty(); at += size, bytes = bytes.subspan(size)) {
-    const bool is_head = (at - kLogHeadBytes) % (kFrameHeadBytes + page_bytes_) == 0;
-    size = at == 0 ? kLogHeadBytes : is_head ? kFrameHeadBytes : page_bytes_;
-    if (size > bytes.size()) return false;
-    if (at == 0) continue;
-    if (is_head) {
-      head_at_ = at;
-      head_page_ = field_at({bytes.data(), size}, 0);
-      continue;
-    }
-    const PageNumber page = at == head_at_ + kFrameHeadBytes ? head_page_ : page_of_frame(at);
-    if (page == 0 || (page == 1 && bytes[kReservedBytesField] != kStampBytes)) return false;
-    if (!commits_before_) commits_before_ = index_word(kCommitsWord);
-    ledger_.expect(page, stamp_page(page, bytes.first(size)));
-  }
+bool PageChecker::stamp(std::span<char> frame) {
+  const PageNumber page = field_at({frame.data(), frame.size()}, 0);
+  const std::span<char> bytes = frame.subspan(kFrameHeaderBytes);
+  if (page == 0 || (page == 1 && bytes[kReservedBytesField] != kStampBytes)) return false;
+  if (!commits_before_) commits_before_ = index_word(kCommitsWord);
+  ledger_.expect(page, stamp_page(page, bytes));
   return true;
+}
+
+// A stamp depends on the frame's header and its page, which may arrive in any order and in pieces.
+// So only whole frames are stamped on their way, and the others in the file.
+int PageChecker::write_stamped(sqlite3_file* wal, std::span<char> bytes, std::uint64_t at) {
+  if (check_ == CheckedVfs::Check::ledger || layout_.page_bytes == 0) return SQLITE_IOERR_WRITE;
+  const ByteRange range{.begin = at, .end = at + bytes.size()};
+  std::vector<std::uint64_t> partial;
+  for (const std::uint64_t frame : layout_.frames_in(range)) {
+    const ByteRange whole = layout_.all_of(frame);
+    if (range.within(whole) != whole) {
+      partial.push_back(frame);
+      unstamped_.add(range.within(layout_.page_of(frame)));
+    } else if (!stamp(bytes.subspan(whole.begin - at, whole.size()))) {
+      return SQLITE_IOERR_WRITE;
+    }
+  }
+  written_.add(range);
+  int code = wal->pMethods->xWrite(wal, bytes.data(), static_cast<int>(bytes.size()),
+                                   static_cast<sqlite3_int64>(at));
+  for (const std::uint64_t frame : partial) {
+    if (code == SQLITE_OK) code = stamp_in_file(wal, frame);
+  }
+  return code;
+}
+
+int PageChecker::stamp_in_file(sqlite3_file* wal, std::uint64_t frame) {
+  const ByteRange whole = layout_.all_of(frame);
+  if (!written_.has_all(whole) || !unstamped_.has_all(layout_.page_of(frame))) return SQLITE_OK;
+  unstamped_.remove(whole);
+  std::string bytes(whole.size(), '\0');
+  const int code = wal->pMethods->xRead(wal, bytes.data(), static_cast<int>(bytes.size()),
+                                        static_cast<sqlite3_int64>(whole.begin));
+  if (code != SQLITE_OK) return code;
+  if (!stamp(bytes)) return SQLITE_IOERR_WRITE;
+  return wal->pMethods->xWrite(wal, &bytes[bytes.size() - kStampBytes], kStampBytes,
+                               static_cast<sqlite3_int64>(whole.end - kStampBytes));
 }
 
 }  // namespace quorate

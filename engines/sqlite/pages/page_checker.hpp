@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "engines/sqlite/pages/checked_vfs.hpp"
+#include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate {
 
@@ -30,9 +31,9 @@ class PageChecker {
   // Take bytes that have just been read. Return false if they are a page, and wrong.
   bool check_in_database(std::span<char> bytes, std::uint64_t at);
   bool check_in_log(std::span<char> bytes, std::uint64_t at);
-  // Stamps the pages among bytes that are about to be written to the write-ahead log. Returns false
-  // if they have no room for stamps.
-  bool stamp_frames(std::span<char> bytes, std::uint64_t at);
+  // Writes the bytes to the WAL, and stamps each frame that they complete. Returns SQLite's code,
+  // which is an error if the pages have no room for stamps.
+  int write_stamped(sqlite3_file* wal, std::span<char> bytes, std::uint64_t at);
 
   // The index in the header stamp of page 1, as last read. Only a plain database has one.
   std::uint64_t stamped_index() const;
@@ -42,16 +43,18 @@ class PageChecker {
   PageNumber page_of_frame(std::uint64_t at) const;
   bool is_right(PageNumber page, std::span<char> bytes);
   bool check(PageNumber page, std::span<char> bytes);
+  bool stamp(std::span<char> frame);
+  int stamp_in_file(sqlite3_file* wal, std::uint64_t frame);
 
   const CheckedVfs::Check check_;
   PageLedger& ledger_;
   PageLedger::Reader reader_;
   std::vector<const volatile std::uint32_t*> regions_;
   // Known once a page has been read.
-  std::size_t page_bytes_ = 0;
-  // The frame whose header was written last, and its page.
-  std::uint64_t head_at_ = 0;
-  PageNumber head_page_ = 0;
+  WalLayout layout_;
+  // What the transaction has written to the WAL, and which parts of pages still await their stamp.
+  ByteRanges written_;
+  ByteRanges unstamped_;
   // While a transaction has written pages: the number of commits before it.
   std::optional<std::uint32_t> commits_before_;
   // As last read, without its local fields.

@@ -87,6 +87,7 @@ void PageFile::commit() {
   if (!is_in_transaction()) return;
   const GatheredFrames together(database_.getHandle(), frames_);
   statements_->commit.run();
+  together.check_written();
 }
 
 void PageFile::end_reading() noexcept {

@@ -371,6 +371,7 @@ void StateDatabase::write(const std::function<void()>& writes) {
     writes();
     const GatheredFrames together(database_.getHandle(), frames_);
     commit_.run();
+    together.check_written();
   } catch (...) {
     database_.tryExec("ROLLBACK");
     throw;

@@ -10,6 +10,7 @@
 
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/state_database.hpp"
+#include "tests/contract/sqlite/shuffled_writes.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {
@@ -114,6 +115,87 @@ TEST_CASE("sqlite: a commit with gathered frames survives a crash, unless a writ
     if (up_to(4) == 1) database->exec("PRAGMA wal_checkpoint(RESTART)");
   }
   CHECK(failed > 5);
+}
+
+// While it exists, the connection's writes to its WAL are shuffled.
+class ShuffledWal {
+ public:
+  ShuffledWal(SQLite::Database& database, std::uint64_t seed)
+      : writes_(seed, [this](const WalWrite& piece) {
+          return below_->xWrite(file_, piece.bytes.data(), static_cast<int>(piece.bytes.size()),
+                                static_cast<sqlite3_int64>(piece.at)) == SQLITE_OK;
+        }) {
+    sqlite3_file_control(database.getHandle(), "main", SQLITE_FCNTL_JOURNAL_POINTER, &file_);
+    static ShuffledWal* self = nullptr;
+    self = this;
+    below_ = std::exchange(file_->pMethods, &methods_);
+    methods_ = *below_;
+    methods_.xWrite = [](sqlite3_file*, const void* bytes, int size, sqlite3_int64 at) {
+      const WalWrite write{
+          .at = static_cast<std::uint64_t>(at),
+          .bytes = {static_cast<const char*>(bytes), static_cast<std::size_t>(size)}};
+      return self->below([&] { return self->writes_.write(write) ? SQLITE_OK : SQLITE_IOERR; });
+    };
+    methods_.xRead = [](sqlite3_file* file, void* bytes, int size, sqlite3_int64 at) {
+      return self->below([&] {
+        return self->writes_.flush() ? self->below_->xRead(file, bytes, size, at) : SQLITE_IOERR;
+      });
+    };
+    methods_.xSync = [](sqlite3_file*, int) { return SQLITE_OK; };
+    methods_.xFileSize = [](sqlite3_file* file, sqlite3_int64* size) {
+      return self->below([&] { return self->below_->xFileSize(file, size); });
+    };
+  }
+  ~ShuffledWal() {
+    file_->pMethods = below_;
+    writes_.flush();
+  }
+
+ private:
+  int below(const std::function<int()>& call) {
+    file_->pMethods = below_;
+    const int code = call();
+    file_->pMethods = &methods_;
+    return code;
+  }
+
+  ShuffledWrites writes_;
+  sqlite3_file* file_ = nullptr;
+  const sqlite3_io_methods* below_ = nullptr;
+  sqlite3_io_methods methods_{};
+};
+
+TEST_CASE("sqlite: frames are gathered and stamped whatever the order of their writes") {
+  const TemporaryDirectory directory;
+  expect_ok(StateDatabase::create(directory.path() / "state", 1));
+  StateDatabase state(directory.path() / "state", StateDatabase::Access::write);
+  SQLite::Database& database = state.database();
+  database.exec("CREATE TABLE t (id INTEGER PRIMARY KEY, a)");
+  const std::string content = "SELECT group_concat(id || a) FROM t";
+  std::string buffer;
+  for (std::uint32_t seed = 0; seed < 40; ++seed) {
+    CAPTURE(seed);
+    database.exec(seed % 2 == 0 ? "PRAGMA cache_size = 10" : "PRAGMA cache_size = 2000");
+    {
+      const ShuffledWal shuffled(database, seed);
+      database.exec("BEGIN;" + replace_rows(1, seed + 1, 3'000) + ";" + replace_rows(1, 5, 99));
+    }
+    const std::string expected = database.execAndGet(content).getString();
+    {
+      const GatheredFrames together(database.getHandle(), buffer);
+      const ShuffledWal shuffled(database, seed);
+      database.exec("COMMIT");
+      together.check_written();
+    }
+    const TemporaryDirectory crashed;
+    for (const char* name : {"state", "state-wal"})
+      std::filesystem::copy(directory.path() / name, crashed.path() / name);
+    for (const TemporaryDirectory* each : {&directory, &crashed}) {
+      StateDatabase reader(each->path() / "state", StateDatabase::Access::read);
+      reader.check_pages();
+      REQUIRE(reader.database().execAndGet(content).getString() == expected);
+    }
+  }
 }
 
 TEST_CASE("sqlite: storing outcomes compiles no statement again") {
