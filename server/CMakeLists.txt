@@ -400,12 +400,14 @@ add_library(quorate_server STATIC
   remote/migrations/migration_versions.cpp
   remote/migrations/nested_layout.cpp
   remote/migrations/tool_history.cpp
+  remote/mount/appended_frames.cpp
   remote/mount/byte_locks.cpp
   remote/mount/checked_file.cpp
   remote/mount/cluster_link.cpp
   remote/mount/database_state.cpp
   remote/mount/database_worker.cpp
   remote/mount/fetched_file.cpp
+  remote/mount/fuse_caller.cpp
   remote/mount/fuse_mount.cpp
   remote/mount/fuse_names.cpp
   remote/mount/fuse_open_files.cpp
@@ -425,6 +427,7 @@ add_library(quorate_server STATIC
   remote/mount/sqlite_locks.cpp
   remote/mount/wal_frames.cpp
   remote/mount/wal_gate.cpp
+  remote/mount/write_lock_gate.cpp
   remote/shell/cluster_table.cpp
   remote/shell/command_words.cpp
   remote/shell/csv_file.cpp

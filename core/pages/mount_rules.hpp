@@ -25,6 +25,12 @@ enum class MountRule : std::uint8_t {
 
   // --- the mount ---
 
+  // The write that completes a commit is recognised,
+  find_commits,
+  // and no earlier one, although the transaction has written its frames before.
+  check_frames,
+  // A writer that has published more than the cluster has does not return from its unlock.
+  check_published,
   // SQLite publishes a commit only if the cluster has it.
   hold_commit,
   // After a commit with an unknown outcome, no write begins until that is settled.

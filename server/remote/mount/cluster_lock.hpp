@@ -16,6 +16,10 @@ namespace quorate::mount {
 
 class ClusterLock {
  public:
+  // After catching up, SQLite finds its snapshot stale, unlocks, and sleeps for up to 100 ms. A
+  // host that gave the lock away in between might never commit.
+  static constexpr Millis kLongestBusySleep{110};
+
   // LockStep::id. 0 unless it is held, or has been asked for.
   std::uint64_t id() const { return id_; }
   std::uint64_t request_id() {
@@ -65,9 +69,6 @@ class ClusterLock {
   static constexpr Millis kRenewal{300};
   static constexpr Millis kSlice{30};
   static constexpr Millis kIdle{5};
-  // After catching up, SQLite finds its snapshot stale, unlocks, and sleeps for up to 100 ms. A
-  // host that gave the lock away in between might never commit.
-  static constexpr Millis kLongestBusySleep{110};
 
   std::uint64_t id_ = 0;
   std::optional<Clock::time_point> confirmed_;

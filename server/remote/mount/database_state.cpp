@@ -70,7 +70,7 @@ void DatabaseState::end(Error reason) {
   }
   if (reason.reason != ErrorReason::cancelled) {
     spdlog::error("{}: {} Its open connections fail from now on.", client.name(), reason.message);
-    context.on_end();
+    if (!holds_writer) context.on_end();
   }
   ended = std::move(reason);
   changed.notify_all();

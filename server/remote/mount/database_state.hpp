@@ -1,9 +1,11 @@
 // What a mount knows about one database that it has fetched. MountedDatabase changes it for the
 // requests of applications, and DatabaseWorker for what the cluster says.
 //
-// Threads: the mutex guards all that is not constant.
+// Threads: the mutex guards all that is neither constant nor atomic.
 #pragma once
 
+#include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
@@ -35,6 +37,8 @@ struct LocalWriter {
   // A refusal lasts until it unlocks, because SQLite may repeat a write that has failed.
   std::optional<Error> refusal = {};
   bool has_committed = false;
+  // The end of its furthest write to the WAL.
+  std::uint64_t written_end = 0;
 };
 
 struct DatabaseState {
@@ -69,6 +73,10 @@ struct DatabaseState {
   SqliteLocks locks = {};
   std::optional<LocalWriter> writer = {};
   std::optional<Error> ended = {};
+  // An unlock stays unanswered. The end of the mount would answer it.
+  bool holds_writer = false;
+  // When the last commit has arrived.
+  std::atomic<std::chrono::system_clock::time_point> modified_at = std::chrono::system_clock::now();
 
   // The cluster has commits that SQLite may not see.
   bool is_behind = false;
@@ -84,8 +92,7 @@ struct DatabaseState {
   bool is_stepping = false;
 
   ClusterLock cluster_lock = {};
-  // Since when an application wants to write, and until when that is assumed.
-  Clock::time_point wanted_since = {};
+  // Until when an application is assumed to want the write lock.
   Clock::time_point wanted_until = {};
   // Why the cluster has refused the lock just now, for a reason that does not pass.
   std::optional<Error> lock_refusal = {};

@@ -11,6 +11,8 @@
 #include "server/remote/mount/helper_pool.hpp"
 #include "server/remote/mount/mount_directory.hpp"
 
+struct fuse_session;
+
 namespace quorate::mount {
 
 // The user data of the session.
@@ -20,6 +22,7 @@ struct FuseFiles {
   const HelperPool& helpers;
   // Who may open the files besides the mount's own user. The first one is shown as their owner.
   std::set<uid_t> users;
+  fuse_session* session = nullptr;
 };
 
 // Returns the inode of one file of the entry with this number.

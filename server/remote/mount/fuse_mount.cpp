@@ -119,6 +119,7 @@ Result<void> FuseMount::start(FuseFiles& files) {
   directory_ = files.context.directory;
   kernel_id_ = kernel_mount_id(directory_);
   [[maybe_unused]] const ssize_t written = ::write(unmounter, &kernel_id_, sizeof(kernel_id_));
+  files.session = session;
   // A connection that has the former file open must not combine its pages with the new WAL.
   files.directory.on_replacement([session](std::uint64_t entry) {
     fuse_lowlevel_notify_inval_inode(session, inode_of(entry, Part::database), 0, 0);

@@ -69,16 +69,24 @@ fuse_entry_param describe(const FuseFiles& files, const MountEntry& entry, Part 
   return described;
 }
 
+// A commit changes the database file without a write to it. So the kernel must ask whenever the
+// file's name is used, while fstat() on an open file stays cached.
+fuse_entry_param describe_name(const FuseFiles& files, const MountEntry& entry, Part part) {
+  fuse_entry_param described = describe(files, entry, part);
+  if (part == Part::database) described.entry_timeout = described.attr_timeout = 0;
+  return described;
+}
+
 void look_up(fuse_req_t request, fuse_ino_t, const char* name) {
   if (!admits(request)) return;
   const auto [database, part] = split_name(name);
   const auto entry = files_of(request).directory.find(database, part != Part::database);
   if (!entry) return reply_failure(request, name, entry.error());
-  const fuse_entry_param described = describe(files_of(request), **entry, part);
+  const fuse_entry_param described = describe_name(files_of(request), **entry, part);
   fuse_reply_entry(request, &described);
 }
 
-void get_attributes(fuse_req_t request, fuse_ino_t inode, fuse_file_info*) {
+void reply_attributes(fuse_req_t request, fuse_ino_t inode) {
   const FuseFiles& files = files_of(request);
   if (inode == FUSE_ROOT_ID) {
     struct stat cache = {};
@@ -94,9 +102,20 @@ void get_attributes(fuse_req_t request, fuse_ino_t inode, fuse_file_info*) {
   }
 }
 
+// With `info`, the kernel asks for itself, and may hold a lock that a helper would need.
+void get_attributes(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
+  const FuseFiles& files = files_of(request);
+  if (info == nullptr && part_of(inode) == Part::database &&
+      !files.helpers.is_helper(fuse_req_ctx(request)->pid)) {
+    const auto entry = files.directory.find(inode >> kPartBits);
+    if (const auto database = entry ? entry->database() : nullptr) database->prepare_status();
+  }
+  reply_attributes(request, inode);
+}
+
 // SQLite copies the owner and the mode of a database to its other files. Both stay as they are.
 void set_attributes(fuse_req_t request, fuse_ino_t inode, struct stat* wanted, int fields,
-                    fuse_file_info* info) {
+                    fuse_file_info*) {
   if (!admits(request)) return;
   if ((static_cast<unsigned>(fields) & FUSE_SET_ATTR_SIZE) != 0) {
     const auto entry = files_of(request).directory.find(inode >> kPartBits);
@@ -106,7 +125,7 @@ void set_attributes(fuse_req_t request, fuse_ino_t inode, struct stat* wanted, i
                  : not_by_sqlite();
     if (!resized) return void(fuse_reply_err(request, errno_of(resized.error())));
   }
-  get_attributes(request, inode, info);
+  reply_attributes(request, inode);
 }
 
 // Returns an errno. ESTALE makes the kernel look the name up again.
@@ -124,6 +143,7 @@ int open_entry(fuse_req_t request, MountEntry& entry, Part part, fuse_file_info*
     spdlog::warn("{}: cannot open: {}", entry.client().name(), database.error().message);
     return errno_of(database.error());
   }
+  if (is_applications && !only_reads) entry.warn_unless_writable();
   if (is_applications ? !(*database)->prepare_opening(only_reads) : (*database)->has_ended())
     return ESTALE;
   info->fh = reinterpret_cast<std::uintptr_t>(new OpenFile{
@@ -168,7 +188,7 @@ void create_file(fuse_req_t request, fuse_ino_t, const char* name, mode_t, fuse_
   if (!entry) return reply_failure(request, name, entry.error());
   if (const int error = open_entry(request, **entry, Part::database, info); error != 0)
     return void(fuse_reply_err(request, error));
-  const fuse_entry_param described = describe(files_of(request), **entry, Part::database);
+  const fuse_entry_param described = describe_name(files_of(request), **entry, Part::database);
   if (fuse_reply_create(request, &described, info) != 0) delete &behind_handle<OpenFile>(info);
 }
 

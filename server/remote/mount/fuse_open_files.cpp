@@ -3,7 +3,7 @@
 #include <limits>
 #include <memory>
 
-#include "server/remote/mount/fuse_request.hpp"
+#include "server/remote/mount/fuse_caller.hpp"
 
 namespace quorate::mount {
 namespace {
@@ -40,12 +40,14 @@ void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t s
 }
 
 // SQLite never sleeps in the kernel for a lock, so a request that may do so gets EAGAIN too.
-void set_lock(fuse_req_t request, fuse_ino_t, fuse_file_info* info, struct flock* wanted, int) {
+void set_lock(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info, struct flock* wanted,
+              int) {
   const auto& file = behind_handle<OpenFile>(info);
+  FuseCaller caller(request, inode, file);
   const Result<bool> is_set =
-      file.database->set_lock(file.part, byte_lock_of(*info, *wanted), file.is_helpers);
-  if (!is_set) return void(fuse_reply_err(request, EIO));
-  fuse_reply_err(request, *is_set ? 0 : EAGAIN);
+      file.database->set_lock(file.part, byte_lock_of(*info, *wanted), caller);
+  if (!is_set) return caller.reply(EIO);
+  caller.reply(*is_set ? 0 : EAGAIN);
 }
 
 void get_lock(fuse_req_t request, fuse_ino_t, fuse_file_info* info, struct flock* asked) {
@@ -63,19 +65,22 @@ void get_lock(fuse_req_t request, fuse_ino_t, fuse_file_info* info, struct flock
 }  // namespace
 
 void add_file_operations(fuse_lowlevel_ops& operations) {
+  FuseCaller::add_operation(operations);
   operations.read = read_file;
   operations.write = write_file;
   operations.setlk = set_lock;
   operations.getlk = get_lock;
-  operations.flush = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
+  operations.flush = [](fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
     const auto& file = behind_handle<OpenFile>(info);
-    file.database->drop_locks_of_owner(file.part, info->lock_owner, info->fh);
+    FuseCaller caller(request, inode, file);
+    file.database->drop_locks_of_owner(file.part, info->lock_owner, info->fh, caller);
     fuse_reply_err(request, 0);
   };
   // An OFD lock belongs to the open file, and no flush names its owner.
-  operations.release = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
+  operations.release = [](fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
     const std::unique_ptr<OpenFile> file(&behind_handle<OpenFile>(info));
-    file->database->drop_locks_of_handle(file->part, info->fh);
+    FuseCaller caller(request, inode, *file);
+    file->database->drop_locks_of_handle(file->part, info->fh, caller);
     fuse_reply_err(request, 0);
   };
 }

@@ -16,10 +16,6 @@ constexpr std::uint32_t kNoFrame = std::numeric_limits<std::uint32_t>::max();
 // SQLITE_FCNTL_CHUNK_SIZE makes the file longer than the database.
 constexpr std::uint64_t kMostSpareBytes = 1UL << 30U;
 
-std::unexpected<Error> wal_is_lost(const std::string& why) {
-  return fail(ErrorCode::corrupt, "The WAL cannot be followed: " + why + ".");
-}
-
 std::unexpected<Error> commit_was_unpublished() {
   return fail(ErrorCode::precondition_failed, ErrorReason::pages_stale,
               "The transaction has not seen the commit before it, whose writer has failed.");
@@ -85,41 +81,47 @@ Result<std::string> LocalReplica::read_wal(std::uint64_t at, std::size_t size) c
 
 Result<std::optional<HeldCommit>> LocalReplica::write_wal(std::uint64_t at,
                                                           std::string_view bytes) {
-  if (auto fits = check_wal_write(at, bytes); !fits) return fail(fits);
+  const WalWrite write{.at = at, .bytes = bytes};
+  if (auto fits = check_wal_write(write); !fits) return fail(fits);
   if (auto written = wal_.write(at, bytes); !written) return fail(written);
-  has_wal_header_ = writer_.has_written = true;
-  const std::uint64_t end = at + bytes.size();
-  if (end <= accepted_end()) return std::nullopt;
-  const std::uint64_t last = layout_.frame_at(end - 1);
-  const std::uint64_t header_end = layout_.offset_of(last) + kFrameHeaderBytes;
-  if (at < header_end && end >= header_end) writer_.frame = last;
-  if (writer_.frame != last || end != layout_.offset_of(last + 1)) return std::nullopt;
-  Result<std::optional<WalTransaction>> transaction =
-      read_transaction(wal_, layout_, frames_.size(), last);
-  if (!transaction) return fail(transaction);
-  if (!*transaction) return std::nullopt;
-  if ((*transaction)->page_count == 0) return wal_is_lost("a commit leaves no page");
-  return held_commit_of(std::move(**transaction));
+  writer_.frames.note(write);
+  if (!obeys(MountRule::find_commits)) return std::nullopt;
+  Result<std::vector<WalPage>> frames = writer_.frames.take_commit(wal_, frames_.size());
+  if (!frames) return fail(frames);
+  if (frames->empty()) return std::nullopt;
+  const Result<PageNumber> page_count = page_count_after(*frames);
+  if (!page_count) return fail(page_count);
+  return held_commit_of(std::move(*frames), *page_count);
 }
 
-Result<void> LocalReplica::check_wal_write(std::uint64_t at, std::string_view bytes) {
-  if (at < kWalHeaderBytes)
-    return at == 0 && is_wal_header(bytes, layout_) ? restart_wal() : not_by_sqlite();
-  if (!obeys(MountRule::follow_last_commit)) return {};
-  if (!writer_.has_written) {
-    // A writer begins behind the last commit that has been published.
-    if (has_wal_header_ && at == accepted_end()) return {};
-    if (!former_ || at != layout_.offset_of(former_->frames))
-      return wal_is_lost("a transaction does not follow the last commit");
-    if (auto undone = take_back_last_commit(); !undone) return undone;
-    return writer_.is_helper ? Result<void>() : commit_was_unpublished();
+Result<void> LocalReplica::check_wal_write(const WalWrite& write) {
+  if (write.at == 0 && write.bytes.size() >= kWalHeaderBytes &&
+      !is_wal_header(write.bytes, layout_))
+    return not_by_sqlite();
+  if (write.at < kWalHeaderBytes)
+    return writer_.frames.is_within_wal_header() ? Result<void>() : restart_wal();
+  if (write.at >= accepted_end() || !obeys(MountRule::follow_last_commit)) return {};
+  if (writer_.has_committed) return check_only_checksums_change(write);
+  // A writer appends to the last commit that has been published.
+  if (!former_ || write.at < layout_.offset_of(former_->frames))
+    return wal_is_lost("a transaction does not follow the last commit");
+  if (auto undone = take_back_last_commit(); !undone) return undone;
+  return writer_.is_helper ? Result<void>() : commit_was_unpublished();
+}
+
+Result<void> LocalReplica::check_only_checksums_change(const WalWrite& write) const {
+  const ByteRange accepted = write.range().within({.begin = 0, .end = accepted_end()});
+  std::string bytes;
+  if (auto read = wal_.read(write.at, accepted.size(), bytes); !read) return read;
+  const WalWrite present{.at = write.at, .bytes = bytes};
+  for (const std::uint64_t frame : layout_.frames_in(accepted)) {
+    for (const ByteRange part :
+         {layout_.part_of(frame, 0, kFrameMeaningBytes), layout_.page_of(frame)}) {
+      if (write.into(part) != present.into(part))
+        return wal_is_lost("an accepted commit is being overwritten");
+    }
   }
-  if (at >= accepted_end()) return {};
-  std::string meaning;
-  if (auto read = wal_.read(at, kFrameMeaningBytes, meaning); !read) return read;
-  const bool mends_checksums = at == layout_.offset_of(layout_.frame_at(at)) &&
-                               bytes.size() == kFrameHeaderBytes && bytes.starts_with(meaning);
-  return mends_checksums ? Result<void>() : wal_is_lost("an accepted commit is being overwritten");
+  return {};
 }
 
 Result<void> LocalReplica::restart_wal() {
@@ -129,7 +131,6 @@ Result<void> LocalReplica::restart_wal() {
       return wal_is_lost("it restarts although the database file lacks some of its commits");
     if (!writer_.is_helper) return commit_was_unpublished();
   }
-  has_wal_header_ = false;
   frames_ = std::vector<WalPage>();
   former_.reset();
   logged_pages_ = std::unordered_set<PageNumber>();
@@ -147,9 +148,22 @@ Result<void> LocalReplica::resize_wal(std::uint64_t size) {
   return wal_.resize(size);
 }
 
-HeldCommit LocalReplica::held_commit_of(WalTransaction transaction) const {
-  HeldCommit commit{.frames = std::move(transaction.frames),
-                    .page_count = transaction.page_count.value_or(checksums_.pages()),
+// The size in a commit frame can be too large, so page 1 decides.
+Result<PageNumber> LocalReplica::page_count_after(const std::vector<WalPage>& frames) const {
+  const auto found =
+      std::ranges::find(frames.rbegin(), frames.rend(), PageNumber{1}, &WalPage::page);
+  if (found == frames.rend()) return checksums_.pages();
+  std::string field;
+  const std::uint64_t at = layout_.page_of(found->frame).begin + kPageCountField;
+  if (auto read = wal_.read(at, sizeof(PageNumber), field); !read) return fail(read);
+  if (field.size() != sizeof(PageNumber) || field_at(field, 0) == 0)
+    return wal_is_lost("a commit leaves no page");
+  return field_at(field, 0);
+}
+
+HeldCommit LocalReplica::held_commit_of(std::vector<WalPage> frames, PageNumber page_count) const {
+  HeldCommit commit{.frames = std::move(frames),
+                    .page_count = page_count,
                     .digest_before = checksums_.digest(),
                     .digest_after = checksums_.digest()};
   commit.pages = last_frames_of(commit.frames, commit.page_count);
@@ -192,7 +206,7 @@ void LocalReplica::accept(const HeldCommit& commit) {
   for (const WalPage& each : commit.frames) logged_checksums_.insert(each.checksum);
   frames_.insert(frames_.end(), commit.frames.begin(), commit.frames.end());
   former_ = std::move(former);
-  has_had_commit_ = true;
+  has_had_commit_ = writer_.has_committed = true;
 }
 
 std::vector<PageNumber> LocalReplica::last_pages() const {

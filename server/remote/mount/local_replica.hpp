@@ -1,9 +1,6 @@
 // A database file and its WAL, as an application's SQLite writes them. It finds each commit in the
 // writes to the WAL, and knows which pages SQLite sees once the accepted commits are published.
 //
-// SQLite ends a transaction by appending a frame that is marked as a commit. Once that frame's page
-// is written, all pages are final; only the checksums in the frames' headers may still change.
-//
 // A wrong belief would corrupt every node, so it fails closed. A commit must directly follow the
 // last accepted one, and the database file takes only pages of accepted commits.
 //
@@ -21,12 +18,12 @@
 #include <vector>
 
 #include "core/pages/page_list.hpp"
+#include "server/remote/mount/appended_frames.hpp"
 #include "server/remote/mount/checked_file.hpp"
-#include "server/remote/mount/wal_frames.hpp"
 
 namespace quorate::mount {
 
-// A transaction whose last page has arrived, and that SQLite has not published yet.
+// A transaction whose frames are complete, and that SQLite has not published yet.
 struct HeldCommit {
   std::vector<WalPage> frames;
   // Those that exist after it, with each page by which the database grows, in ascending order.
@@ -45,7 +42,8 @@ class LocalReplica {
       : database_(std::move(database)),
         wal_(std::move(wal)),
         layout_{.page_bytes = database_.page_bytes()},
-        checksums_(database_.checksums()) {}
+        checksums_(database_.checksums()),
+        writer_{.frames = AppendedFrames(layout_)} {}
 
   const CheckedFile& database() const { return database_; }
   const CacheFile& wal() const { return wal_; }
@@ -53,6 +51,9 @@ class LocalReplica {
   const Checksums& checksums() const { return checksums_; }
   // Whether the database file has all of that by itself.
   bool is_checkpointed() const;
+  // How many frames of the WAL belong to accepted commits, and where they end.
+  std::size_t accepted_frames() const { return frames_.size(); }
+  std::uint64_t accepted_end() const { return layout_.offset_of(frames_.size()); }
 
   // Must be called when SQLite rebuilds the WAL index. After a commit, that is not safe: it drops
   // commits with wrong checksums, and may repeat an index by which a connection trusts its cache.
@@ -66,7 +67,9 @@ class LocalReplica {
   Result<std::string> read_wal(std::uint64_t at, std::size_t size) const;
   // Must be called whenever SQLite takes its write lock. A helper may continue where a commit was
   // not published, because its own commit is checked by its digest.
-  void begin_writer(bool is_helper) { writer_ = {.is_helper = is_helper}; }
+  void begin_writer(bool is_helper) {
+    writer_ = {.is_helper = is_helper, .frames = AppendedFrames(layout_)};
+  }
   // Returns the commit that this write completes, if any. accept() or refuse() must follow.
   Result<std::optional<HeldCommit>> write_wal(std::uint64_t at, std::string_view bytes);
   Result<void> resize_wal(std::uint64_t size);
@@ -93,23 +96,22 @@ class LocalReplica {
   // The connection that has SQLite's write lock.
   struct Appender {
     bool is_helper = false;
-    bool has_written = false;
-    // The frame whose header it has written last.
-    std::optional<std::uint64_t> frame = {};
+    bool has_committed = false;
+    AppendedFrames frames;
   };
 
-  std::uint64_t accepted_end() const { return layout_.offset_of(frames_.size()); }
-  Result<void> check_wal_write(std::uint64_t at, std::string_view bytes);
+  Result<void> check_wal_write(const WalWrite& write);
+  Result<void> check_only_checksums_change(const WalWrite& write) const;
   Result<void> restart_wal();
   Result<void> take_back_last_commit();
   Result<void> spoil(const WalPage& frame);
-  HeldCommit held_commit_of(WalTransaction transaction) const;
+  Result<PageNumber> page_count_after(const std::vector<WalPage>& frames) const;
+  HeldCommit held_commit_of(std::vector<WalPage> frames, PageNumber page_count) const;
 
   CheckedFile database_;
   CacheFile wal_;
   const WalLayout layout_;
   Checksums checksums_;
-  bool has_wal_header_ = false;
   bool has_had_commit_ = false;
   // Those of the accepted commits in the WAL.
   std::vector<WalPage> frames_;

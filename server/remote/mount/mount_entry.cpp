@@ -28,6 +28,21 @@ Result<void> MountEntry::refresh() {
   return {};
 }
 
+// Releasing a lock that nobody holds changes nothing, but requires the permission to write.
+void MountEntry::warn_unless_writable() {
+  constexpr Millis kCheckTime{500};
+  if (context_.mode != MountMode::shared || has_checked_login_.exchange(true)) return;
+  const PageStepHead head{.action = PageAction::release,
+                          .mount = context_.lease.owner().mount,
+                          .lock = random_number() | 1U};
+  const Result<PageOutcome> released = client_.try_step({.head = head}, kCheckTime);
+  if (released || released.error().code != ErrorCode::not_permitted) return;
+  spdlog::warn(
+      "{}: this login may not write, so each write will get \"disk I/O error\". Log in as an admin "
+      "of the database, or mount with --read-only.",
+      client_.name());
+}
+
 Result<void> MountEntry::try_to_own() {
   if (is_owned_) return {};
   if (!context_.lease.is_valid())

@@ -35,6 +35,8 @@ class MountEntry {
 
   // Brings the cache up to date, so that opening is quick. Precondition: it has not been opened.
   Result<void> prefetch();
+  // Asks the cluster once whether a shared mount's login may write, and logs it if not.
+  void warn_unless_writable();
   // Makes one attempt to own the database. Error: database_owned.
   Result<void> try_to_own();
   void disown(Clock::time_point deadline);
@@ -48,6 +50,7 @@ class MountEntry {
   const PageClient client_;
   const std::uint64_t number_;
   std::atomic<std::uint64_t> listed_bytes_;
+  std::atomic<bool> has_checked_login_ = false;
   std::atomic<bool> is_owned_ = false;
   std::atomic<std::shared_ptr<MountedDatabase>> database_;
   // Held while the database is fetched. Guards the file.

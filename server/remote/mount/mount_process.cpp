@@ -120,6 +120,7 @@ class MountProcess {
       }
       if (!entry) return fail(entry.error().code, name + ": " + entry.error().message);
       bare_directory_.block(name);
+      (*entry)->warn_unless_writable();
       entries.push_back(std::move(*entry));
     }
     return entries;

@@ -14,15 +14,6 @@ namespace {
 constexpr Millis kOldReplica{100};
 constexpr Millis kLongestReadWait{250};
 constexpr Millis kLongestCommitWait{5};
-// SQLite holds a mutex while it asks for a lock, which stalls the readers of that process. So only
-// its first attempt waits long enough for an election, and its busy handler does the rest.
-constexpr Millis kFirstLockWait{4'000};
-constexpr Millis kLaterLockWait{20};
-constexpr Millis kCheckpointLockWait{200};
-// Longer than SQLite's busy handler sleeps.
-constexpr Millis kWantedTime{250};
-// Nothing signals that the lease has been renewed.
-constexpr Millis kLeaseTick{20};
 
 // A file without a name leaves nothing behind, and no later file of the database can be the same.
 Result<CacheFile> open_unnamed(const std::filesystem::path& path) {
@@ -54,7 +45,8 @@ Result<std::shared_ptr<MountedDatabase>> MountedDatabase::create(const MountCont
 MountedDatabase::MountedDatabase(std::shared_ptr<DatabaseState> state, CacheFile shm)
     : state_(std::move(state)),
       worker_(std::make_shared<DatabaseWorker>(state_)),
-      shm_(std::move(shm)) {}
+      shm_(std::move(shm)),
+      write_lock_(*state_, *worker_) {}
 
 Result<void> MountedDatabase::prepare_opening(bool only_reads) {
   DatabaseState& state = *state_;
@@ -65,11 +57,25 @@ Result<void> MountedDatabase::prepare_opening(bool only_reads) {
   return {};
 }
 
+void MountedDatabase::prepare_status() {
+  DatabaseState& state = *state_;
+  Lock lock(state.mutex);
+  if (state.ended || state.has_granted_writer() || state.locks.is_checkpointing()) return;
+  wait_until_current(lock);
+  if (!state.ended &&
+      state.replica.checksums().pages() != state.replica.database().checksums().pages())
+    state.checkpoint(lock);
+}
+
 struct stat MountedDatabase::status(Part part) const {
   const LocalReplica& replica = state_->replica;
   const CacheFile& of_replica = part == Part::wal ? replica.wal() : replica.database().file();
   struct stat found = {};
   ::fstat((part == Part::shm ? shm_ : of_replica).descriptor(), &found);
+  if (part != Part::database) return found;
+  const std::chrono::nanoseconds time = state_->modified_at.load().time_since_epoch();
+  found.st_mtim = found.st_ctim = {.tv_sec = time.count() / std::nano::den,
+                                   .tv_nsec = time.count() % std::nano::den};
   return found;
 }
 
@@ -144,19 +150,20 @@ std::optional<ByteLock> MountedDatabase::find_conflict(Part part, const ByteLock
   return state_->locks.conflict_with(part, wanted);
 }
 
-Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, bool is_helper) {
+Result<bool> MountedDatabase::set_lock(Part part, const ByteLock& wanted, LockCaller& caller) {
   DatabaseState& state = *state_;
   Lock lock(state.mutex);
-  if (SqliteLocks::is_read_lock(part, wanted) && !is_helper && !wait_to_read(lock, wanted.owner))
+  if (SqliteLocks::is_read_lock(part, wanted) && !caller.is_helper() &&
+      !wait_to_read(lock, wanted.owner))
     return false;
   if (SqliteLocks::is_recovery_lock(part, wanted)) {
     if (auto safe = state.replica.check_recovery(); !safe) state.end(safe.error());
   }
   if (state.ended && wanted.type != LockType::none) return fail(*state.ended);
-  if (SqliteLocks::is_write_lock(part, wanted)) return take_write_lock(lock, wanted, is_helper);
+  if (SqliteLocks::is_write_lock(part, wanted)) return write_lock_.take(lock, wanted, caller);
   if (refused_settings_.note_lock(part, wanted, state.locks)) log_refused_setting();
   const bool is_set = state.locks.set(part, wanted);
-  if (part == Part::shm) check_writer_is_there(true);
+  if (is_set && part == Part::shm) write_lock_.note_lock(wanted, caller);
   return is_set;
 }
 
@@ -165,6 +172,7 @@ bool MountedDatabase::wait_to_read(Lock& lock, std::uint64_t owner) {
   DatabaseState& state = *state_;
   if (!state.context.has_linearizable_reads || !obeys(MountRule::confirm_reads)) {
     wait_until_current(lock);
+    write_lock_.wait_before_retry(lock, owner, kLongestReadWait);
     wait_for_commit(lock, owner);
     return true;
   }
@@ -172,6 +180,7 @@ bool MountedDatabase::wait_to_read(Lock& lock, std::uint64_t owner) {
   if (state.locks.has_write_lock(owner) || state.confirmations.take_repetition(owner)) return true;
   // The reader may have seen the commit that is being published.
   const std::uint64_t seen = state.published + (state.is_publishing() ? 1 : 0);
+  write_lock_.wait_before_retry(lock, owner, kLongestReadWait);
   if (!wait_until_confirmed(lock)) return false;
   if (state.published > seen) state.confirmations.expect_repetition(owner);
   return true;
@@ -213,50 +222,6 @@ void MountedDatabase::wait_for_commit(Lock& lock, std::uint64_t owner) {
   });
 }
 
-Result<bool> MountedDatabase::take_write_lock(Lock& lock, const ByteLock& wanted, bool is_helper) {
-  using Kind = LocalWriter::Kind;
-  DatabaseState& state = *state_;
-  if (state.writer && state.writer->owner == wanted.owner)
-    return state.locks.set(Part::shm, wanted);
-  const bool needs_cluster = !is_helper && state.context.mode != MountMode::read_only &&
-                             state.locks.is_reading(wanted.owner);
-  const bool is_busy = state.writer && state.writer->kind != Kind::helper;
-  // The read lock may be another connection's, and a checkpoint must not wait for the cluster.
-  const bool may_be_checkpoint = state.locks.is_checkpointing(wanted.owner);
-  if (needs_cluster && !is_busy)
-    wait_until_writable(lock, may_be_checkpoint ? kCheckpointLockWait : kFirstLockWait);
-  if (state.ended) return fail(*state.ended);
-  const bool may_write = !is_helper && state.may_write(Clock::now());
-  if (needs_cluster && !may_write && !state.lock_refusal) return false;
-  if (state.is_committing || !state.locks.set(Part::shm, wanted)) return false;
-  state.writer = {.owner = wanted.owner, .kind = may_write ? Kind::granted : Kind::ungranted};
-  if (is_helper) state.writer->kind = Kind::helper;
-  // A lock request can only say "busy", so the transaction's first write gets the error.
-  if (needs_cluster && !may_write) state.writer->refusal = std::exchange(state.lock_refusal, {});
-  if (needs_cluster) state.wanted_until = {};
-  state.replica.begin_writer(is_helper);
-  return true;
-}
-
-void MountedDatabase::wait_until_writable(Lock& lock, Millis first_wait) {
-  DatabaseState& state = *state_;
-  Clock::time_point now = Clock::now();
-  if (state.may_write(now)) return;
-  if (now > state.wanted_until) {
-    state.wanted_since = now;
-    state.lock_refusal.reset();
-  }
-  const auto deadline = std::max(state.wanted_since + first_wait, now + kLaterLockWait);
-  state.wanted_until = now + kWantedTime;
-  worker_->wake();
-  for (; now < deadline && !state.may_write(now) && !state.ended && !state.lock_refusal &&
-         !state.has_granted_writer();
-       now = Clock::now()) {
-    state.wanted_until = now + kWantedTime;
-    state.changed.wait_until(lock, std::min(deadline, now + kLeaseTick));
-  }
-}
-
 void MountedDatabase::log_refused_setting() {
   state_->note_failure(
       "a connection gets \"database is locked\"",
@@ -265,37 +230,19 @@ void MountedDatabase::log_refused_setting() {
                   "A mount supports neither. Remove that setting from the application."});
 }
 
-// A writer that has lost its lock without unlocking may not have published its commit. The cluster
-// has it, so it is applied again before anybody else writes.
-void MountedDatabase::check_writer_is_there(bool has_unlocked) {
-  DatabaseState& state = *state_;
-  if (!state.writer || state.locks.has_write_lock(state.writer->owner)) return;
-  const bool has_committed = state.writer->has_committed;
-  if (state.has_granted_writer()) state.cluster_lock.end_transaction(Clock::now(), has_committed);
-  const bool may_have_failed =
-      (!has_unlocked && obeys(MountRule::distrust_dead_writer)) || state.writer->refusal;
-  if (has_committed && !may_have_failed) ++state.published;
-  state.writer.reset();
-  if (has_committed && may_have_failed) {
-    state.doubtful = state.replica.last_pages();
-    state.is_behind = true;
-  }
-  state.changed.notify_all();
-  if (state.is_behind || state.unsettled) worker_->wake();
-}
-
-void MountedDatabase::drop_locks_of_owner(Part part, std::uint64_t owner, std::uint64_t handle) {
+void MountedDatabase::drop_locks_of_owner(Part part, std::uint64_t owner, std::uint64_t handle,
+                                          LockCaller& caller) {
   const Lock lock(state_->mutex);
   state_->locks.of(part).drop_owner(owner, handle);
   state_->confirmations.take_repetition(owner);
-  check_writer_is_there(false);
+  if (part == Part::shm) write_lock_.note_closed(caller);
 }
 
-void MountedDatabase::drop_locks_of_handle(Part part, std::uint64_t handle) {
+void MountedDatabase::drop_locks_of_handle(Part part, std::uint64_t handle, LockCaller& caller) {
   const Lock lock(state_->mutex);
   state_->locks.of(part).drop_handle(handle);
   if (refused_settings_.note_closed(handle)) log_refused_setting();
-  check_writer_is_there(false);
+  if (part == Part::shm) write_lock_.note_closed(caller);
 }
 
 bool MountedDatabase::has_ended() const {

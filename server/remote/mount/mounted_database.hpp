@@ -16,6 +16,7 @@
 #include "server/remote/mount/database_worker.hpp"
 #include "server/remote/mount/fetched_file.hpp"
 #include "server/remote/mount/refused_settings.hpp"
+#include "server/remote/mount/write_lock_gate.hpp"
 
 namespace quorate::mount {
 
@@ -30,7 +31,10 @@ class MountedDatabase {
   // Must come before an application opens the database file. One that only reads may be copying the
   // file, so the WAL is moved into it first, as far as other connections allow.
   Result<void> prepare_opening(bool only_reads);
-  // Has the size and the times.
+  // Must come before an application is told the status of the database file. A program that copies
+  // the file relies on that size and time, so opening it must change neither.
+  void prepare_status();
+  // Has the size and the times. Those of the database file are its last commit's.
   struct stat status(Part part) const;
 
   Result<std::string> read(Part part, std::uint64_t at, std::size_t size);
@@ -40,11 +44,12 @@ class MountedDatabase {
 
   std::optional<ByteLock> find_conflict(Part part, const ByteLock& wanted) const;
   // Returns false if the lock is busy.
-  Result<bool> set_lock(Part part, const ByteLock& wanted, bool is_helper);
+  Result<bool> set_lock(Part part, const ByteLock& wanted, LockCaller& caller);
   // A process has closed a descriptor of the file, or has ended.
-  void drop_locks_of_owner(Part part, std::uint64_t owner, std::uint64_t handle);
+  void drop_locks_of_owner(Part part, std::uint64_t owner, std::uint64_t handle,
+                           LockCaller& caller);
   // The last descriptor of an open file is closed.
-  void drop_locks_of_handle(Part part, std::uint64_t handle);
+  void drop_locks_of_handle(Part part, std::uint64_t handle, LockCaller& caller);
 
   bool has_ended() const;
   // Lets a commit finish until the deadline, and then ends the database.
@@ -59,10 +64,7 @@ class MountedDatabase {
   bool wait_until_confirmed(Lock& lock);
   void wait_until_current(Lock& lock);
   void wait_for_commit(Lock& lock, std::uint64_t owner);
-  Result<bool> take_write_lock(Lock& lock, const ByteLock& wanted, bool is_helper);
-  void wait_until_writable(Lock& lock, Millis first_wait);
   void log_refused_setting();
-  void check_writer_is_there(bool has_unlocked);
   Result<void> noted(Result<void> done);
 
   const std::shared_ptr<DatabaseState> state_;
@@ -71,6 +73,7 @@ class MountedDatabase {
   const CacheFile shm_;
   // Guarded by the state's mutex.
   RefusedSettings refused_settings_;
+  WriteLockGate write_lock_;
 };
 
 }  // namespace quorate::mount

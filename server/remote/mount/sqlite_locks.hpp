@@ -21,6 +21,7 @@ enum class Part : std::uint8_t { database, wal, shm };
 class SqliteLocks {
  public:
   static bool is_write_lock(Part part, const ByteLock& wanted);
+  static bool is_checkpoint_lock(Part part, const ByteLock& wanted);
   static bool is_recovery_lock(Part part, const ByteLock& wanted);
   // Whether it begins a read transaction.
   static bool is_read_lock(Part part, const ByteLock& wanted);
@@ -36,8 +37,7 @@ class SqliteLocks {
   ByteLocks& of(Part part) { return parts_.at(static_cast<std::size_t>(part)); }
 
   bool has_write_lock(std::uint64_t owner) const;
-  // These two are about one owner, or without one about anybody. A recovery and a checkpoint take
-  // the write lock without a read lock, and a transaction never does.
+  // These two are about one owner, or without one about anybody.
   bool is_reading(std::optional<std::uint64_t> owner = {}) const;
   bool is_checkpointing(std::optional<std::uint64_t> owner = {}) const;
   bool has_wal_connection() const;

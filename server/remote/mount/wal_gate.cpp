@@ -1,5 +1,6 @@
 #include "server/remote/mount/wal_gate.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/pages/mount_rules.hpp"
@@ -81,6 +82,7 @@ Result<void> write_as(DatabaseState& state, std::unique_lock<std::mutex>& lock,
     return spoiled ? done : spoiled;
   }
   state.replica.accept(commit);
+  state.modified_at = std::chrono::system_clock::now();
   state.wal_reads = 0;
   if (state.writer) {
     state.writer->has_committed = true;
@@ -104,6 +106,7 @@ Result<void> write_to_wal(DatabaseState& state, std::unique_lock<std::mutex>& lo
     if (obeys(MountRule::only_writer_writes)) state.end(refused.error());
     return refused;
   }
+  state.writer->written_end = std::max(state.writer->written_end, at + bytes.size());
   Result<void> done = check_writer(state, *state.writer);
   if (done) done = write_as(state, lock, state.writer->kind, at, bytes);
   if (done) return done;

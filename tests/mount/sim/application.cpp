@@ -69,6 +69,7 @@ std::optional<std::int64_t> Application::attempt(const std::function<std::int64_
 
 void Application::connect() {
   seen_ = 0;
+  client_.shuffles_writes = tenancy_.habits.shuffles_writes;
   database_.emplace(fmt::format("{}/{}", kMountDirectory, kDatabaseName), SQLite::OPEN_READWRITE,
                     2'000);
   database_->exec(fmt::format(
@@ -127,12 +128,14 @@ std::int64_t Application::transfer() {
   // That takes several requests.
   if (random().chance(3)) database_->exec("DELETE FROM bulk;" + bulk_rows(25, 50'000));
   if (loses_locks) {
+    client_.mount.has_had_disorder = true;
     client_.close(mount::Part::shm);
     sleep_us(random().between(0, 20 * kMs));
   }
   client_.fails_after_commit = random().chance(tenancy_.habits.unpublished_commits);
+  client_.commits_unnoticed = random().chance(tenancy_.habits.unnoticed_commits);
   const int code = database_->tryExec("COMMIT");
-  client_.fails_after_commit = false;
+  client_.fails_after_commit = client_.commits_unnoticed = false;
   const std::int64_t place = seen_ + 1;
   trace(fmt::format("transfer {} at {}: {}", transfer.id, place, sqlite3_errstr(code)));
   if (code != SQLITE_OK) tenancy_.in_doubt[client_.inodes][transfer.id] = place;

@@ -38,6 +38,7 @@ Sight Bank::look(SQLite::Database& database, std::int64_t floor, const char* kin
   sight.last = last.getColumn(1).getInt64();
   SQLite::Statement accounts(database, "SELECT balance FROM account ORDER BY id");
   while (accounts.executeStep()) sight.balances.push_back(accounts.getColumn(0).getInt64());
+  if (!checks_reads_) return sight;
   if (sight.count < floor)
     violate(fmt::format("{} sees {} transfers, and not {}", kind, sight.count, floor));
   latest_ = std::max(latest_, sight.count);

@@ -40,6 +40,9 @@ class Bank {
  public:
   static void make_file(const std::filesystem::path& file);
 
+  // Readers may see a commit that the mount has missed, until its writer unlocks.
+  explicit Bank(bool checks_reads) : checks_reads_(checks_reads) {}
+
   // Must run in a transaction, which is required to see at least `floor` transfers.
   Sight look(SQLite::Database& database, std::int64_t floor, const char* kind);
   // No read that begins now can be linearizable with fewer transfers.
@@ -56,6 +59,7 @@ class Bank {
   std::size_t acknowledged() const { return acknowledged_.size(); }
 
  private:
+  const bool checks_reads_;
   std::vector<Transfer> transfers_;
   std::set<Sight> sights_;
   // Their places, by id.

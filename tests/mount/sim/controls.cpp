@@ -11,7 +11,8 @@ bool has_only(const Plan& plan, std::string_view fault) {
 }
 
 bool is_orderly(const Plan& plan) {
-  return plan.habits.unpublished_commits == 0 && plan.habits.lost_locks == 0;
+  return plan.habits.unpublished_commits == 0 && plan.habits.lost_locks == 0 &&
+         plan.habits.unnoticed_commits == 0;
 }
 
 bool is_busy(const Plan& plan) {
@@ -54,6 +55,13 @@ constexpr auto kControls = std::to_array<Control>({
      }},
     {MountRule::wait_out_lease, "wait_out_lease",
      [](const Plan& plan) { return plan.has_owners(); }},
+    {MountRule::find_commits, "find_commits", is_busy},
+    {MountRule::check_frames, "check_frames",
+     [](const Plan& plan) {
+       return plan.habits.shuffles_writes && is_busy_under(plan, "rough network");
+     }},
+    {MountRule::check_published, "check_published",
+     [](const Plan& plan) { return plan.habits.unnoticed_commits != 0 && is_busy(plan); }},
     {MountRule::hold_commit, "hold_commit",
      [](const Plan& plan) { return is_overtaken_under(plan, "paused mount"); }},
     {MountRule::settle_first, "settle_first",

@@ -31,6 +31,9 @@ Plan::Plan(std::uint64_t seed) {
   has_sql_client = !is_mild && random.chance(400);
   ends_with_restore = random.chance(300);
   ends_with_recovery = !has_owners() && random.chance(200);
+  habits.shuffles_writes = random.chance(500);
+  if (!is_mild && habits.unpublished_commits == 0 && habits.lost_locks == 0 && random.chance(150))
+    habits.unnoticed_commits = 50;
 }
 
 }  // namespace quorate::mount_sim

@@ -19,6 +19,10 @@ struct Habits {
   // update of the WAL index, and processes lose their locks.
   int unpublished_commits = 0;
   int lost_locks = 0;
+  // The mount's search for commits is switched off for these, so only its second check is left.
+  int unnoticed_commits = 0;
+  // Writes to the WAL are joined, split and reordered.
+  bool shuffles_writes = false;
   // Whether faults are so mild that a commit must not fail.
   bool expects_no_error = false;
 };

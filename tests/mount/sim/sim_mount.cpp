@@ -13,13 +13,24 @@ std::shared_ptr<mount::MountEntry> new_entry(const mount::MountContext& context)
   return std::make_shared<mount::MountEntry>(context, listed, 1);
 }
 
-void close_file(const Client& client, Part part) {
+void close_file(Client& client, Part part) {
   if (!client.inodes) return;
-  client.inodes->database->drop_locks_of_owner(part, client.owner, client.handle_of(part));
-  client.inodes->database->drop_locks_of_handle(part, client.handle_of(part));
+  client.inodes->database->drop_locks_of_owner(part, client.owner, client.handle_of(part), client);
+  client.inodes->database->drop_locks_of_handle(part, client.handle_of(part), client);
 }
 
 }  // namespace
+
+std::string Client::read_mapped(std::size_t size) {
+  return inodes->wal_index.empty() ? "" : std::string(inodes->wal_index.front().data(), size);
+}
+
+bool Client::stop() {
+  if (!commits_unnoticed && !mount.has_had_disorder) violate("the mount has missed a commit");
+  trace("the mount kills a writer");
+  end();
+  return true;
+}
 
 void Client::request(const std::function<void()>& work) {
   is_waiting_ = true;
@@ -88,6 +99,7 @@ std::shared_ptr<Inodes> SimMount::open(bool is_helper) {
 }
 
 void SimMount::damage_wal_index() {
+  has_had_disorder = true;
   if (inodes_ && !inodes_->wal_index.empty()) inodes_->wal_index.front().front() ^= 1;
 }
 
@@ -98,7 +110,7 @@ Client& SimMount::new_client(bool is_helper) {
 std::vector<Client*> SimMount::clients(bool are_helpers) {
   std::vector<Client*> found;
   for (Client& client : clients_) {
-    if (client.is_alive() && client.is_helper == are_helpers) found.push_back(&client);
+    if (client.is_alive() && client.is_helper() == are_helpers) found.push_back(&client);
   }
   return found;
 }

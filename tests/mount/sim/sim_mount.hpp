@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "server/remote/mount/mount_entry.hpp"
+#include "tests/contract/sqlite/shuffled_writes.hpp"
 #include "tests/mount/sim/plan.hpp"
 #include "tests/mount/sim/sim_cluster.hpp"
 
@@ -28,9 +29,14 @@ struct Inodes {
 };
 
 // An application or a helper, with one connection at a time.
-class Client : public Process {
+class Client : public Process, public mount::LockCaller {
  public:
-  Client(SimMount& of, bool helps) : mount(of), is_helper(helps) {}
+  Client(SimMount& of, bool helps) : mount(of), is_helper_(helps) {}
+
+  bool is_helper() const override { return is_helper_; }
+  std::uint64_t thread() const override { return owner; }
+  std::string read_mapped(std::size_t size) override;
+  bool stop() override;
 
   // Runs a request of the kernel in the mount.
   void request(const std::function<void()>& work);
@@ -41,7 +47,6 @@ class Client : public Process {
   bool has_open_files() const { return has_open_files_; }
 
   SimMount& mount;
-  const bool is_helper;
   const std::uint64_t owner = random().next();
   // Null until it opens the database.
   std::shared_ptr<Inodes> inodes;
@@ -49,8 +54,14 @@ class Client : public Process {
   bool has_written = false;
   // SQLite then does not publish a commit that the mount has accepted.
   bool fails_after_commit = false;
+  // The mount does not recognise its commit.
+  bool commits_unnoticed = false;
+  bool shuffles_writes = false;
+  // If so, while it has the WAL open.
+  std::optional<testing::ShuffledWrites> shuffled;
 
  private:
+  const bool is_helper_;
   bool is_waiting_ = false;
   bool has_open_files_ = true;
 };
@@ -77,6 +88,8 @@ class SimMount : public Process {
 
   // Another program writes into the database file during the next checkpoint.
   bool has_stray_write = false;
+  // The mount may then kill a writer.
+  bool has_had_disorder = false;
 
  private:
   Result<void> run_helper(const mount::HelperJob& job);

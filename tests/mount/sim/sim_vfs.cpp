@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/pages/mount_rules.hpp"
 #include "tests/mount/sim/sim_mount.hpp"
 
 namespace quorate::mount_sim {
@@ -43,13 +44,28 @@ struct MountedFile {
                                  .first = first,
                                  .last = first + count - 1};
     const Result<bool> is_set =
-        ask([&](auto& database) { return database.set_lock(of, wanted, client->is_helper); });
+        ask([&](auto& database) { return database.set_lock(of, wanted, *client); });
     return is_set.value_or(false) ? SQLITE_OK : SQLITE_BUSY;
   }
+
+  bool write(std::uint64_t at, std::string_view bytes) const {
+    client->has_written |= part == Part::wal;
+    return ask([&](auto& database) {
+      // Such a write never waits, so no other thread sees the rule switched off.
+      const MountRule broken = broken_mount_rule();
+      if (client->commits_unnoticed) broken_mount_rule() = MountRule::find_commits;
+      const bool is_written = database.write(part, client->owner, at, bytes).has_value();
+      broken_mount_rule() = broken;
+      return is_written;
+    });
+  }
+
+  bool is_shuffled() const { return part == Part::wal && client->shuffled; }
 };
 
 int read_file(sqlite3_file* file, void* data, int size, sqlite3_int64 at) {
   const MountedFile& self = MountedFile::of(file);
+  if (self.is_shuffled() && !self.client->shuffled->flush()) return SQLITE_IOERR_READ;
   const Result<std::string> bytes =
       self.ask([&](auto& database) { return database.read(self.part, at, size); });
   if (!bytes) return SQLITE_IOERR_READ;
@@ -60,16 +76,12 @@ int read_file(sqlite3_file* file, void* data, int size, sqlite3_int64 at) {
 
 int write_file(sqlite3_file* file, const void* data, int size, sqlite3_int64 at) {
   const MountedFile& self = MountedFile::of(file);
-  self.client->has_written |= self.part == Part::wal;
-  const auto write = [&](std::string_view bytes) {
-    return self.ask([&](auto& database) {
-      return database.write(self.part, self.client->owner, at, bytes).has_value();
-    });
-  };
-  if (!write({static_cast<const char*>(data), static_cast<std::size_t>(size)}))
+  const WalWrite write{.at = static_cast<std::uint64_t>(at),
+                       .bytes = {static_cast<const char*>(data), static_cast<std::size_t>(size)}};
+  if (self.is_shuffled() ? !self.client->shuffled->write(write) : !self.write(at, write.bytes))
     return SQLITE_IOERR_WRITE;
   if (self.part == Part::database && std::exchange(self.client->mount.has_stray_write, false))
-    write(std::string(size, 'x'));
+    self.write(at, std::string(size, 'x'));
   return SQLITE_OK;
 }
 
@@ -87,6 +99,8 @@ int map_wal_index(sqlite3_file* file, int region, int, int extends, volatile voi
 int lock_wal_index(sqlite3_file* file, int first, int count, int flags) {
   LockType type = (flags & SQLITE_SHM_SHARED) != 0 ? LockType::read : LockType::write;
   if ((flags & SQLITE_SHM_UNLOCK) != 0) type = LockType::none;
+  if (auto& shuffled = MountedFile::of(file).client->shuffled; shuffled && first == 0)
+    shuffled->end_transaction();
   return MountedFile::of(file).set_lock(Part::shm, type, kFirstWalLock + first, count);
 }
 
@@ -157,12 +171,17 @@ int open_file(sqlite3_vfs*, const char* name, sqlite3_file* file, int flags, int
   static const sqlite3_io_methods methods = mounted_methods();
   auto& client = dynamic_cast<Client&>(Process::current());
   const bool is_database = (flags & SQLITE_OPEN_MAIN_DB) != 0;
-  if (is_database) client.request([&] { client.inodes = client.mount.open(client.is_helper); });
+  if (is_database) client.request([&] { client.inodes = client.mount.open(client.is_helper()); });
   if (!client.inodes || (!is_database && (flags & SQLITE_OPEN_WAL) == 0)) return SQLITE_CANTOPEN;
   MountedFile::of(file) = {.base = {&methods},
                            .client = &client,
                            .part = is_database ? Part::database : Part::wal,
                            .has_wal_index = false};
+  if (!is_database && client.shuffles_writes) {
+    client.shuffled.emplace(random().next(), [file](const WalWrite& piece) {
+      return MountedFile::of(file).write(piece.at, piece.bytes);
+    });
+  }
   if (granted != nullptr) *granted = flags;
   return SQLITE_OK;
 }

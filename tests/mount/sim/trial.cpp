@@ -16,7 +16,10 @@ constexpr std::int64_t kRecoveryUs = 60 * kSecond;
 class Trial {
  public:
   Trial(std::uint64_t seed, const std::filesystem::path& directory)
-      : plan_(seed), directory_(directory), cluster_(directory) {}
+      : plan_(seed),
+        directory_(directory),
+        cluster_(directory),
+        bank_(plan_.habits.unnoticed_commits == 0) {}
 
   SimCluster& cluster() { return cluster_; }
 
@@ -75,7 +78,7 @@ class Trial {
     sleep_us(11 * kSecond);
     if (!poll_until([this] { return cluster_.is_whole(); }, kRecoveryUs))
       violate("no progress: the cluster does not recover");
-    plan_.habits.lost_locks = 0;
+    plan_.habits.lost_locks = plan_.habits.unnoticed_commits = 0;
   }
 
   // Returns false if the host does not serve, or stops doing so.
