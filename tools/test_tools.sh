@@ -17,6 +17,7 @@ readonly PYTHON_LINTERS=(ruff==0.17.5 mypy==2.4.1)
 readonly SCRIPT_LINTERS=(@biomejs/biome@2.6.9 typescript@5.8.3 @types/node@18.19.130)
 readonly SEAWEEDFS=4.18 VERSITYGW=1.8.0 GO_TOOLCHAIN=1.25.5
 readonly WRANGLER=3.114.14 ATLAS=1.1.0  # wrangler 4 needs a later Node.js than Debian 12 has
+readonly APSW=3.55.0.0 BETTER_SQLITE3=13.2.0 NODE_FOR_BETTER_SQLITE3=22
 readonly HATCHLING=1.27.0 ACTIONLINT=1.7.12
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
@@ -149,6 +150,43 @@ install_patroni() {
   export QUORATE_ETCD="$PWD/build/tools/etcd/usr/bin/etcd"
 }
 
+# pip_into DIRECTORY REQUIREMENT
+pip_into() { /usr/bin/python3 -m pip install --disable-pip-version-check --only-binary :all: --target "$1" "$2"; }
+get_apsw() { pip_into "$1" "apsw==$APSW"; }
+get_newest_apsw() { pip_into "$1" apsw; }
+
+# It needs a later Node.js than Debian has.
+get_better_sqlite3() {
+  if command -v micromamba >/dev/null; then
+    micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "nodejs=$NODE_FOR_BETTER_SQLITE3" &&
+      ln -s root/bin/node "$1/node"
+  else
+    npm install --no-audit --no-fund --prefix "$1/root" "node@$NODE_FOR_BETTER_SQLITE3" &&
+      ln -s root/node_modules/.bin/node "$1/node"
+  fi && npm install --no-audit --no-fund --ignore-scripts --prefix "$1" "better-sqlite3@$BETTER_SQLITE3"
+}
+
+# From 1.21 on, Go fetches the toolchain that go.mod names.
+get_go_sqlite() {
+  local go=go
+  if [[ -z $(go env GOTOOLCHAIN 2>/dev/null) ]]; then
+    install_packages "golang-$(debian_go)-go"
+    go=/usr/lib/go-$(debian_go)/bin/go
+  fi
+  GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" build -C tests/mount/builds -buildvcs=false -o "$PWD/$1/connection" &&
+    GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" vet -C tests/mount/builds
+}
+
+# The builds of SQLite that tests/mount/sqlite_builds.py names. The newest APSW is looked up once a day.
+install_sqlite_builds() {
+  install_commands node=nodejs npm=npm
+  install_packages python3-pip
+  install_tool apsw "$APSW" get_apsw
+  install_tool apsw_newest "$(date +%F)" get_newest_apsw
+  install_tool better_sqlite3 "$BETTER_SQLITE3" get_better_sqlite3
+  install_tool go_sqlite "$(cat tests/mount/builds/{go.mod,connection.go} | sha256sum | cut -c 1-16)" get_go_sqlite
+}
+
 # What a test group needs besides the packages of all.
 install_for_group() {
   case $1 in
@@ -157,7 +195,8 @@ install_for_group() {
     cluster) install_packages "${CHAOS_PACKAGES[@]}" ;;
     mount)
       install_postgres
-      install_packages "${CHAOS_PACKAGES[@]}" python3-psycopg2
+      install_packages "${CHAOS_PACKAGES[@]}" python3-psycopg2 rsync
+      install_sqlite_builds
       ;;
     image)
       install_packages buildah debootstrap

@@ -46,7 +46,7 @@ def read(database, journal):
     began_ns = time.monotonic_ns()
     database.execute("BEGIN")
     [(last,)] = database.execute("SELECT coalesce(max(n), 0) FROM ledger").fetchall()
-    balances = [balance for (balance,) in database.execute("SELECT balance FROM account ORDER BY id")]
+    balances = [balance for (balance,) in database.execute("SELECT balance FROM account ORDER BY id").fetchall()]
     database.execute("COMMIT")
     journal("read", last, fingerprint(balances), began_ns)
 

@@ -17,7 +17,7 @@ sys.path[:0] = [str(TESTS / "cluster"), str(TESTS)]
 from chaos.networks import NamespaceNetwork  # noqa: E402, F401
 from processes import BINARY, PATIENCE_S, Cluster, wait_until  # noqa: E402, F401  (found only now, and passed on)
 
-CONNECTION = pathlib.Path(__file__).with_name("connection.py")
+PYTHON_CONNECTION = [sys.executable, "-c", pathlib.Path(__file__).with_name("connection.py").read_text()]
 # Makes a program use the SQLite that Quorate is built with, instead of the system's.
 WITH_OWN_SQLITE = ["env", f"LD_LIBRARY_PATH={BINARY.parent / 'sqlite'}"]
 LEASH = ["setpriv", "--pdeathsig", "KILL"]
@@ -137,11 +137,11 @@ class SqliteError(Exception):
 
 
 class Connection:
-    """A connection of Python's sqlite3, in a process of its own."""
+    """A connection of Python's sqlite3, or of one of sqlite_builds.py, in a process of its own."""
 
-    def __init__(self, path, timeout_s=30, prefix=()):
-        self.process = subprocess.Popen([*prefix, *LEASH, sys.executable, "-c", CONNECTION.read_text(), path,
-                                         str(timeout_s)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    def __init__(self, path, timeout_s=30, prefix=(), program=PYTHON_CONNECTION):
+        self.process = subprocess.Popen([*prefix, *LEASH, *program, path, str(timeout_s)],
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def send(self, sql):
         print(json.dumps(sql), file=self.process.stdin, flush=True)

@@ -243,6 +243,7 @@ def test_logins_decide_what_a_mount_may_do(tmp_path, mount, connect):
         limited = mount(urls=url, QUORATE_TOKEN=token_of("clerk", "write"))
         clerk = connect(limited / "own")
         assert clerk.run("SELECT a FROM t") == []
+        assert "may not write" in limited.log() and "may not write" not in owner.log()
         with pytest.raises(SqliteError, match="SQLITE_IOERR"):
             clerk.run("INSERT INTO t VALUES (1)")
         limited.wait_log("admin")

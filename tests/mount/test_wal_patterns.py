@@ -5,10 +5,10 @@ import subprocess
 import sys
 
 import pytest
-from mounts import PATIENCE_S, WITH_OWN_SQLITE, SqliteError, quorate, rows
+from mounts import PATIENCE_S, SqliteError, quorate, rows
+from sqlite_builds import all_builds
 
 ROWS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) "
-both_versions = pytest.mark.parametrize("version", [[], WITH_OWN_SQLITE], ids=["system", "own"])
 
 # One thread checkpoints while another one writes.
 THREADS = """
@@ -28,10 +28,10 @@ for _ in range(150):
 """
 
 
-@both_versions
-def test_a_commit_after_a_large_rollback_to_reaches_the_cluster(cluster, name, mount, connect, version):
+@all_builds
+def test_a_commit_after_a_large_rollback_to_reaches_the_cluster(cluster, name, mount, connect, build):
     """Older versions leave wrong checksums in its frames."""
-    application = connect(mount() / name, prefix=version)
+    application = connect(mount() / name, program=build)
     application.run("CREATE TABLE k (v)", "CREATE TABLE big (id INTEGER PRIMARY KEY, b)", "BEGIN",
                     "INSERT INTO k VALUES (1)", "SAVEPOINT a",
                     ROWS.format(2000) + "INSERT INTO big SELECT i, zeroblob(3000) FROM n",
@@ -41,10 +41,10 @@ def test_a_commit_after_a_large_rollback_to_reaches_the_cluster(cluster, name, m
     assert rows(cluster, name, "SELECT v FROM k") == [[1], [2]]
 
 
-@both_versions
-def test_a_frame_that_was_rolled_back_is_no_commit(cluster, name, mount, connect, version):
+@all_builds
+def test_a_frame_that_was_rolled_back_is_no_commit(cluster, name, mount, connect, build):
     """The commit's header lands before an old copy of its own page."""
-    application = connect(mount() / name, prefix=version)
+    application = connect(mount() / name, program=build)
     application.run("CREATE TABLE t (id INTEGER PRIMARY KEY, n, b)",
                     ROWS.format(1000) + "INSERT INTO t SELECT i, 5, zeroblob(3000) FROM n",
                     "UPDATE t SET n = 7 WHERE id = 500", "SAVEPOINT a", "UPDATE t SET n = 6", "ROLLBACK TO a",
@@ -52,9 +52,19 @@ def test_a_frame_that_was_rolled_back_is_no_commit(cluster, name, mount, connect
     assert rows(cluster, name, "SELECT id, n FROM t WHERE n <> 5") == [[1, 6], [500, 7]]
 
 
-@both_versions
-def test_pages_that_spill_and_change_again_are_committed_as_they_end(cluster, name, mount, connect, version):
-    connect(mount() / name, prefix=version).run(
+@all_builds
+def test_a_page_that_was_overwritten_and_rolled_back_is_not_the_commits(cluster, name, mount, connect, build):
+    """The last write before the commit's header is then to its page, as if SQLite wrote pages first."""
+    connect(mount() / name, program=build).run(
+        "CREATE TABLE t (n, b)", ROWS.format(60) + "INSERT INTO t SELECT 5, zeroblob(3000) FROM n",
+        "PRAGMA cache_size = 10", "SAVEPOINT a", "UPDATE t SET n = 6", "UPDATE t SET n = 7", "ROLLBACK TO a",
+        "UPDATE t SET n = 8 WHERE rowid = 60", "RELEASE a")
+    assert rows(cluster, name, "SELECT rowid, n FROM t WHERE n <> 5") == [[60, 8]]
+
+
+@all_builds
+def test_pages_that_spill_and_change_again_are_committed_as_they_end(cluster, name, mount, connect, build):
+    connect(mount() / name, program=build).run(
         "CREATE TABLE t (n, b)", "PRAGMA cache_size = 10", "BEGIN",
         ROWS.format(600) + "INSERT INTO t SELECT 1, zeroblob(3000) FROM n", "UPDATE t SET n = 2", "COMMIT")
     assert rows(cluster, name, "SELECT n, count(*) FROM t GROUP BY n") == [[2, 600]]
