@@ -33,11 +33,13 @@ def digest(path: Path) -> str:
     return hashlib.sha256(b"".join(file.read_bytes() for file in files)).hexdigest()
 
 
-def files_read(code: str) -> Iterator[str]:
-    """A computed path stands for its directory, or else for the manual."""
-    for path in re.findall(r"\bROOT\b(?! =)(?: / f?'([^']*)')?", code):
-        if not path.startswith("build/"):
-            yield re.sub(r"[^/]*\{.*", "", path) or "docs"
+def files_read(tree: Path, code: str, module_text: str) -> Iterator[Path]:
+    """A computed name stands for the files of its directory that the module names. Any other computed path stands for
+    its directory, or else for the manual."""
+    for written, name in re.findall(r"\bROOT\b(?! =)(?: / f?'([^']*)'( / \w)?)?", code):
+        if not written.startswith("build/"):
+            path = tree / (re.sub(r"[^/]*\{.*", "", written) or "docs")
+            yield from [file for file in path.glob("*") if name and f'"{file.name}"' in module_text] or [path]
 
 
 def names_bound(statement: ast.stmt, code: str) -> list[str]:
@@ -69,7 +71,8 @@ def definitions(tree: Path, module: str) -> dict[str, Definition]:
         return {name: Definition({digest(tree / "openapi.yaml")}) for name in ("DOCUMENT", "operations")}
     path = tree / f"tests/api/{module}.py"
     found: dict[str, Definition] = defaultdict(Definition)
-    for statement in ast.parse(path.read_bytes()).body if path.exists() else []:
+    text = path.read_text(encoding="utf-8") if path.exists() else ""
+    for statement in ast.parse(text).body:
         if isinstance(statement, ast.Import):
             for alias in statement.names:
                 found[alias.asname or alias.name].uses.add((alias.name, WHOLE))
@@ -83,7 +86,7 @@ def definitions(tree: Path, module: str) -> dict[str, Definition]:
                 members = (*statement.decorator_list, *statement.bases, *statement.body)
                 parts = [f"{statement.name}: {ast.unparse(member)}" for member in members]
             for name in names_bound(statement, code):
-                found[name].parts.update(parts, (digest(tree / file) for file in files_read(code)))
+                found[name].parts.update(parts, map(digest, files_read(tree, code, text)))
                 found[name].uses.update((owner, use) for use in names_used(statement) for owner in (module, "conftest"))
     # As one part, so that an addition makes a difference too.
     found[IMPLICIT].parts = {f"{module}: {sorted(found[IMPLICIT].parts)}"} if path.exists() else set()
