@@ -110,6 +110,7 @@ add_library(quorate_core STATIC
   storage/basic_engine.cpp
   storage/cluster_meta.cpp
   storage/directory_lock.cpp
+  storage/durable_directories.cpp
   storage/file.cpp
   storage/file_log_store.cpp
   storage/log_epoch.cpp

@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include "core/storage/durable_directories.hpp"
 
 namespace quorate {
 
@@ -15,8 +16,7 @@ Result<std::unique_ptr<DirectoryLock>> DirectoryLock::try_take(
   const auto failed = [&](const std::string& why) {
     return fail(ErrorCode::io_error, "cannot lock " + path.string() + ": " + why);
   };
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
+  const std::error_code error = create_durable_directories(directory);
   if (error) return failed(error.message());
   const int file = ::open(path.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0644);
   if (file < 0) return failed(std::strerror(errno));

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/storage/disk.hpp"
+#include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate {
@@ -59,7 +60,10 @@ Result<std::uint64_t> make_epoch(const fs::path& directory) {
   if (!latest) return latest;
   for (std::uint64_t number = *latest + 1; number <= *latest + kMaxRivals; ++number) {
     const fs::path path = epoch_directory(directory, number);
-    if (::mkdir(path.c_str(), 0755) == 0) return number;
+    if (::mkdir(path.c_str(), 0755) == 0) {
+      if (auto synced = sync_directory(directory); !synced) return fail(synced);
+      return number;
+    }
     if (errno != EEXIST) return file_error("create", path);
   }
   return fail(ErrorCode::io_error, "cannot begin an epoch in " + directory.string());
@@ -145,8 +149,7 @@ void remove_former(const fs::path& directory, std::uint64_t current) {
 }  // namespace
 
 Result<LogEpoch> LogEpoch::begin(const fs::path& directory) {
-  std::error_code error;
-  fs::create_directories(directory, error);
+  std::error_code error = create_durable_directories(directory);
   if (error) return failed(directory, error);
   const auto number = make_epoch(directory);
   if (!number) return fail(number);

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "core/storage/disk.hpp"
+#include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "server/cluster/file_access.hpp"
@@ -24,8 +25,7 @@ constexpr std::chrono::hours kAbandonedAfter{24};
 Result<void> DirectoryStore::put(const std::string& name, std::string_view bytes) {
   const fs::path path = directory_ / name;
   const fs::path partial = path.parent_path() / (own_name_ + std::string(kPartial));
-  std::error_code error;
-  fs::create_directories(path.parent_path(), error);
+  std::error_code error = create_durable_directories(path.parent_path());
   if (error) {
     return fail(ErrorCode::io_error,
                 "cannot create " + path.parent_path().string() + ": " + error.message());

@@ -11,6 +11,7 @@
 #include <memory>
 #include <tuple>
 
+#include "core/storage/durable_directories.hpp"
 #include "server/backup/backup_restore.hpp"
 #include "server/backup/database_list.hpp"
 #include "server/backup/restore_check.hpp"
@@ -177,8 +178,7 @@ int restore(const BackupFlags& flags) {
   const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);
   if (const fs::path directory = fs::path(flags.file).parent_path(); !directory.empty()) {
-    std::error_code error;
-    fs::create_directories(directory, error);
+    const std::error_code error = create_durable_directories(directory);
     if (error)
       return fail_with("Cannot create " + directory.string() + ": " + error.message() + ".");
   }

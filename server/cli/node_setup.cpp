@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "config/toml_file.hpp"
+#include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
 #include "core/text/text_file.hpp"
 #include "server/cli/cli.hpp"
@@ -31,13 +32,22 @@ bool is_present(const std::filesystem::path& path) {
   return exists(symlink_status(path, absent));
 }
 
+std::filesystem::path resolved_directory(const std::string& text) {
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::absolute(text, error);
+  const std::filesystem::path resolved = weakly_canonical(path, error);
+  return (error ? path : resolved) / "";
+}
+
 // Fills an option that was not given from the configuration file.
 Result<void> take_from_file(const GivenSettings& given, const std::string& name,
                             std::string& option) {
   const auto found = given.find(name);
   if (found == given.end() || found->second.values.size() != 1) return {};
   const std::string& value = found->second.values.front();
-  if (!option.empty() && option != value)
+  const bool is_same = name == "data-dir" ? resolved_directory(option) == resolved_directory(value)
+                                          : option == value;
+  if (!option.empty() && !is_same)
     return setup_mistake("--" + name + " contradicts " + found->second.place + ".");
   option = value;
   return {};
@@ -112,10 +122,12 @@ Result<NodeSetup> NodeSetup::plan(SetupFlags flags, const std::string& origin) {
   }
   if (setup.is_done_) {
     if (auto same = check_same_options(flags, setup.given_); !same) return fail(same);
-    flags.data_directory.clear();
   }
+  // The machine is a node already. It starts as that, or check_unused() says so.
+  const bool is_node = setup.is_done_ || setup.given_.contains("node-id");
+  if (is_node) flags.data_directory.clear();
   Result<void> taken = take_from_file(setup.given_, "data-dir", flags.data_directory);
-  if (taken && !setup.is_done_) taken = take_from_file(setup.given_, "listen", flags.listen);
+  if (taken && !is_node) taken = take_from_file(setup.given_, "listen", flags.listen);
   if (!taken) return fail(taken);
   if (!flags.data_directory.empty()) directory = flags.data_directory;
   setup.directory_ = absolute(directory).lexically_normal();
@@ -205,8 +217,7 @@ Result<void> NodeSetup::prepare(const std::function<Result<std::string>()>& find
   if (const auto loaded = load_config(sources(planned)); !loaded)
     return setup_mistake(loaded.error().front());
   for (const std::filesystem::path& directory : {directory_, config_.parent_path()}) {
-    std::error_code error;
-    create_directories(directory, error);
+    const std::error_code error = create_durable_directories(directory);
     if (error) errno = error.value();
     if (error || ::access(directory.c_str(), W_OK | X_OK) != 0)
       return file_error("write to", directory);

@@ -13,6 +13,7 @@
 #include <map>
 
 #include "core/storage/disk.hpp"
+#include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "core/util/random_number.hpp"
@@ -62,8 +63,7 @@ bool is_altered(const NodeConfig& node) {
 }
 
 Result<void> create_parent(const fs::path& path) {
-  std::error_code error;
-  if (path.has_parent_path()) fs::create_directories(path.parent_path(), error);
+  const std::error_code error = create_durable_directories(directory_of(path));
   if (error)
     return fail(ErrorCode::io_error,
                 "cannot create " + path.parent_path().string() + ": " + error.message());

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/cluster/database_info.hpp"
+#include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "engines/registry.hpp"
@@ -147,8 +148,8 @@ fs::path database_path_of(const NodeConfig& node, DatabaseId id) {
 std::shared_ptr<DatabaseStore> open_node_databases(const std::string& engine,
                                                    const NodeConfig& node) {
   // It is missing only if the engine keeps no files. A failure shows when the catalog is written.
-  std::error_code ignored;
-  fs::create_directories(directory_of(node.database), ignored);
+  [[maybe_unused]] const std::error_code ignored =
+      create_durable_directories(directory_of(node.database));
   return std::make_shared<NodeDatabases>(engine, node);
 }
 

@@ -11,6 +11,7 @@
 
 #include "core/cluster/database_info.hpp"
 #include "core/replica/log_replay.hpp"
+#include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/cluster_files.hpp"
@@ -77,11 +78,9 @@ Member only_member(const LocalCopy& copy, Instance instance) {
 
 // Moves those of the files that exist into the directory.
 Result<void> set_aside(const fs::path& directory, const std::vector<fs::path>& files) {
-  std::error_code error;
   for (const fs::path& file : files) {
     if (!fs::exists(file)) continue;
-    fs::create_directories(directory, error);
-    if (error)
+    if (const std::error_code error = create_durable_directories(directory))
       return fail(ErrorCode::io_error,
                   "cannot create " + directory.string() + ": " + error.message());
     if (auto moved = rename_durably(file, directory / file.filename()); !moved) return moved;

@@ -1,5 +1,6 @@
 #include "server/tls/certificates.hpp"
 
+#include "core/storage/durable_directories.hpp"
 #include "server/tls/small_files.hpp"
 
 namespace quorate {
@@ -23,8 +24,7 @@ Result<void> save(const fs::path& directory, const std::string& name, const std:
 
 Result<std::vector<fs::path>> create_certificates(const fs::path& directory,
                                                   const std::vector<Holder>& holders) {
-  std::error_code error;
-  fs::create_directories(directory, error);
+  const std::error_code error = create_durable_directories(directory);
   if (error) return fail(ErrorCode::io_error, directory.string() + ": " + error.message() + ".");
   std::vector<fs::path> written;
   if (!fs::exists(directory / "ca.crt")) {

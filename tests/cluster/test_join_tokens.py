@@ -154,3 +154,10 @@ def test_init_leaves_the_files_of_another_node_alone(site):
     result = machine.run("quorate cluster init")
     assert result.returncode == 2 and "has the files of another node" in result.stderr, result
     assert [path.name for path in machine.data.rglob("*")] == ["n1", "data.db"]
+
+
+@pytest.mark.parametrize("directory", ["quorate-data", "./quorate-data/"])
+def test_a_second_join_with_a_relative_directory_names_the_node_that_is_there(site, directory):
+    result = site["first"].run(site.must("quorate cluster token") + f" --data-dir {directory}")
+    assert result.returncode == 2 and "already makes this machine a node" in result.stderr, result
+    assert "quorate serve --config" in result.stderr
