@@ -13,7 +13,9 @@ namespace quorate {
 namespace {
 
 // The clock may jump, and somebody may replace a file.
-constexpr std::chrono::seconds kLongestRenewalPause = std::chrono::hours(1);
+constexpr std::chrono::seconds kLongestRenewalPause{5};
+// Each failure is logged.
+constexpr std::chrono::seconds kFailedRenewalPause = std::chrono::minutes(10);
 
 }  // namespace
 
@@ -31,13 +33,16 @@ CertificateRenewer::CertificateRenewer(const CertificateAuthority& authority,
 
 std::chrono::seconds CertificateRenewer::renew_all() const {
   std::chrono::seconds pause = kLongestRenewalPause;
+  bool has_failed = false;
   for (const std::string& file : files_) {
-    if (const Result<std::chrono::seconds> next = renew_if_due(file))
+    if (const Result<std::chrono::seconds> next = renew_if_due(file)) {
       pause = std::min(pause, *next);
-    else
+    } else {
       spdlog::error("cannot renew the certificate {}: {}", file, next.error().message);
+      has_failed = true;
+    }
   }
-  return pause;
+  return has_failed ? kFailedRenewalPause : pause;
 }
 
 Result<std::chrono::seconds> CertificateRenewer::renew_if_due(const std::string& file) const {
@@ -51,8 +56,12 @@ Result<std::chrono::seconds> CertificateRenewer::renew_if_due(const std::string&
   }
   const auto [begin_s, end_s] = former->validity;
   const std::int64_t due_s = end_s - ((end_s - begin_s) / 3);
-  const std::chrono::seconds left(due_s - std::time(nullptr));
-  if (left.count() > 0 && hosts.size() == known) return left;
+  const std::int64_t now_s = std::time(nullptr);
+  const std::chrono::seconds left(due_s - now_s);
+  // It was issued while the clock was ahead. If not even the CA is valid yet, no certificate would
+  // help, and the clock may be behind now.
+  const bool is_early = now_s < begin_s && now_s >= authority_->certificate().validity.begin_s;
+  if (left.count() > 0 && !is_early && hosts.size() == known) return left;
   const Result<std::string> renewed =
       authority_->issue(former->holder, former->public_key, kNodeCertificateLifetime);
   if (!renewed) return fail(renewed);

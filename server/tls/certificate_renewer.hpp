@@ -17,9 +17,9 @@ inline constexpr std::chrono::days kNodeCertificateLifetime{90};
 
 class CertificateRenewer {
  public:
-  // Renews each of the files when a third of its lifetime is left, or if it lacks one of the hosts.
-  // It leaves those of other CAs alone. What is due now is renewed before this returns. Failures
-  // are logged, and retried. `authority` must outlive it.
+  // Renews each of the files when a third of its lifetime is left, if it is not valid yet, or if it
+  // lacks one of the hosts. It leaves those of other CAs alone. What is due now is renewed before
+  // this returns. Failures are logged, and retried. `authority` must outlive it.
   CertificateRenewer(const CertificateAuthority& authority, std::set<std::string> files,
                      std::vector<std::string> hosts);
 

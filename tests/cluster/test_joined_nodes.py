@@ -180,3 +180,16 @@ def test_a_dead_node_is_removed_in_dual_write_and_commands_say_what_is_wrong(sit
     assert "fewer than three" in site["first"].run("quorate node remove n3").stderr
     site.must("quorate sql 'CREATE TABLE t (x)'")
     assert "2 of 3 nodes" in site["first"].run("quorate node wait --count 3 --timeout 1").stderr
+
+
+def test_a_certificate_that_is_not_valid_yet_is_renewed(site):
+    site.init()
+    first, year_s = site["first"], 365 * 86_400
+    first.kill()
+    age_certificate(first, year_s, year_s + 90 * 86_400)
+    first.start()
+    site.must("quorate node wait")
+    # The same if the clock is corrected while the node runs.
+    early = age_certificate(first, year_s, year_s + 90 * 86_400)
+    assert wait_until(lambda: served_certificate(first) == certificate_of(first) != early, PATIENCE_S, 0.2)
+    site.must("quorate node wait")
