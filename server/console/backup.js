@@ -34,7 +34,7 @@ function Download({ session }) {
       </div>
       <${ProblemBox} problem=${problem} />
       <p class="quiet">A server with <code>--backup-to</code> can restore any point in time. To do so, run${" "}
-        <code>quorate restore --from … --to TIME --db restored.db</code>.</p>
+        <code>quorate restore --from … --database ${database} --to TIME --db restored.db</code>.</p>
     </section>`;
 }
 

@@ -63,6 +63,7 @@ def test_creating_switching_forking_and_deleting(server, open_page):  # noqa: F8
     page.wait_text("rum")
     page.press("Backup")
     page.wait("find('Download a backup').pathname === '/db/shop/v1/backup'")
+    page.wait_text("quorate restore --from … --database shop --to TIME")
 
     page.press("Switch database")
     page.press("Fork shop")
