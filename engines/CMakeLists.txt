@@ -68,6 +68,7 @@ add_library(quorate_engines STATIC
   sqlite/history/unrecorded_parents.cpp
   sqlite/import/application_mark.cpp
   sqlite/import/database_copy.cpp
+  sqlite/import/file_checks.cpp
   sqlite/import/foreign_database.cpp
   sqlite/import/node_database.cpp
   sqlite/import/plain_database.cpp

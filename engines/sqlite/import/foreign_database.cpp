@@ -3,15 +3,13 @@
 #include <SQLiteCpp/Transaction.h>
 #include <sqlite3.h>
 
-#include <array>
 #include <string>
-#include <string_view>
 
-#include "core/storage/file.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
+#include "engines/sqlite/import/file_checks.hpp"
 #include "engines/sqlite/import/utf16_database.hpp"
 #include "engines/sqlite/pages/own_row.hpp"
 #include "engines/sqlite/pages/write_ahead_log.hpp"
@@ -20,24 +18,6 @@
 
 namespace quorate {
 namespace {
-
-// SQLite itself would accept a file of a few bytes as an empty database, and one with a newer
-// format as read-only.
-Result<void> check_header(const std::filesystem::path& path) {
-  constexpr std::string_view kMagic("SQLite format 3\0", 16);
-  constexpr std::size_t kWriteVersion = 18;
-  constexpr std::size_t kReadVersion = 19;
-  constexpr char kWithLog = 2;
-  std::array<char, 100> header{};
-  const File file(path, O_RDONLY);
-  const bool is_read =
-      file.is_open() && ::read(file.descriptor(), header.data(), header.size()) == header.size();
-  if (!is_read || std::string_view(header.data(), kMagic.size()) != kMagic)
-    return fail(ErrorCode::corrupt, "It is not a SQLite database.");
-  if (header[kWriteVersion] > kWithLog || header[kReadVersion] > kWithLog)
-    return fail(ErrorCode::corrupt, "It has a format that this version of SQLite does not know.");
-  return {};
-}
 
 Result<void> check_encoding(SQLite::Database& database) {
   const std::string encoding = database.execAndGet("PRAGMA encoding").getString();
@@ -112,9 +92,22 @@ Result<void> accept_applications(const std::filesystem::path& file) {
   return mark_as_applications(file);
 }
 
+Error with_mount_advice(Error error) {
+  if (error.code != ErrorCode::sql_error && error.code != ErrorCode::forbidden_sql) return error;
+  if (!error.message.ends_with('.')) error.message += '.';
+  error.message +=
+      " If its application has collations, functions or modules of its own, import it with "
+      "`quorate db create NAME --file FILE --for-mount`, and use it through a mount.";
+  return error;
+}
+
 }  // namespace
 
 Result<void> check_foreign(const std::filesystem::path& file) {
+  // A new node has an empty file, and SQLite takes a single byte for that too.
+  if (std::filesystem::file_size(file) > 1) {
+    if (auto whole = check_whole_file(file); !whole) return whole;
+  }
   Connection connection(file, Connection::Access::inspect);
   for (const auto check : {check_encoding, check_page_table, check_soundness, check_cluster_names,
                            check_virtual_tables, check_reads, settle_indexes}) {
@@ -135,10 +128,14 @@ Result<void> take_in_journal(const std::filesystem::path& file) {
 }
 
 Result<void> accept_database(const std::filesystem::path& file, bool is_plain) {
-  if (auto known = check_header(file); !known) return known;
+  if (auto whole = check_whole_file(file); !whole) return whole;
+  // No mount shows `main`.
+  if (auto readable = is_plain ? check_no_cksumvfs(file) : Result<void>(); !readable)
+    return readable;
   if (is_plain && is_applications(file)) return accept_applications(file);
   if (auto converted = convert_to_utf8(file); !converted) return converted;
-  if (auto passed = check_foreign(file); !passed) return passed;
+  if (auto passed = guarded([&file] { return check_foreign(file); }); !passed)
+    return is_plain ? fail(with_mount_advice(passed.error())) : passed;
   Connection connection(file, Connection::Access::apply);
   SQLite::Database& database = connection.database();
   is_plain ? drop_own_tables(database) : create_own_table(database);

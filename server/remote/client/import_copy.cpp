@@ -7,6 +7,7 @@
 #include "core/storage/file.hpp"
 #include "core/storage/links.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
+#include "engines/sqlite/import/file_checks.hpp"
 #include "engines/sqlite/import/foreign_database.hpp"
 
 namespace quorate {
@@ -27,6 +28,12 @@ Result<void> check_not_in_use(const std::filesystem::path& file) {
 
 Result<ImportCopy> ImportCopy::of(const std::filesystem::path& file, bool is_for_mount) {
   if (auto unused = check_not_in_use(file); !unused) return fail(unused);
+  // The server could not tell any more once SQLite has written to the copy.
+  for (const auto check : {check_whole_file, check_whole_journal, check_no_cksumvfs}) {
+    if (const Result<void> passed = check(file); !passed)
+      return fail(passed.error().code,
+                  "Cannot import " + file.string() + ". " + passed.error().message);
+  }
   const char* const temporary = std::getenv("TMPDIR");
   std::string directory =
       std::string(temporary == nullptr ? "/var/tmp" : temporary) + "/quorate-import-XXXXXX";

@@ -1,0 +1,179 @@
+#include "engines/sqlite/import/file_checks.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "core/storage/file.hpp"
+#include "core/storage/links.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/pages/page_layout.hpp"
+
+namespace quorate {
+namespace {
+
+// A database, or a file beside it. One that is missing reads as empty. Throws ThrownError.
+class InspectedFile {
+ public:
+  explicit InspectedFile(const std::filesystem::path& database, const char* suffix = "")
+      : path_(with_suffix(link_target(database), suffix)), file_(path_, O_RDONLY) {}
+
+  std::uint64_t size() const { return file_.is_open() ? std::filesystem::file_size(path_) : 0; }
+  // Returns zeros for what lies beyond the end.
+  std::string read(std::uint64_t at, std::size_t count) const {
+    std::string bytes;
+    if (file_.is_open() && !read_at(file_, at, count, bytes))
+      throw ThrownError(file_error("read", path_).error());
+    bytes.resize(count);
+    return bytes;
+  }
+
+ private:
+  const std::filesystem::path path_;
+  const File file_;
+};
+
+struct WalSurvey {
+  std::string salt;
+  // The whole frames with that salt, and whether a part of another page follows them.
+  std::uint64_t frames = 0;
+  bool ends_within_page = false;
+  // The size of the database after the last commit; 0 if there is none.
+  PageNumber page_count = 0;
+  std::set<PageNumber> committed_pages = {};
+};
+
+WalSurvey survey_wal_of(const std::filesystem::path& file, std::uint32_t page_bytes) {
+  constexpr std::size_t kFirstFrameAt = 32;
+  constexpr std::size_t kPageInFrameAt = 24;
+  const InspectedFile wal(file, "-wal");
+  const std::uint64_t size = wal.size();
+  WalSurvey survey{.salt = wal.read(16, 8)};
+  std::set<PageNumber> pending;
+  for (std::uint64_t at = kFirstFrameAt; at + kPageInFrameAt < size;
+       at += kPageInFrameAt + page_bytes) {
+    const std::string frame = wal.read(at, kPageInFrameAt);
+    if (frame.substr(8, 8) != survey.salt || field_at(frame, 0) == 0) break;
+    survey.ends_within_page = at + kPageInFrameAt + page_bytes > size;
+    if (survey.ends_within_page) break;
+    ++survey.frames;
+    pending.insert(field_at(frame, 0));
+    if (field_at(frame, 4) == 0) continue;
+    survey.page_count = field_at(frame, 4);
+    survey.committed_pages.merge(pending);
+    pending.clear();
+  }
+  return survey;
+}
+
+// Returns an empty text unless the journal is hot.
+std::string hot_journal_header(const InspectedFile& journal) {
+  const std::string header = journal.read(0, 28);
+  return header.starts_with("\xd9\xd5\x05\xf9\x20\xa1\x63\xd7") ? header : "";
+}
+
+std::uint32_t little_endian_at(std::string_view bytes, std::size_t offset) {
+  return std::byteswap(field_at(bytes, offset));
+}
+
+// SQLite itself would accept a file of a few bytes as an empty database, and one with a newer
+// format as read-only.
+Result<void> check_header(std::string_view header, std::uint64_t size) {
+  constexpr std::string_view kMagic("SQLite format 3\0", 16);
+  constexpr std::size_t kWriteVersion = 18;
+  constexpr std::size_t kReadVersion = 19;
+  constexpr char kWithLog = 2;
+  if (size == 0) return fail(ErrorCode::corrupt, "It is empty.");
+  if (!header.starts_with(kMagic.substr(0, size)))
+    return fail(ErrorCode::corrupt, "It is not a SQLite database.");
+  if (size < kHeaderBytes)
+    return fail(ErrorCode::corrupt, "It is not a SQLite database: it is cut off in its header.");
+  const std::uint32_t page_bytes = layout_of(header, 0).page_bytes;
+  if (page_bytes < 512 || !std::has_single_bit(page_bytes))
+    return fail(ErrorCode::corrupt, "It is not a SQLite database: its page size is invalid.");
+  if (header[kWriteVersion] > kWithLog || header[kReadVersion] > kWithLog)
+    return fail(ErrorCode::corrupt, "It has a format that this version of SQLite does not know.");
+  return {};
+}
+
+Result<void> check_all_pages(const std::filesystem::path& file, std::string_view header,
+                             std::uint64_t size) {
+  PageLayout layout = layout_of(header, 0);
+  // Before 3.7, SQLite kept no page count, and updated only the first of these two counters.
+  if (layout.pages == 0 || field_at(header, 24) != field_at(header, 92))
+    layout.pages = static_cast<PageNumber>((size + layout.page_bytes - 1) / layout.page_bytes);
+  // An interrupted commit or checkpoint has written the header before the pages that it counts.
+  if (const std::string hot = hot_journal_header(InspectedFile(file, "-journal")); !hot.empty())
+    layout.pages = static_cast<PageNumber>(std::uint64_t{field_at(hot, 16)} * field_at(hot, 24) /
+                                           layout.page_bytes);
+  if (size >= layout.file_bytes()) return {};
+  const WalSurvey wal = survey_wal_of(file, layout.page_bytes);
+  if (wal.page_count != 0) layout.pages = std::min(layout.pages, wal.page_count);
+  for (auto page = static_cast<PageNumber>(size / layout.page_bytes) + 1; page <= layout.pages;
+       ++page) {
+    if (page == layout.lock_page() || wal.committed_pages.contains(page)) continue;
+    return fail(ErrorCode::corrupt, "It is cut off: it has " + std::to_string(size) + " of " +
+                                        std::to_string(layout.file_bytes()) +
+                                        " bytes. Copy it again from its source.");
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> check_whole_file(const std::filesystem::path& file) {
+  return guarded([&file]() -> Result<void> {
+    const InspectedFile database(file);
+    const std::string header = database.read(0, kHeaderBytes);
+    if (auto known = check_header(header, database.size()); !known) return known;
+    return check_all_pages(file, header, database.size());
+  });
+}
+
+Result<void> check_whole_journal(const std::filesystem::path& file) {
+  return guarded([&file]() -> Result<void> {
+    const InspectedFile journal(file, "-journal");
+    if (const std::string hot = hot_journal_header(journal); !hot.empty()) {
+      // The highest count stands for as many records as there are. Each is a page and 8 bytes.
+      const std::uint64_t records = field_at(hot, 8) == UINT32_MAX ? 0 : field_at(hot, 8);
+      const std::uint64_t end = field_at(hot, 20) + (records * (field_at(hot, 24) + 8UL));
+      if (journal.size() < std::max(end, hot.size()))
+        return fail(ErrorCode::corrupt,
+                    "Its -journal file is cut off. Copy both again from their source.");
+    }
+    const PageLayout layout = layout_of(InspectedFile(file).read(0, kHeaderBytes), 0);
+    const WalSurvey wal = survey_wal_of(file, layout.page_bytes);
+    // The WAL index has the number of committed frames, and their salt.
+    const std::string index = InspectedFile(file, "-shm").read(0, 40);
+    const bool had_more = index.ends_with(wal.salt) && little_endian_at(index, 16) > wal.frames;
+    if (!wal.ends_within_page && !had_more) return {};
+    return fail(ErrorCode::corrupt,
+                "Its -wal file is cut off. Copy both again from their source. If a crash has left "
+                "them so, import a copy made with SQLite's VACUUM INTO.");
+  });
+}
+
+Result<void> check_no_cksumvfs(const std::filesystem::path& file) {
+  return guarded([&file]() -> Result<void> {
+    const InspectedFile database(file);
+    const PageLayout layout = layout_of(database.read(0, kHeaderBytes), 0);
+    if (layout.page_bytes - layout.usable_bytes != 8) return {};
+    const std::string page = database.read(0, layout.page_bytes);
+    std::uint32_t first = 0;
+    std::uint32_t second = 0;
+    std::size_t at = 0;
+    for (; at < layout.usable_bytes; at += 8) {
+      first += little_endian_at(page, at) + second;
+      second += little_endian_at(page, at + 4) + first;
+    }
+    if (first != little_endian_at(page, at) || second != little_endian_at(page, at + 4)) return {};
+    return fail(ErrorCode::corrupt,
+                "Its pages have the checksums of cksumvfs, which Quorate does not maintain, so its "
+                "application could not read it. Import a copy without them: sqlite3 old.db .dump | "
+                "sqlite3 new.db");
+  });
+}
+
+}  // namespace quorate
