@@ -230,6 +230,7 @@ add_library(quorate_server STATIC
   history/handle_timeline.cpp
   history/history_access.cpp
   history/past_rows.cpp
+  history/position_stamp.cpp
   history/feeds/block_cache.cpp
   history/feeds/block_store.cpp
   history/feeds/block_walk.cpp

@@ -2,6 +2,7 @@
 
 #include "core/catalog/database_meta.hpp"
 #include "server/history/feed_position.hpp"
+#include "server/history/position_stamp.hpp"
 
 namespace quorate {
 
@@ -23,7 +24,9 @@ Result<std::string> list_mark(const DatabaseAccess& access) {
 }
 
 Result<void> check_list_mark(std::string_view given, std::string_view own, std::string_view name) {
-  if (given.empty() || given == own || (own.empty() && !is_mark_of_database(given))) return {};
+  if (given.empty() || without_stamp(given) == without_stamp(own) ||
+      (own.empty() && !is_mark_of_database(given)))
+    return {};
   return fail(ErrorCode::malformed_request,
               std::string(name) +
                   " is a position of another database or cluster. Use one of this database, or an "

@@ -8,6 +8,7 @@
 #include "server/api/served_database.hpp"
 #include "server/history/history_access.hpp"
 #include "server/history/history_handlers.hpp"
+#include "server/history/position_stamp.hpp"
 #include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 
@@ -111,9 +112,11 @@ HandlerResult put_history(const ServedDatabase& served, const HttpRequest& reque
                       .context = request.context};
   const Result<HistoryPage> before = co_await read_history(served.access, {}, options);
   if (!before) co_return fail(before);
-  const Result<WriteReceipt> receipt = co_await write_transaction(
-      served.access.database, settings_command(with_change(before->settings, *change)),
-      {.deadline = options.deadline, .context = request.context});
+  Transaction command = settings_command(with_change(before->settings, *change));
+  command.statements.push_back(note_command(kStampsNote, "yes").statements.front());
+  const Result<WriteReceipt> receipt =
+      co_await write_transaction(served.access.database, std::move(command),
+                                 {.deadline = options.deadline, .context = request.context});
   if (!receipt) co_return fail(receipt);
   options.min_index = receipt->index;
   Result<HistoryPage> after = co_await read_history(served.access, {}, options);

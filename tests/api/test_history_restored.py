@@ -1,6 +1,7 @@
 """A cluster that is restored from a backup has the history of that moment, and uses the later indexes again."""
 
 import pathlib
+import shutil
 import time
 from typing import Any
 
@@ -45,3 +46,38 @@ def test_a_backup_whose_history_has_expired_is_restored_exactly(make_server: Any
     restored = run("restore", "--from", tmp_path / "backup", "--to", kept["index"], "--db", database)
     assert restored.returncode == 0, restored.stderr
     assert make_server("--db", database, folder="restored").rows("SELECT a FROM t") == [[1]]
+
+
+def test_files_that_are_put_back_refuse_the_positions_of_lost_writes(make_server: Any, tmp_path: pathlib.Path) -> None:
+    def write(sql: str) -> None:
+        for name in names:
+            assert server.post(f"/db/{name}/v1/transactions", {"statements": [{"sql": sql}]}).ok
+
+    def changes(name: str, **params: str) -> Any:
+        return server.get(f"/db/{name}/v1/changes", params=params)
+
+    server, names = make_server(), ("main", "shop")
+    assert server.put("/v1/databases/shop", {}).ok
+    write("CREATE TABLE t (a INTEGER PRIMARY KEY)")
+    assert all(server.put(f"/db/{name}/v1/history", {"tables": ["t"]}).ok for name in names)
+    kept = {name: changes(name).json()["next"] for name in names}
+    assert server.stop() == 0
+    shutil.copytree(server.folder, tmp_path / "copy")
+    server.start()
+    for number in range(3):
+        write(f"CREATE TABLE unrecorded{number} (a)")
+    idle = [(name, changes(name, after=kept[name]).json()["next"]) for name in names]
+    write("INSERT INTO t VALUES (-1)")
+    lost = [(name, changes(name, after=kept[name]).json()["events"][0]["position"]) for name in names]
+    assert all(changes(name, after=position).ok for name, position in idle + lost)
+    assert server.stop() == 0
+
+    shutil.rmtree(server.folder)
+    (tmp_path / "copy").rename(server.folder)
+    server.start()
+    assert_problem(changes("main", after=lost[0][1]), 410, "history_gone")
+    for key in range(8):
+        write(f"INSERT INTO t VALUES ({key})")
+    for name, position in idle + lost:
+        assert "put back" in assert_problem(changes(name, after=position), 410, "history_gone")["detail"]
+    assert [len(changes(name, after=kept[name]).json()["events"]) for name in names] == [8, 8]

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/data/bytes.hpp"
+#include "core/history/last_entry_query.hpp"
 #include "core/util/digest.hpp"
 #include "engines/sqlite/pages/history_keys.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
@@ -177,6 +178,11 @@ HistoryPage HistoryStore::read(const HistoryQuery& query, std::uint64_t through)
     read_blocks_of_row(query, *query.row, page);
   } else if (query.max_bytes != 0) {
     read_blocks(query, page);
+  } else if (is_last_entry_query(query)) {
+    const auto found = last_until(std::min(query.from, HistoryPlace::end_of(through)));
+    page.blocks.push_back({.place = {.index = found ? found->place.index : stored.oldest},
+                           .time_us = found ? found->time_us : stored.oldest_us,
+                           .bytes = {}});
   }
   if (!query.wants_notes) return page;
   RawStatement notes(state_.getHandle(), "SELECT key, value FROM history_notes");

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "server/history/change_json.hpp"
+#include "server/history/position_stamp.hpp"
 
 namespace quorate {
 
@@ -14,6 +15,8 @@ FeedReader::FeedReader(const FeedServices& feeds, const HttpRequest& request, Fe
       interest_(subscription() == nullptr ? own_interest_ : subscription()->interest()),
       format_(std::move(format)),
       rows_(std::move(start.rows)),
+      position_(start.position),
+      stamp_(std::move(start.stamp)),
       cursor_({.feeds = feeds,
                .interest = interest_,
                .sink = *this,
@@ -43,6 +46,17 @@ boost::asio::awaitable<OrProblem<void>> FeedReader::read(Deadline wait_until) {
   co_return step ? OrProblem<void>() : std::unexpected(std::move(step.error()));
 }
 
+boost::asio::awaitable<void> FeedReader::advance_position() {
+  const FeedPosition reached = cursor_.spot().position;
+  if (!stamp_.empty() && reached.index() != position_.index()) {
+    Result<std::string> stamp =
+        co_await read_stamped_mark(feeds().access, format_.mark, reached.index());
+    if (!stamp) co_return;
+    stamp_ = std::move(*stamp);
+  }
+  position_ = reached;
+}
+
 bool FeedReader::take_change(const DecidedEvent& transaction, const OutgoingText& change) {
   std::string& out = text().own;
   if (open_at_) {
@@ -67,7 +81,10 @@ void FeedReader::take_event(const DecidedEvent& event, FeedPosition position) {
     event.append_members(out);
     is_redefined_ = true;
   }
-  const std::string id = to_string(position) + format_.mark;
+  if (!stamp_.empty() && position.index() != position_.index())
+    stamp_ = stamped_mark(format_.mark, event.block);
+  position_ = position;
+  const std::string id = to_string(position) + mark();
   out.append(R"(,"position":")").append(id).append("\"}");
   if (format_.is_stream) out.append("\nid: ").append(id).append("\n\n");
   ++events_;

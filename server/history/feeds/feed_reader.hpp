@@ -22,7 +22,12 @@ class FeedReader : public CountedBody, private ChangeSink {
   bool take_back_open_event();
   bool is_full() const final { return events_ >= format_.limit; }
 
-  const std::string& mark() const { return format_.mark; }
+  // Moves position() to the cursor's. If its stamp cannot be read now, it stays where it is, which
+  // is never before the last event.
+  boost::asio::awaitable<void> advance_position();
+  // What the client is told to continue from.
+  const FeedPosition& position() const { return position_; }
+  const std::string& mark() const { return stamp_.empty() ? format_.mark : stamp_; }
   bool has_events() const { return events_ != 0; }
   bool is_within_event() const { return open_at_.has_value(); }
   // Whether a position may be sent now.
@@ -40,6 +45,9 @@ class FeedReader : public CountedBody, private ChangeSink {
   const Interest& interest_;
   const EventFormat format_;
   std::unique_ptr<CurrentRows> rows_;
+  FeedPosition position_;
+  // See FeedStart::stamp.
+  std::string stamp_;
   HistoryCursor cursor_;
   // Those with a position.
   std::size_t events_ = 0;

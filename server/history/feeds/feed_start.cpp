@@ -5,6 +5,7 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/history/history_access.hpp"
+#include "server/history/position_stamp.hpp"
 #include "server/rows/row_page.hpp"
 
 namespace quorate {
@@ -112,12 +113,13 @@ RowAnswer<void> check_feed_tables(const DatabaseAccess& access, RowOptions optio
 }
 
 std::string foreign_position_text(const FeedRequest& feed) {
-  if (is_mark_of_database(feed.after_mark) || is_mark_of_database(feed.format.mark)) {
+  if (without_stamp(feed.after_mark) != without_stamp(feed.format.mark)) {
     return "The position is of another database: one with another name, an earlier one of this "
            "name, or one of another cluster. Begin again with rows=true.";
   }
   return "The position is of another cluster, such as the one that this cluster was restored or "
-         "recovered from. Begin again with rows=true.";
+         "recovered from, or of writes that were lost when its files were put back from a copy. "
+         "Begin again with rows=true.";
 }
 
 }  // namespace
@@ -127,7 +129,7 @@ awaitable<Result<HistoryPage>> read_latest_head(const DatabaseAccess& access,
                                                 std::uint64_t min_index) {
   const auto patience = std::min(kStartPatience, access.limits.default_timeout);
   return read_history(
-      access, {},
+      access, {.wants_notes = true},
       {.min_index = min_index, .deadline = deadline_after(patience), .context = request.context});
 }
 
@@ -153,7 +155,10 @@ awaitable<OrProblem<FeedStart>> start_feed(const FeedServices& feeds, const Http
                   .position = feed.after.value_or(FeedPosition::after(head->through)),
                   .index = head->through,
                   .checked_index = head->through};
-  if (!feed.after_mark.empty() && feed.after_mark != feed.format.mark) {
+  const Result<bool> is_own =
+      co_await is_own_mark(feeds.access, *head, feed.after_mark, start.position.index());
+  if (!is_own) co_return problem_of(is_own.error(), request);
+  if (!*is_own) {
     const HistoryGap gap{.detail = foreign_position_text(feed), .oldest = head->through};
     co_return std::unexpected(gap_response(gap, request.context.id));
   }
@@ -177,12 +182,19 @@ awaitable<OrProblem<FeedStart>> start_feed(const FeedServices& feeds, const Http
   for (const RowFilter& filter : *filters) start.interest.cost_per_byte += cost_of_filter(filter);
   if (auto reach = check_reach(*head, start.interest, start.position.done(), request); !reach)
     co_return std::unexpected(std::move(reach.error()));
-  if (!feed.wants_rows) co_return start;
-  auto rows = co_await open_feed_rows(feeds, request, feed, *head, *filters);
-  if (!rows) co_return problem_of(rows.error(), request);
-  start.rows = std::move(*rows);
-  if (start.rows) start.index = start.rows->index();
-  start.position = FeedPosition::after(start.index);
+  if (feed.wants_rows) {
+    auto rows = co_await open_feed_rows(feeds, request, feed, *head, *filters);
+    if (!rows) co_return problem_of(rows.error(), request);
+    start.rows = std::move(*rows);
+    if (start.rows) start.index = start.rows->index();
+    start.position = FeedPosition::after(start.index);
+  }
+  if (!head->notes.contains(kStampsNote)) co_return start;
+  Result<std::string> stamp = feed.after_mark;
+  if (feed.after_mark.empty() || feed.after_mark == feed.format.mark)
+    stamp = co_await read_stamped_mark(feeds.access, feed.format.mark, start.position.index());
+  if (!stamp) co_return problem_of(stamp.error(), request);
+  start.stamp = std::move(*stamp);
   co_return start;
 }
 

@@ -16,6 +16,8 @@ namespace quorate {
 struct FeedStart {
   Interest interest;
   FeedPosition position = {};
+  // The stamped mark of that position; empty if the database issues none.
+  std::string stamp = {};
   // Every write that was acknowledged before the request is at this index or before.
   std::uint64_t index = 0;
   // The settings of the history were checked at this index, which may be before that of the rows.
@@ -24,7 +26,7 @@ struct FeedStart {
   std::unique_ptr<CurrentRows> rows = {};
 };
 
-// Reads the settings and the latest index, which a majority confirms. Errors: those of
+// Reads the settings, the notes and the latest index, which a majority confirms. Errors: those of
 // read_history().
 boost::asio::awaitable<Result<HistoryPage>> read_latest_head(const DatabaseAccess& access,
                                                              const HttpRequest& request,

@@ -49,10 +49,10 @@ class FeedPage final : public FeedReader {
     if (has_read && !is_complete()) co_return true;
     if (!has_read && (!has_events() || !take_back_open_event()))
       co_return std::unexpected(std::move(has_read.error()));
-    const FeedPosition& position = cursor().spot().position;
-    const bool has_more = !has_read || position.done() < cursor().known_index();
+    co_await advance_position();
+    const bool has_more = !has_read || position().done() < cursor().known_index();
     std::string& out = text().own;
-    out.append(R"(],"next":")").append(to_string(position)).append(mark());
+    out.append(R"(],"next":")").append(to_string(position())).append(mark());
     out.append(has_more ? R"(","has_more":true,"index":)" : R"(","has_more":false,"index":)");
     out.append(std::to_string(cursor().known_index())).append("}");
     co_return false;
@@ -96,7 +96,8 @@ class FeedStream final : public FeedReader {
     }
     if (!has_read) co_return end_with(has_read.error(), !take_back_open_event());
     if (text().empty() && is_progress_due()) {
-      append_progress_event(text().own, cursor().spot().position, mark());
+      co_await advance_position();
+      append_progress_event(text().own, position(), mark());
       is_current_ = cursor().has_caught_up();
     }
     if (!text().empty()) progress_at_ = deadline_after(feeds().options.progress_every);

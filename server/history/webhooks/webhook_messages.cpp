@@ -5,6 +5,7 @@
 #include "core/util/digest.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/history/change_json.hpp"
+#include "server/history/position_stamp.hpp"
 
 namespace quorate {
 namespace {
@@ -77,6 +78,7 @@ bool WebhookMessages::take_change(const DecidedEvent& transaction, const Outgoin
 
 void WebhookMessages::take_event(const DecidedEvent& event, FeedPosition position) {
   begin(event);
+  position_mark_ = stamps_ ? stamped_mark(mark_, event.block) : mark_;
   complete(event.type, position);
 }
 
@@ -98,7 +100,8 @@ void WebhookMessages::complete(std::string_view type, std::optional<FeedPosition
     message_.body.append(changes);
     body += ']';
   }
-  if (position) append_json_string(body += R"(,"position":)", to_string(*position) + mark_);
+  if (position)
+    append_json_string(body += R"(,"position":)", to_string(*position) + position_mark_);
   body += "}}";
   message_.id = "msg_" + webhook_.id + '_' + name + mark_;
   message_.position = position;

@@ -25,6 +25,9 @@ class WebhookMessages : public ChangeSink {
   // empty.
   WebhookMessages(Webhook webhook, std::string mark, std::string_view database);
 
+  // Whether positions get a stamp from now on (server/history/position_stamp.hpp). Ids never do.
+  void stamp_positions(bool stamps) { stamps_ = stamps; }
+
   // Replaces the message with the one that tells that the database has been deleted.
   void make_last_message();
 
@@ -44,6 +47,9 @@ class WebhookMessages : public ChangeSink {
   void complete(std::string_view type, std::optional<FeedPosition> position);
 
   const std::string mark_;
+  bool stamps_ = false;
+  // Of the latest event.
+  std::string position_mark_;
   // The JSON member that names the database, or nothing.
   std::string database_member_;
   // Of the message's event: its members, and its index and number within the entry.
