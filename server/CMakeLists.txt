@@ -137,6 +137,7 @@ add_library(quorate_server STATIC
   backup/backup_store.cpp
   backup/backup_watch.cpp
   backup/backup_writer.cpp
+  backup/clock_check.cpp
   backup/content_chain.cpp
   backup/database_list.cpp
   backup/database_rebuilder.cpp

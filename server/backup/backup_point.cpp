@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "server/backup/clock_check.hpp"
 #include "server/backup/log_cutter.hpp"
 
 namespace quorate {
@@ -78,6 +79,7 @@ std::optional<Digest> digest_at(const BackupCatalog& files, Index index) {
 }
 
 Result<BackupPoint> find_point(BackupReader& reader, const BackupMoment& moment, bool is_for_main) {
+  if (auto certain = check_time_is_unambiguous(reader, moment); !certain) return fail(certain);
   const std::vector<BackupManifest> starts = starting_points(reader.files(), is_for_main);
   const BackupManifest* earliest = nullptr;
   for (const BackupManifest& start : std::views::reverse(starts)) {

@@ -14,6 +14,7 @@
 #include "core/util/random_number.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/registry.hpp"
+#include "server/backup/clock_check.hpp"
 #include "server/backup/database_restore.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/embedded_cluster.hpp"
@@ -47,6 +48,8 @@ class Restoring {
       : store_(store), catalog_(catalog), on_read_(on_read) {}
 
   Result<RestoredNode> run(const BackupMoment& moment, const NodeConfig& node) {
+    BackupReader reader(store_, catalog_);
+    if (auto certain = check_time_is_unambiguous(reader, moment); !certain) return fail(certain);
     RestoredNode restored{.cluster_id = to_text(random_number())};
     const Result<void> read = read_moment(moment, node, restored);
     if (read) return restored;

@@ -6,6 +6,7 @@
 #include "core/catalog/catalog.hpp"
 #include "core/storage/log_rescue.hpp"
 #include "core/wire/batch_codec.hpp"
+#include "server/backup/clock_check.hpp"
 
 namespace quorate {
 namespace {
@@ -59,7 +60,15 @@ Result<void> LogCutter::cut(const Target& target, const Write& write) {
 
 Result<void> LogCutter::read(const Target& target, const Write& write) {
   Pending pending;
+  std::int64_t previous_ms = 0;
   const auto take = [&](Entry entry) -> Result<void> {
+    const Result<std::int64_t> time_ms = time_ms_of(entry);
+    if (!time_ms) return fail(time_ms);
+    // A file ends where the clock was set back, so that the names show the step.
+    if (*time_ms != 0 && *time_ms < std::exchange(previous_ms, *time_ms) - kMaxTimeDisorderMs &&
+        pending.whole != 0) {
+      if (auto written = write_file(pending, target, false, write); !written) return written;
+    }
     // Not before another entry has come, because the last file is special.
     while (pending.bytes >= kBackupFileBytes) {
       if (auto written = write_file(pending, target, false, write); !written) return written;
@@ -101,7 +110,7 @@ Result<void> LogCutter::write_file(Pending& pending, const Target& target, bool 
     latest_ms = std::max(latest_ms, *time_ms);
     if (auto taken = content_.take(entry); !taken) return taken;
   }
-  time_ms_ = std::max(time_ms_, latest_ms);
+  if (latest_ms != 0) time_ms_ = latest_ms;
   was_replaced_ |= content_.take_replacement();
   if (is_last && !content_.arrive_at(target.digest))
     return fail(ErrorCode::identity_mismatch, "The cluster has another history than the backup.");
