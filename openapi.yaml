@@ -8042,7 +8042,7 @@ components:
           type: string
     BackupState:
       type: object
-      description: The continuous backup. Absent unless the leader keeps one.
+      description: The continuous backup. It is `failing` while a data node lacks `backup-to`. Absent if the cluster has none.
       required: [state, restore_check]
       properties:
         state:

@@ -134,6 +134,7 @@ add_library(quorate_server STATIC
   backup/backup_point.cpp
   backup/backup_reader.cpp
   backup/backup_restore.cpp
+  backup/backup_roster.cpp
   backup/backup_store.cpp
   backup/backup_watch.cpp
   backup/backup_writer.cpp
@@ -153,6 +154,7 @@ add_library(quorate_server STATIC
   backup/restore_check.cpp
   backup/restore_upload.cpp
   backup/restored_node.cpp
+  backup/roster_keeper.cpp
   backup/s3_store.cpp
   backup/snapshot_parts.cpp
   backup/timeline_claim.cpp
@@ -280,6 +282,7 @@ add_library(quorate_server STATIC
   history/webhooks/webhook_sender.cpp
   history/webhooks/webhook_signature.cpp
   history/webhooks/webhook_target.cpp
+  health/backup_verdict.cpp
   health/cluster_verdicts.cpp
   health/health.cpp
   health/health_notifier.cpp

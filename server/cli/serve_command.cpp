@@ -24,6 +24,7 @@
 #include "server/app/node_credentials.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restore_upload.hpp"
+#include "server/backup/roster_keeper.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cli/file_limit.hpp"
 #include "server/cluster/cluster_member.hpp"
@@ -304,6 +305,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
                          take_first_admin ? take_first_admin : announce_admin);
     });
   }
+  std::jthread roster = keep_backup_roster(**cluster, !config.backup.to.empty());
   HealthNotifier notifier(manager, services);
   wait_for_ending_signal([&] {
     manager.report_reloading();
@@ -311,6 +313,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
     manager.report_reloaded();
   });
   first_admin = {};
+  roster = {};
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
       !config.cluster.member.id.empty() || loaded.given.contains("shutdown-delay-ms");

@@ -153,3 +153,22 @@ tests:
           - {labels: '{alertname="QuorateFileDescriptors", job="quorate", instance="a"}', value: 1}
           - {labels: '{alertname="QuorateRestarts", job="quorate", instance="b"}', value: 1}
           - {labels: '{alertname="QuorateNotScraped", job="quorate", instance="c"}', value: 1}
+
+  - name: a leader without backup-to takes over
+    interval: 1m
+    input_series:
+      - {series: 'quorate_backup_complete_timestamp_seconds{job="quorate", instance="a"}', values: 0+60x4 stale}
+      - {series: 'quorate_backup_unconfigured_nodes{job="quorate", instance="a"}', values: 0x4 1x10}
+    promql_expr_test:
+      - expr: max by (alertname) (ALERTS{alertstate="firing", alertname=~"QuorateBackup.*"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: max by (alertname) (ALERTS{alertstate="firing", alertname=~"QuorateBackup.*"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupUnconfigured"}', value: 1}
+      - expr: max by (alertname) (ALERTS{alertstate="firing", alertname=~"QuorateBackup.*"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupUnconfigured"}', value: 1}
+          - {labels: '{alertname="QuorateBackupGone"}', value: 1}

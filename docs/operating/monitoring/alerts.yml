@@ -147,6 +147,28 @@ groups:
             The leader cannot write to what --backup-to names; its log says why. The backup goes on by itself as soon as it
             can (docs/operating/recovery.md).
 
+      - alert: QuorateBackupUnconfigured
+        expr: max by (job) (quorate_backup_unconfigured_nodes) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: The backups of {{ $labels.job }} have ended, or will end under another leader
+          description: >-
+            A data node lacks --backup-to, and `quorate status` names it. Add the setting there, and restart the node
+            (docs/operating/backups.md).
+
+      # QuorateBackupLate cannot fire without its metric.
+      - alert: QuorateBackupGone
+        expr: >-
+          max by (job) (max_over_time(quorate_backup_complete_timestamp_seconds[1d]))
+          unless max by (job) (quorate_backup_complete_timestamp_seconds)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: No node of {{ $labels.job }} reports a backup any more
+          description: Check that there is a leader, and that it has --backup-to (docs/operating/backups.md).
+
       # A backup that has never been written has no age.
       - alert: QuorateBackupFails
         expr: sum by (job) (increase(quorate_backup_failures_total[5m])) > 0

@@ -10,6 +10,7 @@
 #include "server/api/admin/node_admission.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/health/backup_verdict.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_reader.hpp"
@@ -93,6 +94,7 @@ HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& re
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   Health health = co_await judge_health(services, request.context);
+  co_await judge_backup_settings(services, health);
   if (request.is_of_tenant) health = health_for_tenant(std::move(health));
   co_return HttpResponse{.body = to_text(to_json(health, services.legacy_roles))};
 }

@@ -19,6 +19,7 @@
 #include "server/api/admin/metric_label.hpp"
 #include "server/api/admin/mount_metrics.hpp"
 #include "server/api/cluster_services.hpp"
+#include "server/health/backup_verdict.hpp"
 #include "server/health/health.hpp"
 #include "server/history/feeds/feed_services.hpp"
 #include "server/history/webhooks/webhook_control.hpp"
@@ -285,7 +286,8 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
                    "The metrics are about the whole cluster, and this login of user " +
                        request.context.user + " is limited to some databases.");
   }
-  const Health health = co_await judge_health(services, request.context);
+  Health health = co_await judge_health(services, request.context);
+  const std::optional<std::size_t> lacking = co_await judge_backup_settings(services, health);
   HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
   std::string& out = response.body;
   append_process(out, std::chrono::steady_clock::now() - services.began);
@@ -310,6 +312,11 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
   }
   append_statements(out, main.activity.statements, request.context.rights);
   append_certificates(out, services.certificates);
+  if (lacking) {
+    append_gauge(out, "quorate_backup_unconfigured_nodes",
+                 "Data nodes that lack backup-to in a cluster that has had backups.",
+                 static_cast<double>(*lacking));
+  }
   if (services.backup_keeper) append_backup(out, *services.backup_keeper);
   co_return response;
 }

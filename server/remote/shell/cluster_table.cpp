@@ -59,7 +59,6 @@ void remove_empty_columns(TextTable& table) {
   }
 }
 
-// The table has the reason why a backup fails, as the leader's detail.
 std::string backup_lines(const JsonTree& backup) {
   std::string state = backup.value("state", "");
   std::ranges::replace(state, '_', ' ');
@@ -68,6 +67,7 @@ std::string backup_lines(const JsonTree& backup) {
     out += "; has everything up to " + on_one_line(backup.value("complete_at", "")) + ", index " +
            std::to_string(backup.value("index", std::uint64_t{0}));
   }
+  if (backup.contains("detail")) out += ". " + on_one_line(backup.value("detail", ""));
   const JsonTree check = backup.value("restore_check", JsonTree::object());
   out += "\nRestore check: ";
   if (check.contains("detail"))

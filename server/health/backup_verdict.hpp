@@ -1,0 +1,17 @@
+// Judges whether the continuous backup has ended, or would end under another leader, because a node
+// lacks --backup-to.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "server/health/health.hpp"
+
+namespace quorate {
+
+// Marks the backup in `health` as failing if so, and tells why in the details of those nodes.
+// Returns their number, or nullopt if this process cannot read. Takes at most a second.
+boost::asio::awaitable<std::optional<std::size_t>> judge_backup_settings(
+    const ClusterServices& services, Health& health);
+
+}  // namespace quorate
