@@ -10,6 +10,7 @@
 #include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate {
 namespace {
@@ -46,22 +47,20 @@ struct WalSurvey {
 };
 
 WalSurvey survey_wal_of(const std::filesystem::path& file, std::uint32_t page_bytes) {
-  constexpr std::size_t kFirstFrameAt = 32;
-  constexpr std::size_t kPageInFrameAt = 24;
   const InspectedFile wal(file, "-wal");
   const std::uint64_t size = wal.size();
   WalSurvey survey{.salt = wal.read(16, 8)};
   std::set<PageNumber> pending;
-  for (std::uint64_t at = kFirstFrameAt; at + kPageInFrameAt < size;
-       at += kPageInFrameAt + page_bytes) {
-    const std::string frame = wal.read(at, kPageInFrameAt);
+  for (std::uint64_t at = kWalHeaderBytes; at + kFrameHeaderBytes < size;
+       at += kFrameHeaderBytes + page_bytes) {
+    const std::string frame = wal.read(at, kFrameHeaderBytes);
     if (frame.substr(8, 8) != survey.salt || field_at(frame, 0) == 0) break;
-    survey.ends_within_page = at + kPageInFrameAt + page_bytes > size;
+    survey.ends_within_page = at + kFrameHeaderBytes + page_bytes > size;
     if (survey.ends_within_page) break;
     ++survey.frames;
     pending.insert(field_at(frame, 0));
-    if (field_at(frame, 4) == 0) continue;
-    survey.page_count = field_at(frame, 4);
+    if (field_at(frame, kCommitMarkField) == 0) continue;
+    survey.page_count = field_at(frame, kCommitMarkField);
     survey.committed_pages.merge(pending);
     pending.clear();
   }
