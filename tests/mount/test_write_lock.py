@@ -34,6 +34,7 @@ while count < 60:
     count = database.execute("INSERT INTO t VALUES (?)", sys.argv[2:]).lastrowid
     time.sleep(0.05)
     database.execute("COMMIT")
+    time.sleep(0.005)
 """
 
 
