@@ -399,6 +399,7 @@ add_library(quorate_server STATIC
   remote/migrations/migration_markers.cpp
   remote/migrations/migration_names.cpp
   remote/migrations/migration_plan.cpp
+  remote/migrations/migration_reversal.cpp
   remote/migrations/migration_script.cpp
   remote/migrations/migration_sections.cpp
   remote/migrations/migration_text.cpp

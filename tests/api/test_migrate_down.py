@@ -97,3 +97,22 @@ def test_a_history_of_the_previous_release_stays_valid(node, migrate):
     assert migrate(files) == "nothing to apply\n"
     assert migrate({name: text.replace("\n", "\r\n") for name, text in files.items()}) == "nothing to apply\n"
     assert "1.sql was applied, and has changed" in migrate({"1.sql": DBMATE + "drop table more;"}, status=1)
+
+
+def test_a_way_down_is_known_by_what_it_does(node, migrate):
+    create, drop = "CREATE TABLE IF NOT EXISTS mooring (id);", 'DROP TABLE IF EXISTS main."Mooring";'
+    comments = ["-- Down Migration: remove moorings", "/* DOWN (run by hand) */", "-- == 2. down, if needed ==",
+                "-- Downgrade to version 1", "-- Rollback: remove moorings", "-- To undo this, run:",
+                "-- ──\u00a0Down—remove moorings"]
+    files = [f"{create}\n{comment}\nDELETE FROM mooring;\n{drop}" for comment in comments]
+    files += [f"{up};\r\n-- Down: as it was\r\n{down}" for up, down in (
+        ("ALTER TABLE a ADD b", "ALTER TABLE a DROP COLUMN b"), ("CREATE UNIQUE INDEX i ON a (b)", "DROP INDEX i"),
+        ("ALTER TABLE a RENAME TO b", "ALTER TABLE b RENAME TO a"), ("INSERT INTO a VALUES (1)", "DELETE FROM a"),
+        ("UPDATE a SET b = b * 100", "UPDATE a SET b = b / 100"), ("DROP VIEW v", "CREATE VIEW v AS SELECT 1"))]
+    for text in files:
+        assert "Line 2: This comment may begin the way down" in migrate({"1.sql": text}, status=1), text
+    assert "way down" in migrate({"1.sql": "-- +goose Up\n" + files[0]}, status=1)
+    assert tables(node) == set()
+    migrate({"1.sql": f"{create}\n-- Revert the old prices\nCREATE TABLE a AS SELECT * FROM mooring;\n{drop}",
+             "2.sql": f"CREATE TABLE b (c);\n-- Down: DROP TABLE b;\n{create}\n-- Not needed any more\n{drop}"})
+    assert tables(node) == {"a", "b"}

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "server/remote/migrations/migration_markers.hpp"
+#include "server/remote/migrations/migration_reversal.hpp"
 #include "server/remote/migrations/migration_words.hpp"
 
 namespace quorate {
@@ -35,12 +36,23 @@ class SectionReader {
     if (block_) return refuse(*block_, "StatementBegin has no StatementEnd. Add it.");
     if (early_down_ && !has_up_marker_)
       return refuse(*early_down_, "The file has a Down marker, but no Up marker. Add one.");
+    if (const std::optional<std::size_t> comment = find_reversal(up_, dialect_)) {
+      return refuse_in(
+          up_, *comment,
+          "This comment may begin the way down: the SQL below it reverses the SQL above. "
+          "Mark the sections with \"-- migrate:up\" and \"-- migrate:down\", or reword it.");
+    }
     return std::move(up_);
   }
 
  private:
   std::unexpected<Error> refuse(std::size_t place, const std::string& why) const {
-    const auto line = std::ranges::count(file_.substr(0, place), '\n') + 1;
+    return refuse_in(file_, place, why);
+  }
+
+  static std::unexpected<Error> refuse_in(std::string_view text, std::size_t place,
+                                          const std::string& why) {
+    const auto line = std::ranges::count(text.substr(0, place), '\n') + 1;
     return fail(ErrorCode::malformed_request, "Line " + std::to_string(line) + ": " + why);
   }
 
