@@ -469,6 +469,7 @@ add_library(quorate_server STATIC
   rows/handle_row_versions.cpp
   rows/handle_rows.cpp
   rows/handle_tables.cpp
+  rows/kept_json.cpp
   rows/page_ranges.cpp
   rows/row_access.cpp
   rows/row_body.cpp

@@ -2,6 +2,7 @@
 
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/values/conversions.hpp"
+#include "server/json/base64.hpp"
 #include "server/json/json_document.hpp"
 #include "server/json/json_writer.hpp"
 #include "server/json/parameters_json.hpp"
@@ -16,8 +17,11 @@ bool is_stored_bare(JsonValue& value, SqlDialect dialect) {
   if (const auto* const text = value.as<std::string>())
     return !is_sqlite || (!is_json_document(*text) && !number_in_text(*text));
   // As everywhere else, this means bytes.
-  if (const auto* const object = value.as<JsonValue::Object>())
-    return is_sqlite && object->size() == 1 && object->front().name == "base64";
+  if (auto* const object = value.as<JsonValue::Object>()) {
+    if (!is_sqlite || object->size() != 1 || object->front().name != "base64") return false;
+    const auto* const encoded = object->front().value.as<std::string>();
+    return encoded != nullptr && decode_base64(*encoded).has_value();
+  }
   return value.as<bool>() == nullptr && value.as<JsonValue::Array>() == nullptr;
 }
 

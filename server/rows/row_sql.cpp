@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "core/util/quoting.hpp"
+#include "server/rows/kept_json.hpp"
 
 namespace quorate {
 
@@ -32,6 +33,13 @@ class SqlBuilder {
   SqlBuilder& value(Value value) {
     values_.push_back(std::move(value));
     return add("?");
+  }
+  // For a column of a row that exists.
+  SqlBuilder& new_value(const std::string& name, Value sent) {
+    if (!keeps_stored_json(layout_, name)) return value(std::move(sent));
+    values_.push_back(std::move(sent));
+    values_.push_back(base64_of(values_.back()));
+    return add(stored_or_sent(column(name), "?"));
   }
   SqlBuilder& table() { return add(table_); }
 
@@ -133,10 +141,12 @@ Statement insert_or_update(const RowLayout& layout, const ColumnValues& values,
     for (const auto& [column, value] : values) {
       const bool is_version = layout.version && column == sql.version();
       const std::string name = quoted_name(column);
-      changes +=
-          (changes.empty() ? "" : ", ") + name + " = " +
-          (is_version ? if_counter(layout.kind_of_version, "excluded." + name, sql.next_version())
-                      : "excluded." + name);
+      std::string sent = "excluded." + name;
+      if (keeps_stored_json(layout, column))
+        sent = stored_or_sent(sql.column(column), sent);
+      else if (is_version)
+        sent = if_counter(layout.kind_of_version, sent, sql.next_version());
+      changes.append(changes.empty() ? "" : ", ").append(name).append(" = ").append(sent);
     }
     if (layout.kind_of_version.has_own_default && lacks_version(layout, values))
       changes +=
@@ -186,6 +196,9 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
                                    const OnConflict& conflict, bool returns_rows) {
   std::vector<Statement> statements;
   const auto name_of = [](const auto& value) -> const std::string& { return value.first; };
+  const auto may_keep = [&](const auto& value) {
+    return conflict.if_exists == IfExists::update && keeps_stored_json(layout, value.first);
+  };
   for (ColumnValues& row : rows) add_version(layout, row), std::ranges::sort(row, {}, name_of);
   for (auto first = rows.begin(); first != rows.end();) {
     const auto last = std::find_if(first, rows.end(), [&](const ColumnValues& row) {
@@ -196,9 +209,13 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
     ParameterRowsWriter writer;
     for (auto row = first; row != last; ++row) {
       for (const auto& [column, value] : *row) writer.put(value);
+      for (const auto& each : *row) {
+        if (may_keep(each)) writer.put(base64_of(each.second));
+      }
       writer.end_row();
     }
-    const std::size_t width = first->size();
+    const std::size_t width =
+        first->size() + static_cast<std::size_t>(std::ranges::count_if(*first, may_keep));
     // Without any values, each row is a statement of its own.
     first = width == 0 ? first + 1 : last;
     if (width != 0) statement.rows = writer.take(width, {});
@@ -225,7 +242,7 @@ Statement change_row(const RowLayout& layout, const RowKey& key, const RowCondit
     sql.add(std::exchange(before, ", "))
         .add(quoted_name(column))
         .add(" = ")
-        .value(std::move(value));
+        .new_value(column, std::move(value));
   if (counts) sql.add(before).add(quoted_name(sql.version())).add(" = ").add(sql.next_version());
   sql.where_key(key).and_also(condition).returning();
   return std::move(sql).statement();
@@ -245,7 +262,7 @@ Statement replace_row(const RowLayout& layout, const RowKey& key, const RowCondi
     return sql.column(layout.columns[position]);
   }));
   if (counts) sql.add(", ").add(sql.next_version());
-  for (auto& [column, value] : values) sql.add(", ").value(std::move(value));
+  for (auto& [column, value] : values) sql.add(", ").new_value(column, std::move(value));
   sql.add(" FROM ").table().where_key(key).and_also(condition);
   sql.add(" ON CONFLICT (").add(sql.key_names()).add(") DO UPDATE SET ");
   std::vector<std::string> changed = writable;

@@ -75,3 +75,23 @@ def test_every_spelling_of_a_reference_finds_its_parent(server: Server, make_tab
     )
     assert [row["code"]["code"] for row in uses.get(embed="code").json()["rows"]] == ["a", "a", "1", "1.0", "1"]
     assert [[use["id"] for use in row["use"]] for row in codes.get(embed="use").json()["rows"]] == [[3, 5], [4], [1, 2]]
+
+
+def test_a_json_column_is_unchanged_by_a_row_that_is_sent_back(server: Server, make_table: MakeTable) -> None:
+    rows = make_table("CREATE TABLE {} (id INTEGER PRIMARY KEY, data JSON, note TEXT)", "kept")
+    stored = ['{"base64":"aGk="}', '{ "base64": "\\/w==" }', '{"base64":"no"}', '{"base64":1}', {"base64": "aGk="},
+              '"Zo\\u00eb"', "word", "null", None, '{"a": [1, 2]}', '{"real":"Infinity"}', {"real": "Infinity"}, 7]
+    server.must_write(*(("INSERT INTO kept VALUES (?, ?, 'n')", list(each)) for each in enumerate(stored)))
+
+    def upsert(sent: list[Any]) -> None:
+        body = {"rows": sent, "if_exists": "update"}
+        assert rows.session.post(server.url + "/v1/tables/kept/batch", json=body, timeout=60).ok
+
+    read = rows.get().json()["rows"]
+    for row in read:
+        assert rows.put(row["id"], row, match="*").json() == rows.patch(row["id"], row, match="*").json() == row
+    upsert(read)
+    assert server.rows("SELECT data FROM kept ORDER BY id") == [[value] for value in stored]
+    others = [{**row, "data": read[row["id"] - 1]["data"]} for row in read]
+    upsert(others)
+    assert rows.get().json()["rows"] == others
