@@ -505,6 +505,7 @@ add_library(quorate_server STATIC
   telemetry/otlp_json.cpp
   telemetry/service_manager.cpp
   telemetry/trace_exporter.cpp
+  terminal/escaped_output.cpp
   tls/certificate_authority.cpp
   tls/certificate_renewer.cpp
   tls/certificates.cpp

@@ -5,11 +5,15 @@
 #include "engines/registry.hpp"
 #include "server/cli/cli.hpp"
 #include "server/remote/child/command_keeper.hpp"
+#include "server/telemetry/logging.hpp"
+#include "server/terminal/escaped_output.hpp"
 
 int main(int argc, char** argv) {
   try {
+    quorate::escape_standard_streams();
     if (argc > 2 && std::string_view(argv[1]) == quorate::child::kKeeperArgument)
       return quorate::child::run_keeper({argv + 2, argv + argc});
+    quorate::escape_default_log();
     quorate::prepare_engines();
     return quorate::run_command_line(argc, argv);
   } catch (const std::exception& exception) {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "server/json/json_writer.hpp"
+#include "server/terminal/escaped_output.hpp"
 
 namespace quorate {
 namespace {
@@ -25,7 +26,7 @@ class JsonFormatter final : public spdlog::formatter {
     rest.append(level.data(), level.size()).append(R"(","message":)");
     append_json_string(rest, {message.payload.data(), message.payload.size()});
     rest += "}\n";
-    line.append(rest);
+    line.append(with_controls_escaped(rest));
   }
 
   std::unique_ptr<spdlog::formatter> clone() const override {
@@ -36,14 +37,36 @@ class JsonFormatter final : public spdlog::formatter {
   spdlog::pattern_formatter time_{kTime, spdlog::pattern_time_type::utc, ""};
 };
 
+class EscapedMessage final : public spdlog::custom_flag_formatter {
+ public:
+  void format(const spdlog::details::log_msg& message, const std::tm& /*time*/,
+              spdlog::memory_buf_t& line) override {
+    line.append(with_controls_escaped({message.payload.data(), message.payload.size()}));
+  }
+
+  std::unique_ptr<spdlog::custom_flag_formatter> clone() const override {
+    return std::make_unique<EscapedMessage>();
+  }
+};
+
+std::unique_ptr<spdlog::formatter> text_formatter() {
+  auto formatter = std::make_unique<spdlog::pattern_formatter>(spdlog::pattern_time_type::utc);
+  formatter->add_flag<EscapedMessage>('v').set_pattern(std::string(kTime) + " %^%l%$ %v");
+  return formatter;
+}
+
 }  // namespace
+
+void escape_default_log() {
+  spdlog::set_formatter(text_formatter());
+}
 
 void set_up_logging(const std::string& level, const std::string& format) {
   auto logger = spdlog::stderr_color_mt("quorate");
   if (format == "json") {
     logger->set_formatter(std::make_unique<JsonFormatter>());
   } else {
-    logger->set_pattern(std::string(kTime) + " %^%l%$ %v", spdlog::pattern_time_type::utc);
+    logger->set_formatter(text_formatter());
   }
   logger->flush_on(spdlog::level::warn);
   spdlog::set_default_logger(std::move(logger));

@@ -12,6 +12,7 @@
 #include "server/remote/shell/mount_table.hpp"
 #include "server/remote/shell/terminal.hpp"
 #include "server/remote/shell/text_table.hpp"
+#include "server/terminal/escaped_output.hpp"
 
 namespace quorate {
 namespace {
@@ -131,7 +132,7 @@ int show_status(Flags& flags) {
   flags.server.options.time = kStatusTime;
   do {
     const Result<JsonTree> cluster = wait_for_all_nodes(flags);
-    if (flags.watches) std::cout << "\033[H\033[J";
+    if (flags.watches) write_unescaped(std::cout, "\033[H\033[J");
     if (!cluster && !flags.watches) return report_failure(cluster.error().message);
     if (!cluster)
       std::cout << on_one_line(cluster.error().message) << std::endl;

@@ -6,6 +6,8 @@
 #include <iostream>
 #include <utility>
 
+#include "server/terminal/escaped_output.hpp"
+
 namespace quorate {
 namespace {
 
@@ -26,17 +28,18 @@ void Progress::show(std::uint64_t done, const std::string& note) {
   if (!is_visible_ || now < next_) return;
   next_ = now + kProgressInterval;
   is_drawn_ = true;
-  std::string line = "\r" + what_ + " ";
+  std::string line = what_ + " ";
   if (total_ != 0) {
     const std::uint64_t filled = std::min(done, total_) * kWidth / total_;
     for (std::uint64_t i = 0; i < kWidth; ++i) line += i < filled ? "█" : "░";
     line += " " + std::to_string(std::min(done, total_) * 100 / total_) + "%";
   }
-  std::cerr << line << (note.empty() ? "" : "  " + note) << "\033[K" << std::flush;
+  if (!note.empty()) line += "  " + note;
+  write_unescaped(std::cerr, "\r" + with_controls_escaped(line) + "\033[K");
 }
 
 void Progress::clear() {
-  if (std::exchange(is_drawn_, false)) std::cerr << "\r\033[K" << std::flush;
+  if (std::exchange(is_drawn_, false)) write_unescaped(std::cerr, "\r\033[K");
 }
 
 }  // namespace quorate

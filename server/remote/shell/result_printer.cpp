@@ -9,6 +9,7 @@
 #include "server/json/base64.hpp"
 #include "server/remote/shell/plain_tables.hpp"
 #include "server/remote/shell/sql_literal.hpp"
+#include "server/terminal/escaped_output.hpp"
 
 namespace quorate {
 namespace {
@@ -40,10 +41,8 @@ void append_plan(std::string& out, const JsonTree& rows, const JsonTree& parent,
 }
 
 // JSON escapes only some of the characters that a terminal obeys.
-std::string json_for(const ShellOutput& output, const JsonTree& value) {
-  std::string text = to_text(value);
-  if (!output.is_terminal() || on_one_line(text) == text) return text;
-  return value.dump(-1, ' ', true, JsonTree::error_handler_t::replace);
+std::string escaped_json(const JsonTree& value) {
+  return with_controls_escaped(to_text(value));
 }
 
 bool is_separated(PrintFormat format) {
@@ -90,7 +89,7 @@ ResultPrinter::ResultPrinter(ShellOutput& output, const PrintOptions& options,
     std::string name = column.get<std::string>();
     // Columns may have the same name.
     while (!names.insert(name).second) name += ":" + std::to_string(labels_.size() + 1);
-    labels_.push_back(json_for(output_, name) + ":");
+    labels_.push_back(escaped_json(name) + ":");
   }
 }
 
@@ -174,7 +173,7 @@ void ResultPrinter::append_csv_line(const JsonTree& values) {
 void ResultPrinter::append_object(const JsonTree& row) {
   text_ += rows_ == 1 ? "\n  {" : ",\n  {";
   for (std::size_t i = 0; i < labels_.size(); ++i)
-    text_.append(i == 0 ? "" : ",").append(labels_[i]).append(json_for(output_, row[i]));
+    text_.append(i == 0 ? "" : ",").append(labels_[i]).append(escaped_json(row[i]));
   text_ += '}';
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "server/remote/shell/terminal.hpp"
+#include "server/terminal/escaped_output.hpp"
 
 namespace quorate {
 namespace {
@@ -35,11 +36,12 @@ Result<void> ShellOutput::redirect(const std::string& path, bool is_once) {
 
 bool ShellOutput::write(std::string_view text) {
   if (!path_.empty()) return static_cast<bool>(file_ << text);
+  if (!is_terminal()) return write_unescaped(std::cout, text);
   if (!std::exchange(is_in_result_, true) && uses_pager && terminal_height() != 0) {
     if (std::string command = pager_command(); !command.empty())
       pager_.emplace(std::move(command), terminal_height(), terminal_width());
   }
-  return pager_ ? pager_->write(text) : static_cast<bool>(std::cout << text);
+  return pager_ ? pager_->write(with_controls_escaped(text)) : static_cast<bool>(std::cout << text);
 }
 
 Result<void> ShellOutput::end_result() {

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "server/terminal/escaped_output.hpp"
+
 namespace quorate {
 namespace {
 
@@ -31,12 +33,6 @@ Character first_character(std::string_view text) {
   }
   const int width = ::wcwidth(static_cast<wchar_t>(code));
   return {.bytes = bytes, .width = static_cast<std::size_t>(std::max(width, 0)), .code = code};
-}
-
-// Controls of the terminal, and characters that change the direction of what follows.
-bool is_obeyed(char32_t code) {
-  return code < 0x20 || (code >= 0x7F && code < 0xA0) || (code >= 0x200E && code <= 0x200F) ||
-         (code >= 0x2028 && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
 }
 
 std::string cut(std::string_view text, std::size_t width) {
