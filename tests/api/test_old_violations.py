@@ -154,11 +154,8 @@ def shop(shared_server):
         ("shelf ALTER COLUMN label TO label NOT NULL", "NOT NULL", "place = 4 and aisle = 'it''s'"),
         ("loose ALTER a SET NOT NULL", "NOT NULL", "rowid = 2"),
         ("loose ALTER COLUMN newer TO newer NOT NULL DEFAULT 1", "NOT NULL", "rowid = 1"),
-        ("item ALTER COLUMN price TO price INT CHECK (price < 9) CHECK (price > 0 -- )\n)", "CHECK", "id = 2"),
         ("item ADD CONSTRAINT positive CHECK (price > 0)", "CHECK", "id = 2"),
         ("item ALTER COLUMN size TO size INT", "CHECK", "id = 2"),
-        ("item ALTER COLUMN other TO other REFERENCES maker", "FOREIGN KEY", "id = 2"),
-        ("item ALTER COLUMN other TO other REFERENCES absent", "FOREIGN KEY", "id = 1"),
         ("maker ALTER COLUMN code TO code TEXT PRIMARY KEY", "FOREIGN KEY", "id = 2"),
     ],
 )
@@ -189,3 +186,15 @@ def test_references_that_led_nowhere_before_do_not_count(shop):
         "ALTER TABLE stray ALTER COLUMN maker TO maker TEXT REFERENCES maker ON DELETE CASCADE",
         "DROP TABLE stray",
     )
+
+
+@pytest.mark.parametrize("definition", [
+    "INT CHECK (n > 0)", "REAL CHECK (n > 0)", "INT REFERENCES maker", "TEXT REFERENCES maker",
+])
+def test_a_new_check_or_reference_holds_only_for_later_writes(shop, definition):
+    shop.must_write("DROP TABLE IF EXISTS aged", "CREATE TABLE aged (n INT, m INT)", "INSERT INTO aged VALUES (-1, 1)")
+    shop.must_write(f"ALTER TABLE aged ALTER COLUMN n TO n {definition}")
+    shop.must_write("ALTER TABLE aged ALTER COLUMN m TO m TEXT")
+    assert_problem(shop.write("INSERT INTO aged VALUES (-2, 2)"), 422, "constraint_failed")
+    assert shop.rows("SELECT n + 0, m FROM aged") == [[-1, "1"]]
+    shop.must_write("DROP TABLE aged")

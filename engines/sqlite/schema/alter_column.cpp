@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -136,7 +137,12 @@ Result<void> replace_column(Connection& connection, const ColumnChange& change) 
       return exact;
   }
   std::optional<TableReferences> references;
-  if (enforces_foreign_keys(database)) references.emplace(database, change.table, changes_values);
+  std::vector<std::string> conditions;
+  if (changes_values) {
+    if (enforces_foreign_keys(database)) references.emplace(database, change.table);
+    const RequestGuard::Scope counted(connection.guard());
+    conditions = conditions_that_hold(database, change.table, old_sql, *new_sql);
+  }
   // A row that is older than the column stores no value for it, and reads the default.
   const bool fills = before.default_sql != after->default_sql || (converts && before.default_sql);
   if (fills) store_again(database, "UPDATE OR IGNORE " + keep);
@@ -150,8 +156,7 @@ Result<void> replace_column(Connection& connection, const ColumnChange& change) 
   const RequestGuard::Scope counted(connection.guard());
   Result<void> fits;
   if (after->is_not_null) fits = check_no_nulls(database, change.table, change.column);
-  if (fits)
-    fits = check_conditions(database, change.table, changes_values ? *new_sql : change.definition);
+  if (fits) fits = check_conditions(database, change.table, conditions);
   return fits && references ? references->check_none_broken(database) : fits;
 }
 

@@ -1,9 +1,9 @@
 // Runs libSQL's ALTER TABLE t ALTER COLUMN c TO <definition>, by editing the stored definition as
 // https://sqlite.org/lang_altertable.html describes.
 //
-// Unlike in libSQL, the rows must fit the new constraints, and the indexes stay sound: values are
-// converted to a new type at once, and rows that are older than the column keep the default that
-// they had.
+// As in libSQL, a new CHECK or REFERENCES holds only for later writes. Unlike there, the rows must
+// fit NOT NULL, and the indexes stay sound: values are converted to a new type at once, and rows
+// that are older than the column keep the default that they had.
 #pragma once
 
 #include "engines/sqlite/connection/connection.hpp"

@@ -114,8 +114,7 @@ void add_orphan_queries(SQLite::Database& database, const std::string& child,
   }
 }
 
-std::vector<OrphanQuery> orphan_queries(SQLite::Database& database, const std::string& table,
-                                        bool includes_children) {
+std::vector<OrphanQuery> orphan_queries(SQLite::Database& database, const std::string& table) {
   std::set<std::string> parents;
   for (SQLite::Statement keys = pragma(database, "foreign_key_list", table); keys.executeStep();)
     parents.insert(keys.getColumn("table").getString());
@@ -124,7 +123,6 @@ std::vector<OrphanQuery> orphan_queries(SQLite::Database& database, const std::s
     // check_cluster_names() refuses it.
     if (!is_cluster_object(parent.c_str())) add_orphan_queries(database, table, parent, queries);
   }
-  if (!includes_children) return queries;
   for (const ListedTable& child : list_tables(database.getHandle())) {
     if (child.type == "table" && !equal_ignoring_case(child.name, table))
       add_orphan_queries(database, child.name, table, queries);
@@ -174,10 +172,21 @@ Result<void> check_none_rounded(SQLite::Database& database, const std::string& t
   return {};
 }
 
+std::vector<std::string> conditions_that_hold(SQLite::Database& database, const std::string& table,
+                                              std::string_view before, std::string_view after) {
+  const std::vector<std::string_view> kept = check_expressions_of(after);
+  std::vector<std::string> expressions;
+  for (const std::string_view each : check_expressions_of(before)) {
+    if (std::ranges::count(kept, each) != 0 &&
+        !name_row_where(database, table, "NOT " + std::string(each)))
+      expressions.emplace_back(each);
+  }
+  return expressions;
+}
+
 Result<void> check_conditions(SQLite::Database& database, const std::string& table,
-                              std::string_view definition) {
-  for (const std::string_view each : check_expressions_of(definition)) {
-    const std::string expression(each);
+                              const std::vector<std::string>& expressions) {
+  for (const std::string& expression : expressions) {
     if (auto fits = check_condition(database, table, expression, "NOT " + expression); !fits)
       return fits;
   }
@@ -207,18 +216,16 @@ Result<void> check_added_constraint(SQLite::Database& database, std::string_view
   return check_no_nulls(database, table, unquoted(word.text));
 }
 
-TableReferences::TableReferences(SQLite::Database& database, std::string table, bool changes_values)
-    : table_(std::move(table)), changes_values_(changes_values) {
-  for (const OrphanQuery& query : orphan_queries(database, table_, changes_values_))
-    orphans_[to_lower(query.rows)] = changes_values_ ? count_orphans(database, query) : 0;
+TableReferences::TableReferences(SQLite::Database& database, std::string table)
+    : table_(std::move(table)) {
+  for (const OrphanQuery& query : orphan_queries(database, table_))
+    orphans_[to_lower(query.rows)] = count_orphans(database, query);
 }
 
 Result<void> TableReferences::check_none_broken(SQLite::Database& database) const {
-  for (const OrphanQuery& query : orphan_queries(database, table_, changes_values_)) {
+  for (const OrphanQuery& query : orphan_queries(database, table_)) {
     const auto known = orphans_.find(to_lower(query.rows));
-    if (known != orphans_.end() &&
-        (!changes_values_ || count_orphans(database, query) <= known->second))
-      continue;
+    if (known == orphans_.end() || count_orphans(database, query) <= known->second) continue;
     const std::optional<std::string> row = name_first_row(database, query.child, query.rows);
     if (!row) continue;
     return unfit_row("FOREIGN KEY constraint failed: the row of " + query.child + " with " + *row +

@@ -10,6 +10,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/util/error.hpp"
 
@@ -23,28 +24,30 @@ Result<void> check_no_nulls(SQLite::Database& database, const std::string& table
 Result<void> check_none_rounded(SQLite::Database& database, const std::string& table,
                                 const std::string& column, const std::string& type);
 
-// Evaluates each CHECK in `definition`, which is that of the table or of one column.
+// Returns the expression of each CHECK that both definitions of the table have, and all rows
+// satisfy.
+std::vector<std::string> conditions_that_hold(SQLite::Database& database, const std::string& table,
+                                              std::string_view before, std::string_view after);
+
 Result<void> check_conditions(SQLite::Database& database, const std::string& table,
-                              std::string_view definition);
+                              const std::vector<std::string>& expressions);
 
 // For SQLite's own SET NOT NULL and ADD CHECK, which do not say what they have found. Succeeds for
 // any other statement.
 Result<void> check_added_constraint(SQLite::Database& database, std::string_view statement);
 
-// The foreign keys that a change of a table can break.
+// The foreign keys of a table and of its children, which a new type or collation can break.
 class TableReferences {
  public:
-  // Call this before the change. With `changes_values`, it converts values or compares them
-  // differently, which concerns the table's children and its present foreign keys, too.
-  TableReferences(SQLite::Database& database, std::string table, bool changes_values);
+  // Call this before the change.
+  TableReferences(SQLite::Database& database, std::string table);
 
-  // Call this after it. References that led nowhere before do not count.
+  // Call this after it. New foreign keys, and references that led nowhere before, do not count.
   Result<void> check_none_broken(SQLite::Database& database) const;
 
  private:
   const std::string table_;
-  const bool changes_values_;
-  // By the query that finds them, in lower case. 0 unless `changes_values_`.
+  // By the query that finds them, in lower case.
   std::map<std::string, std::int64_t> orphans_;
 };
 
