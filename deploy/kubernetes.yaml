@@ -74,8 +74,9 @@ spec:
             - {name: https, containerPort: 8080}
             - {name: peers, containerPort: 7100}
           # QUORATE_BACKUP_TO and AWS_*. All pods need them, because the leader writes the backup.
+          # Without this Secret, the cluster has no backup.
           envFrom:
-            - secretRef: {name: quorate-backup}
+            - secretRef: {name: quorate-backup, optional: true}
           env:
             - name: QUORATE_NODE_ID
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

@@ -40,8 +40,11 @@ def expand(text, environment):
 
 
 def node_environment(name, container, secrets):
-    environment = {path.name: path.read_text(encoding="utf-8")
-                   for source in container["envFrom"] for path in (secrets / source["secretRef"]["name"]).iterdir()}
+    references = [source["secretRef"] for source in container["envFrom"]]
+    # As in Kubernetes, a pod does not start without a Secret that is not optional.
+    sources = [secrets / each["name"] for each in references
+               if (secrets / each["name"]).exists() or not each.get("optional")]
+    environment = {path.name: path.read_text(encoding="utf-8") for source in sources for path in source.iterdir()}
     for variable in container["env"]:
         if "valueFrom" in variable:
             assert variable["valueFrom"] == {"fieldRef": {"fieldPath": "metadata.name"}}

@@ -53,6 +53,7 @@ def test_docker_compose(start, tmp_path, name):
 
 def test_kubernetes(start, tmp_path):
     secret = cluster_secret(tmp_path)
+    (secret.parent / "quorate-backup").rmdir()  # it is optional
     pods = start(kubernetes(tmp_path, secret))
     check_survival(pods, (secret / "admin-token").read_text(encoding="utf-8").strip(),
                    ",".join(f"https://{name}.quorate-nodes:8080" for name in pods), QUORATE_CA="/secret/ca.crt")

@@ -16,7 +16,7 @@ import requests
 
 from containers import BINARY, ROOT
 from deployments import PATIENCE_S, cluster_secret, commands_in, logs, stop
-from descriptions import kubernetes, kubernetes_objects
+from descriptions import kubernetes, kubernetes_objects, node_environment
 from chaos.hosts import wait_until
 
 sys.path.append(str(ROOT / "tests/api"))
@@ -46,6 +46,10 @@ def test_the_budget_and_the_services_select_the_pods():
         service = OBJECTS["Service", name]
         assert service["selector"] == POD["metadata"]["labels"]
         assert all(PORTS[port["name"]] == port["port"] for port in service["ports"])
+
+
+def test_a_pod_needs_no_secret_for_a_backup(tmp_path):
+    assert "QUORATE_BACKUP_TO" not in node_environment("quorate-0", CONTAINER, tmp_path)
 
 
 @contextlib.contextmanager
