@@ -125,6 +125,7 @@ add_library(quorate_core STATIC
   telemetry/repeated_events.cpp
   telemetry/spans.cpp
   telemetry/statement_times.cpp
+  text/encoding_candidates.cpp
   text/encodings.cpp
   text/line_ends.cpp
   text/text_decoder.cpp

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "core/text/encoding_candidates.hpp"
 #include "core/util/ascii.hpp"
 
 namespace quorate {
@@ -148,19 +149,8 @@ std::string_view likely_encoding(std::string_view sample, std::size_t offset) {
     const std::size_t even = count_every(sample, offset % 2, 2, is_nul);
     return count_every(sample, 1 - offset % 2, 2, is_nul) >= even ? "UTF-16LE" : "UTF-16BE";
   }
-  const auto count = [sample](bool (*test)(unsigned char)) {
-    return count_every(sample, 0, 1, test);
-  };
-  const std::size_t high = count([](unsigned char byte) { return byte >= 0x80; });
-  std::size_t adjacent = 0;
-  for (std::size_t at = 1; at < sample.size(); ++at)
-    adjacent += !is_ascii(sample[at - 1]) && !is_ascii(sample[at]) ? 1 : 0;
-  // Western languages have single accented letters among those of ASCII.
-  if (high < 4 || adjacent * 2 < high) return "Windows-1252";
-  if (count([](unsigned char byte) { return byte >= 0xC0; }) * 10 >= high * 9)
-    return "Windows-1251";
-  const std::size_t low = count([](unsigned char byte) { return byte >= 0x80 && byte < 0xA0; });
-  return low * 4 >= high ? "Shift_JIS" : "GBK";
+  const std::vector<EncodingCandidate> candidates = encoding_candidates(sample);
+  return candidates.empty() ? "Windows-1252" : candidates.front().name;
 }
 
 std::string charset_of(std::string_view content_type) {

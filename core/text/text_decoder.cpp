@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstdint>
 
+#include "core/text/encoding_candidates.hpp"
 #include "core/text/encodings.hpp"
 #include "core/text/line_ends.hpp"
 #include "core/text/utf8.hpp"
@@ -16,6 +17,7 @@ namespace quorate {
 namespace {
 
 constexpr std::size_t kStartBytes = 512;
+constexpr std::size_t kMaxWordStartBytes = 20;
 constexpr std::size_t kMaxCharacterBytes = 4;
 
 std::unexpected<Error> unknown_encoding(std::string_view name) {
@@ -30,9 +32,10 @@ std::unexpected<Error> unknown_encoding(std::string_view name) {
 std::string advice_for(EncodingOption option, std::string_view encoding) {
   const std::string name = to_lower(encoding);
   if (option == EncodingOption::flag)
-    return "Read it with --encoding " + name + ", or save it as UTF-8.";
+    return "Name the right encoding, as in --encoding " + name + ", or save it as UTF-8.";
   if (option == EncodingOption::charset)
-    return "Add \"; charset=" + name + "\" to Content-Type, or send UTF-8.";
+    return "Name the right encoding in Content-Type, as in \"; charset=" + name +
+           "\", or send UTF-8.";
   return "Save it as UTF-8.";
 }
 
@@ -127,6 +130,13 @@ Result<void> TextDecoder::convert_held(bool is_last, std::string& out) {
   const bool may_continue =
       !is_last && held_.size() < kMaxCharacterBytes && (converter_ || !held_.contains('\n'));
   if (held_.empty() || may_continue) return {};
+  // The message shows the whole word.
+  for (std::size_t at = out.size();
+       !converter_ && at > begin && out.size() - at < kMaxWordStartBytes && is_letter(out[at - 1]);
+       --at) {
+    held_.insert(0, 1, out[at - 1]);
+    --offset_;
+  }
   return fail(ErrorCode::malformed_request, describe_invalid(is_last));
 }
 
@@ -158,7 +168,13 @@ std::string TextDecoder::describe_invalid(bool is_last) const {
     return fault + ", unlike the text before it. It is damaged, or a part is in an encoding " +
            "such as " + likely + ". Correct the line.";
   }
-  return fault + ". The text looks like " + likely + ". " + advice_for(option_, likely);
+  // Passwords and keys have no option, and no part of them belongs in a message.
+  const bool shows_samples = option_ != EncodingOption::none && !likely.starts_with("UTF-");
+  const auto candidates = encoding_candidates(shows_samples ? std::string_view(held_) : "");
+  if (candidates.empty())
+    return fault + ". The text looks like " + likely + ". " + advice_for(option_, likely);
+  return fault + ". " + describe_candidates(candidates) + " " +
+         advice_for(option_, candidates.front().name);
 }
 
 Result<std::string> decode_text(std::string_view bytes, const TextOptions& options) {

@@ -19,7 +19,7 @@ import { FormDialog, html, plural, ProblemBox, useLoaded, Value } from "./ui.js"
 const TYPES = ["INTEGER", "REAL", "TEXT", "BLOB"];
 const ENCODINGS = ["UTF-8", "Windows-1252", "Windows-1250", "Windows-1251", "Windows-1253", "Windows-1254",
                    "Windows-1255", "Windows-1256", "Windows-1257", "ISO-8859-2", "ISO-8859-15", "Macintosh", "KOI8-R",
-                   "Shift_JIS", "EUC-JP", "EUC-KR", "GBK", "Big5", "UTF-16LE", "UTF-16BE"];
+                   "Shift_JIS", "EUC-JP", "EUC-KR", "GBK", "Big5", "CP850", "CP852", "CP866", "UTF-16LE", "UTF-16BE"];
 const CHOICES = /** @type {const} */ ([
   ["encoding", "Encoding", ENCODINGS],
   ["separator", "Separator", ["comma", "semicolon", "tab", "pipe"]],

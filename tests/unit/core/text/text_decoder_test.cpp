@@ -68,9 +68,10 @@ TEST_CASE("text: a named encoding is read, unless a mark says otherwise") {
 
 TEST_CASE("text: invalid bytes name the line, the likely encoding and the option") {
   for (const std::size_t size : {1, 2, 3, 100}) {
-    CHECK(decoded("a\r\nb\rc\nZo\xEB M\xFCller", {.option = EncodingOption::flag}, size) ==
-          "Line 4 is not UTF-8. The text looks like Windows-1252. Read it with --encoding "
-          "windows-1252, or save it as UTF-8.");
+    const std::string said =
+        decoded("a\r\nb\rc\nZo\xEB M\xFCller", {.option = EncodingOption::flag}, size);
+    CHECK(said.starts_with("Line 4 is not UTF-8. It may be Windows-1252 (\""));
+    CHECK(said.ends_with("as in --encoding windows-1252, or save it as UTF-8."));
   }
   CHECK(decoded("\xCC\xEE\xF1\xEA\xE2\xE0", {.option = EncodingOption::charset})
             .contains("charset=windows-1251"));
