@@ -15,8 +15,9 @@ std::string not_json_at(std::string_view text, std::size_t at) {
   const auto line = std::ranges::count(before, '\n') + 1;
   // On the first line rfind() returns npos, and npos + 1 is 0.
   const std::size_t column = at - (before.rfind('\n') + 1);
-  return std::string(kNotJson) + " at line " + std::to_string(line) + ", column " +
-         std::to_string(column + 1) + ": ";
+  // A single line may be one of a stream, which has its own numbers.
+  const std::string place = text.contains('\n') ? " at line " + std::to_string(line) + "," : " at";
+  return std::string(kNotJson) + place + " column " + std::to_string(column + 1) + ": ";
 }
 
 }  // namespace
@@ -33,8 +34,8 @@ std::string describe_json_fault(std::string_view text, std::size_t offset,
     return std::string(kNotJson) + ": it is in " + std::string(wide) + ". Send it as UTF-8.";
   }
   if (const std::size_t valid = utf8_prefix_length(text); valid < text.size()) {
-    return not_json_at(text, valid) + "it is not UTF-8, and looks like " +
-           std::string(likely_encoding(text.substr(valid), valid)) + ". Send it as UTF-8.";
+    return not_json_at(text, valid) +
+           "it is not UTF-8, but in an encoding such as Windows-1252. Send it as UTF-8.";
   }
   const std::string message = not_json_at(text, offset) + std::string(reason) + ".";
   // A CR at the end is what is left of a CRLF.

@@ -158,7 +158,7 @@ def test_a_failed_import_says_where_to_go_on(server, sql, tmp_path):
     path = tmp_path / "twice.csv"
     path.write_text("id\n" + "".join(f"{i}\n" for i in range(7_000)) + "5\n")
     assert sql(f".import {path} person").stderr == (
-        "quorate: line 1: Line 7002: UNIQUE constraint failed: person.id. The 5000 rows before line 5002 were inserted.\n")
+        f"quorate: {path}: Line 7002: UNIQUE constraint failed: person.id. The 5000 rows before line 5002 were inserted.\n")
     # These grow sixfold in JSON.
     path.write_text("name\n" + ("\x01" * 20_000 + "\n") * 200)
     assert sql(f".import {path} person").stdout == "imported 200 rows\n"

@@ -28,7 +28,8 @@ Result<std::optional<IngestChunk>> NdjsonChunks::take() {
   while (!is_full()) {
     Result<std::optional<std::string_view>> line = input_.take();
     if (!line) {
-      name_line(line.error(), input_.number() + 1);
+      // The message has the line already.
+      line.error().line = input_.number() + 1;
       return fail(line);
     }
     if (!*line) break;

@@ -115,8 +115,7 @@ int run_sql(SqlFlags& flags) {
                        .print = {.format = *parse_print_format(flags.format),
                                  .escapes_formulas = flags.formulas == "escape",
                                  .quotes_least = is_plain},
-                       .compat = *compat,
-                       .runs_argument = !flags.sql.empty()};
+                       .compat = *compat};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);

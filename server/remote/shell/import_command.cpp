@@ -1,7 +1,5 @@
 #include "server/remote/shell/import_command.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <iostream>
 
@@ -18,7 +16,7 @@ Inserts a CSV file, and creates the table if needed. What no option says is dete
   --decimal WHICH      The decimal mark: point or comma
   --header-line N      The line of the header
   --no-header          There is no header; each line has all columns
-  --titles WHAT        detect titles if they are certain, or skip also those such as "Report,,"
+  --titles WHAT        skip also doubtful titles, or detect only those with fewer fields than the header
   --types LIST         For a new table, such as TEXT,,REAL; an empty one is inferred
   --skip-rows N        Leave out the first rows
   --spaces WHAT        keep or skip the spaces after separators
@@ -84,12 +82,7 @@ bool run_import(const SqlShell& shell, const std::vector<std::string>& arguments
   const Result<ImportRequest> request = parse_import(arguments, session);
   if (!request) return shell.report(fail(request));
   const Result<Imported> done = import_csv(session, *request);
-  if (!done) {
-    // Programs compare what `quorate sql ".import ..."` has printed since release 0.2.
-    const bool is_for_program =
-        session.runs_argument && shell.depth() == 0 && ::isatty(STDERR_FILENO) == 0;
-    return is_for_program ? shell.report(fail(done)) : report_in_file(request->file, fail(done));
-  }
+  if (!done) return report_in_file(request->file, fail(done));
   for (const std::string& note : done->notes) std::cerr << "note: " << on_one_line(note) << "\n";
   std::cout << (done->is_view ? "passed " : "imported ") << rows_text(done->rows);
   if (done->is_view) std::cout << " to the triggers of the view";

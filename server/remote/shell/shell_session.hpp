@@ -26,8 +26,6 @@ struct ShellSession {
   bool has_timer = false;
   // The release whose defaults .import has.
   CompatRelease compat = CompatRelease::none;
-  // Whether the input is an argument of the program.
-  bool runs_argument = false;
   // Set by .exit, which ends all shells.
   std::optional<int> exit_status = {};
   // Asks the user at a terminal, and returns true for yes.
