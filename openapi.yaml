@@ -659,7 +659,7 @@ paths:
 
         - A file that can be read in two ways is refused, and the error names the parameter that decides.
         - The header names columns in any case, with spaces, hyphens or underscores. Repeated names are numbered.
-          Blank lines and evident titles are skipped, but no row that has as many fields as the header.
+          Empty rows, repeated headers and evident titles are skipped, and `notes` says so.
         - An empty field is NULL, and `""` is an empty text. BOOLEAN columns take TRUE and FALSE, and BLOB columns
           base64 and `x'00ff'`.
         - Numeric columns take decimal commas and thousands separators. If the file does not show what `1,234`
@@ -725,12 +725,11 @@ paths:
         - name: titles
           in: query
           description: |
-            CSV only. Whether lines above the header are skipped only if they are certainly titles, or also if they
-            look like titles, as `Sales report,,` does.
+            CSV only. By default, lines above the header are skipped if they are certainly titles. `skip` also skips
+            doubtful ones. `detect` skips none that has as many fields as the header, such as `Sales report,,`.
           schema:
             type: string
             enum: [detect, skip]
-            default: detect
         - name: types
           in: query
           description: |
@@ -746,13 +745,13 @@ paths:
             enum: [keep, skip]
         - name: empty_rows
           in: query
-          description: CSV only. Whether a row that has only separators is a row of NULLs, as it is by default.
+          description: CSV only. Whether a row that has only separators is a row of NULLs. By default, it is skipped.
           schema:
             type: string
             enum: [keep, skip]
         - name: repeated_headers
           in: query
-          description: CSV only. What happens to a row that equals the header. By default, it is an error.
+          description: CSV only. What happens to a row that equals the header. By default, it is skipped.
           schema:
             type: string
             enum: [keep, skip]

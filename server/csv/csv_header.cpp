@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <ranges>
+#include <tuple>
 #include <vector>
 
 #include "server/csv/csv_number.hpp"
@@ -64,6 +65,22 @@ std::size_t count_full_rows(const CsvSample* sample) {
                          [](const SampleRecord& each) { return each.cells.size(); }));
 }
 
+std::ptrdiff_t count_numbers(const CsvSample& sample) {
+  std::ptrdiff_t numbers = 0;
+  for (const SampleRecord& record : sample.records)
+    numbers += std::ranges::count_if(record.cells, is_csv_number);
+  return numbers;
+}
+
+// Commas in numbers and in prose can be as regular as separators, but they give no more columns,
+// and leave numbers joined to their neighbours.
+bool is_better_reading(const HeaderPlace& one, const HeaderPlace& other) {
+  if (other.sample->syntax.separator != ',' || one.record().used < other.record().used)
+    return false;
+  return count_numbers(*one.sample) > count_numbers(*other.sample) ||
+         (one.record().used > other.record().used && other.record().is_spaced());
+}
+
 // For a table that begins with the first record. If no reading is sound, returns the one whose
 // error will say the most.
 Result<HeaderPlace> choose_separator(std::span<const CsvSample> samples,
@@ -72,9 +89,12 @@ Result<HeaderPlace> choose_separator(std::span<const CsvSample> samples,
   Readings found = readings_that(samples, is_table);
   const bool is_exact = !found.empty();
   if (!is_exact) found = readings_that(samples, is_table_with_ragged_ends);
+  if (found.size() == 2 && is_better_reading({.sample = found[1]}, {.sample = found[0]}))
+    found.erase(found.begin());
   if (found.size() > 1) return ambiguous_separator(options, *found[0], *found[1]);
   if (!found.empty()) {
-    if (!is_exact && is_one_column(usual)) return ambiguous_separator(options, usual, *found[0]);
+    if (!is_exact && is_one_column(usual) && found[0]->records.front().filled < 2)
+      return ambiguous_separator(options, usual, *found[0]);
     return HeaderPlace{.sample = found.front()};
   }
   found = readings_that(samples, [&](const CsvSample& sample) {
@@ -99,17 +119,20 @@ std::optional<HeaderPlace> find_known_header(std::span<const CsvSample> samples,
     for (std::size_t i = 0; i < std::min(records, sample.records.size()); ++i) {
       const SampleRecord& record = sample.records[i];
       if (record.filled == 0 || !std::ranges::all_of(record.cells, is_known)) continue;
-      if (!best || record.line < best->record().line ||
-          (record.line == best->record().line && record.filled > best->record().filled))
-        best = {.sample = &sample, .index = i};
-      break;
+      // A title may be the name of a column, so several names go before a single one.
+      const auto rank = [](const SampleRecord& each) {
+        return std::tuple(each.filled == 1, each.line, kMaxCsvFields - each.filled);
+      };
+      if (!best || rank(record) < rank(best->record())) best = {.sample = &sample, .index = i};
     }
   }
   return best;
 }
 
 Result<HeaderPlace> check_rows_above(HeaderPlace place, const CsvOptions& options) {
-  if (options.skips_titles && CsvTitles(place.sample->records, place.index).are_plausible())
+  const CsvTitles titles(place.sample->records, place.index);
+  if ((options.skips_titles != false && titles.are_certain_above_names()) ||
+      (options.skips_titles == true && titles.are_plausible()))
     return place;
   const SampleRecord& header = place.record();
   for (const SampleRecord& record : place.sample->records | std::views::take(place.index)) {
@@ -146,6 +169,59 @@ std::optional<HeaderPlace> skip_declared_titles(std::span<const CsvSample> sampl
     return below && CsvTitles(sample.records, below->index).is_header_marked();
   });
   return found.size() == 1 ? find_below_declared_titles(*found.front()) : std::nullopt;
+}
+
+// Returns the last record below certain titles that names the columns of all rows. Titles and rows
+// may have any number of separators at their ends.
+std::optional<HeaderPlace> find_below_certain_titles(const CsvSample& sample) {
+  const std::span records(sample.records);
+  std::optional<HeaderPlace> found;
+  for (std::size_t i = 1; !sample.error && i < kMaxTitleRows && i + 1 < records.size(); ++i) {
+    const auto is_row = [&](const SampleRecord& each) {
+      return each.is_empty() || (each.fits(records[i]) && each.used <= records[i].used);
+    };
+    if (records[i].filled > 1 && std::ranges::all_of(records.subspan(i), is_row) &&
+        CsvTitles(records, i).are_certain(sample.syntax.separator))
+      found = {.sample = &sample, .index = i};
+  }
+  return found;
+}
+
+// Returns the first record that a separator splits, if it splits most of the following ones alike.
+std::optional<HeaderPlace> find_split_lines(const CsvSample& sample) {
+  const std::span records(sample.records);
+  for (std::size_t i = 1; i < kMaxTitleRows && i + 1 < records.size(); ++i) {
+    const auto rows = records.subspan(i + 1);
+    const auto is_row = [&](const SampleRecord& each) { return each.fits(records[i]); };
+    if (records[i].filled > 1 && std::ranges::count_if(rows, is_row) * 3 >= std::ssize(rows) * 2)
+      return HeaderPlace{.sample = &sample, .index = i};
+  }
+  return std::nullopt;
+}
+
+// A table without commas below a title is also a valid file of one column.
+Result<HeaderPlace> check_one_column(std::span<const CsvSample> samples,
+                                     const CsvOptions& options) {
+  const CsvSample& usual = samples.front();
+  std::optional<HeaderPlace> split;
+  for (const CsvSample& sample : samples) {
+    const std::optional<HeaderPlace> found = find_split_lines(sample);
+    if (found && (!split || found->record().line < split->record().line)) split = found;
+  }
+  if (!split) return HeaderPlace{.sample = &usual};
+  const std::optional<HeaderPlace> certain = find_below_certain_titles(*split->sample);
+  HeaderPlace table = certain.value_or(*split);
+  const SampleRecord& header = table.record();
+  const CsvTitles titles(table.sample->records, table.index);
+  const std::string advice = "If " + shown_cell(usual.records.front().cells.front()) +
+                             " is a title, use " + header_option(options, header) + ".";
+  if (!titles.speak_against_one_column())
+    return HeaderPlace{.sample = &usual,
+                       .other_reading = "The file is read as one column. " + advice};
+  if (certain && (titles.is_header_marked() || header.filled > 2)) return table;
+  return csv_line_error(header.line, " may be the header. " + advice +
+                                         " If the file has one column, use " +
+                                         separator_option(options, usual) + ".");
 }
 
 // A spreadsheet pads a title with separators, which makes it a header with unnamed columns.
@@ -192,22 +268,22 @@ std::optional<HeaderPlace> find_table_below_titles(std::span<const CsvSample> sa
 
 Result<HeaderPlace> check_titles(std::span<const CsvSample> samples, HeaderPlace place,
                                  const CsvOptions& options) {
-  const CsvSample& usual = samples.front();
   const CsvTitles titles(place.sample->records, place.index);
-  if (is_one_column(usual) && !titles.is_header_marked()) return HeaderPlace{.sample = &usual};
   const SampleRecord& first = place.sample->records.front();
   const SampleRecord& header = place.record();
   // With another separator, a title may be the header of a table that has a faulty row.
   const auto has_no_titles = [&](const CsvSample& sample) {
     return &sample != place.sample && sample.width() > 1 && count_full_rows(&sample) > 1;
   };
-  if ((titles.are_certain(place.sample->syntax.separator) && !is_one_column(usual)) ||
-      (options.skips_titles && titles.are_plausible() &&
-       std::ranges::none_of(samples, has_no_titles))) {
+  const bool is_certain = titles.are_certain(place.sample->syntax.separator);
+  const bool is_likely = is_certain || (options.skips_titles == true && titles.are_plausible());
+  if ((is_certain && titles.is_header_marked()) ||
+      (is_likely && std::ranges::none_of(samples, has_no_titles))) {
     for (const CsvSample& sample : samples) {
       const std::optional<HeaderPlace> other = find_table_below_titles({&sample, 1});
-      if (&sample != place.sample && other && other->record().line == header.line)
-        return ambiguous_separator(options, *place.sample, sample);
+      if (&sample == place.sample || !other || other->record().line != header.line) continue;
+      if (is_better_reading(*other, place)) return *other;
+      return ambiguous_separator(options, *place.sample, sample);
     }
     return place;
   }
@@ -232,15 +308,26 @@ Result<HeaderPlace> find_header(std::span<const CsvSample> samples, const CsvOpt
     if (known) return check_rows_above(*known, options);
   }
   if (options.header_line) return choose_separator(samples, options);
-  if (std::ranges::none_of(samples, is_table_with_ragged_ends)) {
-    if (const auto below = find_table_below_titles(samples))
-      return check_titles(samples, *below, options);
+  const bool begins_with_table = std::ranges::any_of(samples, is_table_with_ragged_ends);
+  const std::optional<HeaderPlace> titled =
+      begins_with_table ? std::nullopt : find_table_below_titles(samples);
+  if (titled && !is_one_column(samples.front())) return check_titles(samples, *titled, options);
+  Result<HeaderPlace> place =
+      titled ? HeaderPlace{.sample = &samples.front()} : choose_separator(samples, options);
+  if (!place) return place;
+  const CsvSample& chosen = *place->sample;
+  if (options.skips_titles == true) {
+    if (const auto below = skip_declared_titles(samples, chosen)) return *below;
   }
-  const Result<HeaderPlace> place = choose_separator(samples, options);
-  if (place && options.skips_titles) {
-    if (const auto below = skip_declared_titles(samples, *place->sample)) return *below;
-  }
-  return place ? check_padded_title(*place, options) : place;
+  if (is_one_column(chosen)) return check_one_column(samples, options);
+  place = check_padded_title(*place, options);
+  if ((place && begins_with_table) || options.skips_titles == false) return place;
+  // The first record is in doubt as a header, or the rows do not fit it.
+  const Readings found = readings_that(samples, [&](const CsvSample& sample) {
+    return (&sample == &chosen || chosen.width() == 1) && find_below_certain_titles(sample);
+  });
+  if (found.size() == 1) return *find_below_certain_titles(*found.front());
+  return place;
 }
 
 Result<HeaderPlace> find_first_row(std::span<const CsvSample> samples, const CsvOptions& options,

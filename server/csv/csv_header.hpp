@@ -1,11 +1,11 @@
 // Decides which separator a file has, and which record is its header. Where two readings are
-// possible, it picks neither: the error names the options that decide. A record with as many
-// fields as the header is never taken for a title, unless an option says so.
+// possible, it picks neither: the error names the options that decide.
 #pragma once
 
 #include <cstddef>
 #include <functional>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "server/csv/csv_options.hpp"
@@ -17,6 +17,8 @@ struct HeaderPlace {
   const CsvSample* sample = nullptr;
   // The records before this one are titles.
   std::size_t index = 0;
+  // A note that names a less likely header, or nothing.
+  std::string other_reading = {};
 
   const SampleRecord& record() const { return sample->records[index]; }
 };

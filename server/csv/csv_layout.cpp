@@ -11,7 +11,6 @@
 #include "server/csv/column_names.hpp"
 #include "server/csv/csv_formulas.hpp"
 #include "server/csv/csv_header.hpp"
-#include "server/csv/csv_number.hpp"
 
 namespace quorate {
 namespace {
@@ -100,29 +99,16 @@ bool is_mostly_spaced(HeaderPlace place) {
 }
 
 // Returns true if the spaces after separators are no part of the values.
-Result<bool> are_spaces_padding(HeaderPlace place, const CsvOptions& options,
-                                const CsvTarget& target) {
+bool are_spaces_padding(HeaderPlace place, const CsvOptions& options, const CsvTarget& target) {
   if (options.skips_spaces || place.sample->syntax.skips_spaces) return false;
   if (options.presumes_padding) return is_mostly_spaced(place);
   const SampleRecord& first = place.record();
   const auto records = place.sample->records | std::views::drop(place.index);
-  if (first.used < 2 || std::ranges::count(first.is_quoted, true) != 0 ||
-      !std::ranges::all_of(records, &SampleRecord::is_spaced))
+  if (first.used < 2 || std::ranges::count(first.is_quoted, true) != 0 || !first.is_spaced())
     return false;
-  // The table shows that its names have no such spaces.
-  if (options.header_line != 0 && !target.names.empty())
-    return std::ranges::count(target.names, first.cells[first.used - 1]) == 0;
-  for (const SampleRecord& record : records | std::views::drop(options.header_line == 0 ? 0 : 1)) {
-    for (std::size_t i = 1; i < record.used; ++i) {
-      const std::string& cell = record.cells[i];
-      if (record.is_quoted[i] || is_blank_cell(cell) || is_csv_number(cell)) continue;
-      return csv_line_error(record.line, ": A space follows every separator, and may be part of " +
-                                             shown_cell(cell) + ". Choose with " +
-                                             options.spelled("spaces", "skip") + " or " +
-                                             options.spelled("spaces", "keep") + ".");
-    }
-  }
-  return false;
+  if (options.header_line == 0) return std::ranges::all_of(records, &SampleRecord::is_spaced);
+  // Names do not begin with spaces, unless the table shows that they do.
+  return std::ranges::count(target.names, first.cells[first.used - 1]) == 0;
 }
 
 Result<HeaderPlace> find_start(const std::vector<CsvSample>& samples, const CsvOptions& options,
@@ -140,6 +126,7 @@ Result<CsvLayout> with_columns(CsvLayout layout, HeaderPlace place, const CsvOpt
                                const CsvTarget& target) {
   const SampleRecord& first = place.record();
   layout.syntax = place.sample->syntax;
+  layout.other_reading = place.other_reading;
   if (options.header_line == 0) {
     for (std::size_t i = 0; i < target.names.size(); ++i)
       layout.columns.push_back({.field = i, .name = target.names[i], .type = target.types[i]});
@@ -191,9 +178,8 @@ Result<CsvLayout> find_csv_layout(std::string_view text, bool is_whole, const Cs
   const Result<HeaderPlace> place = find_start(samples, options, target);
   if (!place) return fail(place);
   if (given != 0 && place->record().line != given) return no_header();
-  const Result<bool> has_padding = are_spaces_padding(*place, options, target);
-  if (!has_padding) return fail(has_padding);
-  if (!*has_padding) return with_columns(std::move(layout), *place, options, target);
+  if (!are_spaces_padding(*place, options, target))
+    return with_columns(std::move(layout), *place, options, target);
   CsvOptions skipping = options;
   skipping.skips_spaces = true;
   return find_csv_layout(text, is_whole, skipping, target);

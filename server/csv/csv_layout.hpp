@@ -51,6 +51,8 @@ struct CsvLayout {
   std::vector<std::size_t> generated_fields = {};
   // Empty if the file has no rows and no header.
   std::vector<CsvColumn> columns = {};
+  // A note that names another way to read the file, or nothing.
+  std::string other_reading = {};
 };
 
 // `text` is the start of the file, or all of it if `is_whole`. Errors: malformed_request,

@@ -31,8 +31,9 @@ struct CsvOptions {
   std::optional<bool> skips_empty_rows = {};
   // Without `skips_spaces`: whether the spaces are left out if nearly every separator has one.
   bool presumes_padding = false;
-  // Whether lines that look like titles are left out although that is not certain.
-  bool skips_titles = false;
+  // Whether lines that look like titles are left out although that is not certain. False:
+  // not even certain ones are, if they have as many fields as the header.
+  std::optional<bool> skips_titles = {};
   // Whether one apostrophe before a formula is removed.
   std::optional<bool> unescapes_formulas = {};
   std::optional<BlobForm> blobs = {};

@@ -2,11 +2,28 @@
 
 #include <algorithm>
 #include <utility>
+#include "server/csv/csv_number.hpp"
+#include "server/csv/csv_writer.hpp"
 
 namespace quorate {
 namespace {
 
 constexpr std::size_t kListedSkips = 20;
+
+// Whether the file's writer quotes fields that need no quotes, so that "" is no empty text.
+bool quotes_needlessly(const CsvLayout& layout) {
+  for (std::size_t i = 0; i < layout.header.size(); ++i) {
+    if (layout.is_name_quoted[i] && !may_need_quotes(layout.header[i], true)) return true;
+  }
+  return false;
+}
+
+// Whether a record that equals the header may be data. An export quotes such a row, which does not
+// show if all names need quotes. And a first line that begins with a number may be a row itself.
+bool may_row_equal_header(const CsvLayout& layout) {
+  return (std::ranges::count(layout.is_name_quoted, false) == 0 && !quotes_needlessly(layout)) ||
+         (layout.is_new_table && is_csv_number(layout.header.front()));
+}
 
 }  // namespace
 
@@ -62,6 +79,11 @@ Result<bool> CsvRecords::skip(const CsvRecord& record) {
       return count_skipped(empty_rows_, record, "empty");
     const bool is_null = std::ranges::all_of(
         fields, [](const CsvField& field) { return field.text.empty() && !field.is_quoted; });
+    if (!options_.skips_empty_rows && width_ > 1 &&
+        (is_null || (fields.size() == width_ && quotes_needlessly(layout_)))) {
+      has_skipped_nulls_ = true;
+      return count_skipped(empty_rows_, record, "empty");
+    }
     if (is_null && null_rows_.count++ == 0) null_rows_.first_line = record.line;
     return false;
   }
@@ -76,7 +98,8 @@ Result<bool> CsvRecords::skip(const CsvRecord& record) {
     return count_skipped(titles_, record, "title");
   }
   if (options_.skips_repeated_headers == false || !repeats_header(record)) return false;
-  if (options_.skips_repeated_headers) return count_skipped(headers_, record, "header");
+  if (options_.skips_repeated_headers || !may_row_equal_header(layout_))
+    return count_skipped(headers_, record, "header");
   return csv_line_error(
       record.line, " repeats the header. If files were joined, use " +
                        options_.spelled("repeated_headers", "skip") + ". If it is a row, use " +
@@ -124,7 +147,10 @@ void CsvRecords::append_notes(std::vector<std::string>& notes) const {
     notes.push_back(verb + rows + std::to_string(tally.first_line) + more + ".");
   };
   add("Skipped", titles_, "title row", title_texts_ + (titles_.count > kListedSkips ? ", …" : ""));
-  add("Skipped", empty_rows_, "empty row", "");
+  add("Skipped", empty_rows_, "empty row",
+      has_skipped_nulls_ ? ". To load rows that have only separators as NULLs, use " +
+                               options_.spelled("empty_rows", "keep")
+                         : "");
   add("Skipped", headers_, "repeated header",
       ". If line " + std::to_string(layout_.header_line) + " is a row, use " +
           options_.spelled("header_line", "0"));

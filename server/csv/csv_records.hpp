@@ -58,6 +58,8 @@ class CsvRecords {
   Tally headers_;
   // Rows without values that are kept.
   Tally null_rows_;
+  // Rows that have only separators were left out, although no option says so.
+  bool has_skipped_nulls_ = false;
   std::string title_texts_;
 };
 

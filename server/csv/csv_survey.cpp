@@ -123,6 +123,7 @@ void note_layout(CsvPlan& plan) {
     plan.notes.push_back("The separator is a " +
                          std::string(separator_name(layout.syntax.separator)) + ".");
   if (layout.syntax.skips_spaces) plan.notes.emplace_back("Skipped the spaces after separators.");
+  if (!layout.other_reading.empty()) plan.notes.push_back(layout.other_reading);
   for (const std::size_t field : layout.generated_fields) {
     plan.notes.push_back("Skipped the values of " + quoted_name(layout.header[field]) +
                          ", which the table computes itself.");

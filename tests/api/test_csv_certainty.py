@@ -30,7 +30,6 @@ def test_a_well_formed_file_is_read_as_written(server, load):
         ("a,b\nx,1;2;3\ny,4;5;6\n", ["a", "b"], [["x", "1;2;3"], ["y", "4;5;6"]]),
         ("tags\na;b\nc;d\n", ["tags"], [["a;b"], ["c;d"]]),
         ("a,b\n" + "x, y\n" * 12, ["a", "b"], [["x", " y"]] * 12),
-        ("a,b\n,\nx,y\n", ["a", "b"], [[None, None], ["x", "y"]]),
         ("a\nx\n\n \n", ["a"], [["x"], [None], [" "]]),
         ('a|b\n""\n', ["a|b"], [[""]]),
         (",a\n0,x\n", ["column_1", "a"], [[0, "x"]]),
@@ -46,18 +45,12 @@ def test_a_well_formed_file_is_read_as_written(server, load):
 
 @pytest.mark.sqlite_only
 def test_a_file_with_two_readings_is_refused_until_an_option_decides(server, load):
-    joined = CLEAN.replace("2,", "id,name,city\n2,")
     for data, option, value, rows in (
-        ("Sales report,,\n" + CLEAN, "header_line", 2, PEOPLE),
-        ("Sales report,,\n,,\n" + CLEAN, "header_line", 3, PEOPLE),
-        ("Sales report\n\n" + CLEAN.replace(",", ";"), "header_line", 3, PEOPLE),
+        ("Sales report,by Ada,\n" + CLEAN, "header_line", 2, PEOPLE),
         ("name\nDoe, John\nRoe, Jane\n", "separator", "semicolon", [["Doe, John"], ["Roe, Jane"]]),
         ("name;price, net\ntea;1,5\n", "separator", "semicolon", [["tea", 1.5]]),
         ("name;price, net\ntea;1,5\n", "separator", "comma", [["tea;1", 5]]),
-        (CLEAN.replace(",", ", "), "spaces", "skip", PEOPLE),
-        ("a, b\nx, y\n", "spaces", "keep", [["x", " y"]]),
-        (joined, "repeated_headers", "skip", PEOPLE),
-        ("a,b\na,b\n", "repeated_headers", "keep", [["a", "b"]]),
+        ("1,b\n1,b\n", "repeated_headers", "keep", [[1, "b"]]),
         ('a\n"\'=SUM(1,2)"\n', "formulas", "unescape", [["=SUM(1,2)"]]),
         ('a\n"\'=SUM(1,2)"\n', "formulas", "keep", [["'=SUM(1,2)"]]),
     ):
@@ -83,7 +76,8 @@ def test_what_is_skipped_is_shown_in_full(server, load):
     title = "# " + "a long remark " * 20 + "ends here"
     is_done, said = load(f"{title}\n# Source: shop, north\n" + CLEAN)
     assert is_done and f'"{title}", "# Source: shop, north"' in said
-    assert "empty_rows=skip" in load("id,name,city\n,,\n")[1]
+    assert "empty_rows=keep" in load("id,name,city\n,,\n")[1]
+    assert load("id,name,city\n,,\n", empty_rows="keep")[0]
     assert "Skipped the empty row on line 2" in load("id,name,city\n,,\n", empty_rows="skip")[1]
     assert server.rows("SELECT * FROM t") == [*PEOPLE, [None, None, None]]
 
@@ -143,10 +137,15 @@ def test_one_variable_gives_the_csv_of_release_0_2(server, tmp_path):
 def test_a_problem_has_its_line_once(server):
     server.must_write("CREATE TABLE t (n INTEGER CHECK (n > 0))")
     for data, media, status, code in (("n\n1\n0\n", "text/csv", 422, "constraint_failed"),
+                                      ('{"n":1}\n\n{"n":}\n', "application/x-ndjson", 400, "malformed_request"),
+                                      ("\n\n" + "1" * (2**24 + 1), "application/x-ndjson", 413, "limit_exceeded"),
                                       ("n\n1\n2,3\n", "text/csv", 400, "malformed_request"),
                                       ('{"n":1}\n{}\n{"n":0}\n', "application/x-ndjson", 422, "constraint_failed"),
                                       ('{"n":1}\n\n{"m":1}\n', "application/x-ndjson", 400, "malformed_request")):
         response = upload(server, data, media, table="t")
         detail = assert_problem(response, status, code, line=3)["detail"]
         assert response.text.count('"line":') == 1 and detail.startswith("Line 3") and detail.count("Line 3") == 1
+        assert "at line" not in detail
     assert server.rows("SELECT * FROM t") == []
+    failed = server.post_raw("/v1/transactions", b'\n\n{"n":}\n', "application/x-ndjson").text
+    assert '"line":3' in failed and "at column" in failed and "line 1" not in failed

@@ -114,10 +114,10 @@ def test_rows_above_a_second_table_are_not_skipped_as_titles(server, load):
 
 
 @pytest.mark.sqlite_only
-def test_titles_need_one_mark_or_both(server, load):
+def test_titles_that_resemble_rows_need_both_marks(server, load):
     words, values = "name,city,land\nAda,Rome,IT\nBob,Oslo,NO\n", "name,city,born\nAda,Rome,1815-12-10\nBob,Oslo,7\n"
-    for titles, marks_needed in (("# Shop\n# north, south\n", 0), ("People\n", 1), ("People\nin May\n", 2),
-                                 ("People\nby:,Ada\n", 2), ("People\n1,Eve\n2,Jo\n", 3)):
+    for titles, marks_needed in (("# Shop\n# north, south\n", 0), ("People\n", 0), ("People\nby:,Ada\n", 0),
+                                 ("People\nby,Ada\n", 2), ("People\n1,Eve\n2,Jo\n", 3)):
         for gap, table in (("", words), ("\n", words), ("", values), ("\n", values)):
             server.must_write("DROP TABLE IF EXISTS t")
             is_done, said = load(titles + gap + table)

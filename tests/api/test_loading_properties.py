@@ -70,9 +70,9 @@ def test_a_table_is_the_same_after_csv(server, tmp_path, way):
         make_tables(server, rng, is_typed=True)
         data = export(way, server, tmp_path, "SELECT * FROM source ORDER BY rowid")
         loader = "shell" if seed % 4 == 0 else "api"
-        is_done, said = load_csv(loader, server, tmp_path, data)
+        options = {"empty_rows": "keep"}
+        is_done, said = load_csv(loader, server, tmp_path, data, **options)
         # If values need quotes anyway, nothing tells a row from a repeated header, or whose an apostrophe is.
-        options = {}
         for name, choice in (("repeated_headers", "keep"),
                              ("formulas", "unescape" if way in ("shell", "console") else "keep")):
             if not is_done and f"{name}={choice}" in said:
@@ -122,6 +122,7 @@ def test_a_standard_writers_file_loads_as_its_reader_reads_it(server, tmp_path, 
         columns = ", ".join(f'"{name.replace(chr(34), chr(34) * 2)}" TEXT' for name in names)
         server.must_write("DROP TABLE IF EXISTS t", *([] if is_new else [f"CREATE TABLE t ({columns})"]))
         options = {"types": ",".join(["TEXT"] * len(names))} if is_new else {}
+        options |= {"empty_rows": "keep", "repeated_headers": "keep"}
         is_done, said = load_csv("shell" if seed % 16 == 0 else "api", server, tmp_path, data, **options)
         if not is_done:
             assert not has_table(server, "t") if is_new else server.rows("SELECT * FROM t") == []
