@@ -23,7 +23,7 @@ from tools.new_files import NoHistoryError, require_commit
 RELEASES = {
     "2aa78ee": {"QUORATE_LEGACY_ROLES": "true"},
     "661975b": {},
-    "de06dacc": {"QUORATE_COMPAT": "0.3"},
+    "de06dacc": {},
     "fde1d31b": {},
 }
 EXCEPTIONS = Path("tests/released_exceptions.toml")
