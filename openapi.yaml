@@ -4603,6 +4603,40 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/cluster/identity:
+    get:
+      tags: [Cluster]
+      operationId: getClusterIdentity
+      x-permission: none
+      security: []
+      summary: Which cluster does this server belong to?
+      description: |
+        Before you send a login to a URL that you have learned from `GET /v1/cluster`, check that it responds with the same
+        identity as the server that named it. The response needs no leader, so it also tells a busy node from a silent one.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The identity.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterIdentity'
+              example:
+                cluster_id: 4f1d7c0e8b2a
+                branch: 0
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/cluster/ca:
     get:
       tags: [Cluster]
@@ -7838,6 +7872,21 @@ components:
           description: The node's id.
         index:
           $ref: '#/components/schemas/Index'
+    ClusterIdentity:
+      type: object
+      description: What all nodes of one cluster have in common.
+      required: [cluster_id]
+      properties:
+        cluster_id:
+          description: As in `GET /v1/cluster`.
+          type: string
+        branch:
+          description: |
+            Tells a cluster from one that runs on copies of its files. It is omitted if all nodes run in one process, and
+            on PostgreSQL.
+          type: integer
+          format: int64
+          minimum: 0
     ClusterCa:
       type: object
       description: The CA that certifies the nodes.

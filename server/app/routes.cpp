@@ -136,6 +136,8 @@ std::span<const Route> api_routes() {
        Permission::admin},
       {HttpMethod::del, "/v1/cluster/nodes/{id}", delete_cluster_node, RouteBody::none,
        Permission::admin},
+      {HttpMethod::get, "/v1/cluster/identity", get_cluster_identity, RouteBody::none,
+       Permission::none},
       {HttpMethod::get, "/v1/cluster/ca", get_cluster_ca, RouteBody::none, Permission::none},
       {HttpMethod::post, "/v1/cluster/join-tokens", post_join_token, RouteBody::optional_json,
        Permission::admin},

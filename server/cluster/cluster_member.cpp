@@ -257,6 +257,12 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
 MultiDbCoordinator& ClusterMember::coordinator() {
   return impl_->nodes->coordinator();
 }
+std::optional<std::uint32_t> ClusterMember::branch() const {
+  const std::lock_guard lock(impl_->mutex);
+  const Branches& possible = impl_->branch.possible();
+  return possible.is_one() ? std::optional(possible.oldest) : std::nullopt;
+}
+
 const ClusterConfig& ClusterMember::config() const {
   return impl_->nodes->config();
 }

@@ -7,7 +7,9 @@
 // has lost its files) asks to join as a new instance until it is a member.
 #pragma once
 
+#include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "core/coordinator/coordinator.hpp"
 #include "server/cluster/admin_token_holders.hpp"
@@ -38,6 +40,8 @@ class ClusterMember final : public RunningCluster {
   ClusterMember(const ClusterMember&) = delete;
 
   MultiDbCoordinator& coordinator();
+  // See BranchChoice. nullopt until the node knows it.
+  std::optional<std::uint32_t> branch() const;
   Cluster& cluster() override { return coordinator(); }
   Database& database() override { return coordinator(); }
   DatabaseDirectory* databases() override { return &coordinator(); }

@@ -1,5 +1,5 @@
 // GET /v1/cluster, PUT /v1/cluster/mode, POST /v1/cluster/verify, POST /v1/cluster/leader,
-// POST and DELETE /v1/cluster/nodes[/{id}]
+// POST and DELETE /v1/cluster/nodes[/{id}], GET /v1/cluster/identity
 #include <algorithm>
 #include <array>
 #include <span>
@@ -10,6 +10,7 @@
 #include "server/api/admin/node_admission.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/cluster/cluster_member.hpp"
 #include "server/health/backup_verdict.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
@@ -97,6 +98,19 @@ HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& re
   co_await judge_backup_settings(services, health);
   if (request.is_of_tenant) health = health_for_tenant(std::move(health));
   co_return HttpResponse{.body = to_text(to_json(health, services.legacy_roles))};
+}
+
+HandlerResult get_cluster_identity(const ClusterServices& services, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
+  const std::string id = services.process.cluster.known_cluster_id();
+  JsonTree identity{{"cluster_id", id}};
+  if (const auto* const member = dynamic_cast<const ClusterMember*>(&services.running)) {
+    const std::optional<std::uint32_t> branch = member->branch();
+    if (id.empty() || !branch)
+      co_return fail(ErrorCode::node_unavailable, "This node has not found its cluster yet.");
+    identity["branch"] = *branch;
+  }
+  co_return HttpResponse{.body = to_text(identity)};
 }
 
 HandlerResult put_cluster_mode(const ClusterServices& services, const HttpRequest& request) {
