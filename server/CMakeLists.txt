@@ -367,13 +367,19 @@ add_library(quorate_server STATIC
   remote/client/api_client.cpp
   remote/client/change_reader.cpp
   remote/client/client_command.cpp
+  remote/client/cluster_client.cpp
+  remote/client/cluster_nodes.cpp
   remote/client/database_choice.cpp
   remote/client/database_export.cpp
   remote/client/database_list.cpp
+  remote/client/host_addresses.cpp
   remote/client/import_copy.cpp
+  remote/client/known_members.cpp
+  remote/client/member_book.cpp
   remote/client/problem_particulars.cpp
   remote/client/result_lines.cpp
   remote/client/script_upload.cpp
+  remote/client/silence_watch.cpp
   remote/commands/account_commands.cpp
   remote/commands/changes_command.cpp
   remote/commands/database_commands.cpp
@@ -409,7 +415,6 @@ add_library(quorate_server STATIC
   remote/mount/appended_frames.cpp
   remote/mount/byte_locks.cpp
   remote/mount/checked_file.cpp
-  remote/mount/cluster_link.cpp
   remote/mount/database_state.cpp
   remote/mount/database_worker.cpp
   remote/mount/fetched_file.cpp

@@ -9,7 +9,6 @@
 #include "server/cli/cluster_commands.hpp"
 #include "server/cli/node_setup.hpp"
 #include "server/cli/own_address.hpp"
-#include "server/http/http_fetch.hpp"
 #include "server/joining/join_token.hpp"
 #include "server/remote/client/api_client.hpp"
 #include "server/remote/shell/text_table.hpp"
@@ -21,7 +20,6 @@ namespace {
 constexpr std::chrono::seconds kCaFetchTime{10};
 // Nodes that have not heard of the key yet would log a refusal, and be asked again.
 constexpr std::chrono::milliseconds kAdmissionSpreadTime{400};
-constexpr std::size_t kMaxCaBytes = 64UL * 1024;
 
 // A node whose CA is the one that the token names.
 struct JoinContact {
@@ -30,22 +28,28 @@ struct JoinContact {
   Certificate authority;
 };
 
-// Sends no secret, and believes only what has the token's fingerprint.
-Result<JoinContact> contact_at(std::string_view text, const JoinToken& token) {
-  const auto parsed = boost::urls::parse_uri(text);
-  if (!parsed || parsed->scheme() != "https") {
-    return fail(ErrorCode::malformed_request,
-                std::string(text) + " must be a URL that begins with https://.");
+Result<std::vector<std::string>> parse_join_urls(const std::string& list) {
+  std::vector<std::string> urls;
+  for (const auto part : std::views::split(list, ',')) {
+    const std::string_view text(part);
+    const auto parsed = boost::urls::parse_uri(text);
+    if (!parsed || parsed->scheme() != "https") {
+      return fail(ErrorCode::malformed_request,
+                  std::string(text) + " must be a URL that begins with https://.");
+    }
+    urls.push_back("https://" + std::string(parsed->encoded_host_and_port()));
   }
-  const std::string url = "https://" + std::string(parsed->encoded_host_and_port());
-  const Result<FetchedResponse> response = fetch({.url = url + "/v1/cluster/ca",
-                                                  .trusts_any_certificate = true,
-                                                  .time = kCaFetchTime,
-                                                  .max_bytes = kMaxCaBytes});
+  if (urls.empty()) return fail(ErrorCode::malformed_request, "Name the URL of a node.");
+  return urls;
+}
+
+// Believes only what has the token's fingerprint.
+Result<JoinContact> contact_in(const NodeReply& reply, const JoinToken& token) {
+  const std::string& url = reply.url;
+  const Result<FetchedResponse>& response = reply.response;
   if (!response) {
-    const std::string& why = response.error().message;
     return fail(ErrorCode::io_error,
-                "Cannot reach " + url + ": " + why + (why.ends_with('.') ? "" : ".") +
+                "Cannot reach the cluster. " + response.error().message +
                     " The URL must name a node's port for clients, usually 8080.");
   }
   const JsonTree json = JsonTree::parse(response->body, nullptr, false);
@@ -64,22 +68,36 @@ Result<JoinContact> contact_at(std::string_view text, const JoinToken& token) {
                     " does not have the fingerprint in the token. The server belongs to another "
                     "cluster, or the token was altered. The token was not sent.");
   }
-  return JoinContact{
-      .url = url, .host = parsed->host_address(), .authority = std::move(*authority)};
+  return JoinContact{.url = url,
+                     .host = boost::urls::url_view(url).host_address(),
+                     .authority = std::move(*authority)};
 }
 
-Result<JoinContact> find_contact(const std::string& urls, const JoinToken& token) {
-  Result<JoinContact> contact = fail(ErrorCode::malformed_request, "Name the URL of a node.");
-  for (const auto url : std::views::split(urls, ',')) {
-    contact = contact_at(std::string_view(url), token);
-    if (contact || contact.error().code != ErrorCode::io_error) break;
-  }
-  return contact;
+// Sends no secret.
+Result<JoinContact> find_contact(const std::string& list, const JoinToken& token) {
+  const Result<std::vector<std::string>> urls = parse_join_urls(list);
+  if (!urls) return fail(urls);
+  const auto nodes =
+      std::make_shared<ClusterNodes>(*urls, NodeAccess{.trusts_any_certificate = true});
+  const std::atomic<bool> is_cancelled = false;
+  const ClusterClient cluster(nodes, "", is_cancelled);
+  const NodeRequest request{.method = "GET",
+                            .path = "/v1/cluster/ca",
+                            .resending = Resending::safe,
+                            .time = kCaFetchTime};
+  std::size_t attempts = 0;
+  return retry_until(
+      SteadyTime::max(), {}, [&] { return contact_in(cluster.try_once(request), token); },
+      [&](const Error& error) {
+        // Another node may have the CA's key.
+        nodes->note_failure(nodes->current(), true);
+        return error.code == ErrorCode::io_error && ++attempts < urls->size();
+      });
 }
 
 // The server must have a certificate of that CA before the token is sent.
-Result<JsonTree> redeem_at(const JoinContact& contact, const NodeSetup& setup,
-                           const JsonTree& request) {
+Result<JsonTree> redeem_at(const JoinContact& contact, const std::string& urls,
+                           const NodeSetup& setup, const JsonTree& request) {
   const std::filesystem::path trusted = with_suffix(setup.ca_file(), ".joining");
   // An attempt that was interrupted may have left it.
   std::error_code absent;
@@ -87,7 +105,7 @@ Result<JsonTree> redeem_at(const JoinContact& contact, const NodeSetup& setup,
   if (auto written = write_new_file(trusted, contact.authority.text); !written)
     return fail(written);
   ApiClient server;
-  server.options = {.url = contact.url, .authorities = trusted};
+  server.options = {.url = contact.url + "," + urls, .authorities = trusted};
   Result<JsonTree> joined = server.send_once("/v1/cluster/join", request);
   remove(trusted, absent);
   return joined;
@@ -105,7 +123,7 @@ Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken&
                    {"hosts", setup.hosts()},
                    {"witness", setup.flags().is_witness}};
   if (!setup.flags().node.empty()) request["node"] = setup.flags().node;
-  const Result<JsonTree> joined = redeem_at(*contact, setup, request);
+  const Result<JsonTree> joined = redeem_at(*contact, urls, setup, request);
   if (!joined) return fail(ErrorCode::io_error, joined.error().message);
 
   NodeId node = joined->value("node", "");

@@ -8,9 +8,12 @@
 
 #include "core/util/version.hpp"
 #include "server/http/system_ca_file.hpp"
+#include "server/http/watched_fetch.hpp"
 
 namespace quorate {
 namespace {
+
+constexpr long kMaxKeptConnections = 5;
 
 struct Received {
   std::string text;
@@ -55,9 +58,53 @@ struct Free {
   void operator()(curl_slist* list) const { curl_slist_free_all(list); }
 };
 
+int note_sending(FetchProgress* progress, char*, char*, int, int) {
+  progress->is_sent = true;
+  return CURL_PREREQFUNC_OK;
+}
+
+curl_off_t bytes_moved_by(CURL* transfer) {
+  curl_off_t sent = 0;
+  curl_off_t received = 0;
+  curl_easy_getinfo(transfer, CURLINFO_SIZE_UPLOAD_T, &sent);
+  curl_easy_getinfo(transfer, CURLINFO_SIZE_DOWNLOAD_T, &received);
+  return sent + received;
+}
+
+// Like curl_easy_perform(), which would call back only once a second.
+CURLcode perform_watched(CURL* transfer, const FetchWatch& watch, FetchProgress& progress) {
+  thread_local const std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> loop(curl_multi_init(),
+                                                                                curl_multi_cleanup);
+  curl_multi_setopt(loop.get(), CURLMOPT_MAXCONNECTS, kMaxKeptConnections);
+  if (curl_multi_add_handle(loop.get(), transfer) != CURLM_OK) return CURLE_FAILED_INIT;
+  CURLcode code = CURLE_ABORTED_BY_CALLBACK;
+  curl_off_t moved = 0;
+  for (bool is_wanted = watch.keeps_waiting(progress); is_wanted;) {
+    int count = 0;
+    if (curl_multi_perform(loop.get(), &count) != CURLM_OK) break;
+    if (const CURLMsg* const ended = curl_multi_info_read(loop.get(), &count)) {
+      code = ended->data.result;
+      break;
+    }
+    if (const curl_off_t now = bytes_moved_by(transfer); now != moved) {
+      moved = now;
+      progress.moved_at = std::chrono::steady_clock::now();
+    }
+    is_wanted =
+        watch.keeps_waiting(progress) &&
+        curl_multi_poll(loop.get(), nullptr, 0, kFetchWatchPause.count(), nullptr) == CURLM_OK;
+  }
+  curl_multi_remove_handle(loop.get(), transfer);
+  return code;
+}
+
 }  // namespace
 
 Result<FetchedResponse> fetch(const FetchRequest& request) {
+  return fetch_watched(request, {});
+}
+
+Result<FetchedResponse> fetch_watched(const FetchRequest& request, const FetchWatch& watch) {
   thread_local const std::unique_ptr<CURL, Free> transfer(curl_easy_init());
   // Keeps the connection.
   curl_easy_reset(transfer.get());
@@ -123,12 +170,24 @@ Result<FetchedResponse> fetch(const FetchRequest& request) {
   set(CURLOPT_ERRORBUFFER, why.data());
   set(CURLOPT_WRITEFUNCTION, receive);
   set(CURLOPT_WRITEDATA, &received);
-  const CURLcode code = curl_easy_perform(transfer.get());
+  const std::unique_ptr<curl_slist, Free> addresses(
+      watch.addresses.empty() ? nullptr : curl_slist_append(nullptr, watch.addresses.c_str()));
+  set(CURLOPT_RESOLVE, addresses.get());
+  FetchProgress progress{.moved_at = std::chrono::steady_clock::now()};
+  if (watch.keeps_waiting) {
+    set(CURLOPT_PREREQFUNCTION, note_sending);
+    set(CURLOPT_PREREQDATA, &progress);
+    // Otherwise, giving up would wait for a DNS lookup that is under way.
+    set(CURLOPT_QUICK_EXIT, 1L);
+  }
+  const CURLcode code = watch.keeps_waiting ? perform_watched(transfer.get(), watch, progress)
+                                            : curl_easy_perform(transfer.get());
   if (code != CURLE_OK) {
     return fail(code == CURLE_COULDNT_CONNECT            ? ErrorCode::node_unavailable
                 : code == CURLE_PEER_FAILED_VERIFICATION ? ErrorCode::identity_mismatch
                                                          : ErrorCode::io_error,
-                why.front() == '\0' ? curl_easy_strerror(code) : why.data());
+                why.front() == '\0' ? curl_easy_strerror(code) : why.data(),
+                progress.is_sent ? Outcome::unknown : Outcome::not_applied);
   }
   FetchedResponse response{.body = std::move(received.text)};
   curl_easy_getinfo(transfer.get(), CURLINFO_RESPONSE_CODE, &response.status);

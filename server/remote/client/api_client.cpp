@@ -9,13 +9,11 @@
 #include <fstream>
 #include <iostream>
 #include <ranges>
-#include <thread>
 #include <utility>
 
 #include "core/util/digest.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
-#include "server/http/http_fetch.hpp"
 #include "server/remote/client/database_choice.hpp"
 #include "server/remote/client/problem_particulars.hpp"
 
@@ -25,7 +23,7 @@ namespace {
 // As long as a cluster may take to start, or to elect another leader.
 constexpr std::chrono::seconds kPatience{15};
 // A failover takes less.
-constexpr std::chrono::seconds kQuietTime{1};
+constexpr std::chrono::seconds kQuietTime{2};
 constexpr std::chrono::milliseconds kPause{100};
 constexpr std::chrono::seconds kLearningPause{10};
 // How much of a response that is no JSON is shown.
@@ -54,12 +52,6 @@ bool is_response_to(std::string_view path, const JsonTree& json) {
   return json.is_object();
 }
 
-bool is_route_of_cluster(std::string_view path) {
-  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/mounts", "/v1/tokens",
-                              "/v1/users"};
-  return std::ranges::any_of(kRoots, [path](const char* root) { return path.starts_with(root); });
-}
-
 std::string new_key() {
   return "cli-" + to_string(Digest{random_number(), random_number()});
 }
@@ -75,13 +67,13 @@ Result<std::vector<std::string>> parse_urls(const std::string& list) {
     urls.push_back(std::string(url->scheme()) + "://" + std::string(url->encoded_host_and_port()) +
                    used_part_of(url->encoded_path()));
   }
+  if (urls.empty()) return fail(ErrorCode::malformed_request, "Name a server with --url.");
   return urls;
 }
 
 // The request fails if the file cannot be read.
-void give_file(const std::string& name, FetchRequest& request) {
+void give_file(const std::string& name, NodeRequest& request) {
   constexpr std::size_t kChunkBytes = 256UL * 1024;
-  request.is_repeatable = false;
   request.give_body =
       [file = std::make_shared<std::ifstream>(name, std::ios::binary),
        chunk = std::string(kChunkBytes, '\0')]() mutable -> std::optional<std::string_view> {
@@ -129,13 +121,33 @@ Result<JsonTree> ApiClient::put_file(const std::string& path, const std::string&
                .file = file});
 }
 
-std::string ApiClient::url_of(std::string_view path) const {
+std::string ApiClient::path_in_database(std::string_view path) const {
   const bool is_plain = options.database.empty() || is_route_of_cluster(path);
-  return url() + (is_plain ? "" : "/db/" + url_encoded(options.database)) + std::string(path);
+  return (is_plain ? "" : "/db/" + url_encoded(options.database)) + std::string(path);
 }
 
-void ApiClient::prefer_next_node() {
-  if (!urls_.empty()) std::ranges::rotate(urls_, urls_.begin() + 1);
+std::string ApiClient::url_of(std::string_view path) const {
+  return url() + path_in_database(path);
+}
+
+Result<std::shared_ptr<ClusterNodes>> ApiClient::nodes() {
+  if (nodes_) return nodes_;
+  if (!options.authorities.empty() && !std::ifstream(options.authorities))
+    return fail(ErrorCode::io_error, "Cannot read the file " + options.authorities + ".");
+  const Result<std::vector<std::string>> urls = parse_urls(options.url);
+  if (!urls) return fail(urls);
+  url_ = urls->front();
+  nodes_ = std::make_shared<ClusterNodes>(*urls, NodeAccess{.authorities = options.authorities});
+  if (options.keeps_members) nodes_->members().keep_in(usual_members_file(*urls), true);
+  return nodes_;
+}
+
+void ApiClient::continue_from(const ApiClient& other) {
+  options = other.options;
+  nodes_ = other.nodes_;
+  url_ = other.url_;
+  is_url_of_further_database_ = other.is_url_of_further_database_;
+  next_learning_ = other.next_learning_;
 }
 
 Result<JsonTree> ApiClient::send_transaction(std::string json, const std::string& key) {
@@ -150,71 +162,83 @@ Result<void> ApiClient::stream_query(const std::string& sql, ResultLines::Take t
   if (lines.problem().is_object())
     return fail(code_of(lines.problem(), 500), lines.problem().value("detail", ""));
   if (is_cancelled) return fail(ErrorCode::io_error, ErrorReason::cancelled, kCancelled);
-  if (!sent) return fail(sent);
+  if (!sent && sent.error().reason != ErrorReason::cancelled) return fail(sent);
   return fail(ErrorCode::io_error, url() + " has ended the result early.");
 }
 
-Result<JsonTree> ApiClient::send(const Request& request) {
-  if (!options.authorities.empty() && !std::ifstream(options.authorities))
-    return fail(ErrorCode::io_error, "Cannot read the file " + options.authorities + ".");
-  if (urls_.empty()) {
-    Result<std::vector<std::string>> urls = parse_urls(options.url);
-    if (!urls) return fail(urls);
-    urls_ = std::move(*urls);
-  }
-  if (is_cancelled) return fail(ErrorCode::io_error, ErrorReason::cancelled, kCancelled);
-  const auto begin = std::chrono::steady_clock::now();
-  const auto latest = begin + kPatience;
-  bool is_told = false;
-  if (begin > ask_again_) [[maybe_unused]]
-    const Result<JsonTree> known = learn_nodes();
-  bool may_be_applied = false;
-  while (true) {
-    Answer answer = try_once(request);
-    last_problem_ = std::move(answer.problem);
-    if (answer.json) return std::move(answer.json);
-    if (request.lines != nullptr && request.lines->has_begun()) return std::move(answer.json);
-    Error& error = answer.json.error();
-    // An attempt that was turned away says nothing about an earlier one.
-    if (may_be_applied && !answer.is_decided) error.outcome = Outcome::unknown;
-    may_be_applied = error.outcome == Outcome::unknown;
-    if (!answer.may_repeat || is_cancelled || std::chrono::steady_clock::now() > latest) {
-      const bool is_interrupted = is_cancelled && answer.may_repeat;
-      if (is_interrupted) {
-        error.message = kCancelled;
-        error.reason = ErrorReason::cancelled;
-      }
-      // A server that does not know the outcome says so itself.
-      const bool is_said = !is_interrupted && is_unknown_to_server(last_problem_);
-      if (may_be_applied && !is_said && !request.idempotency_key.empty())
-        error.message += " It may have been applied.";
-      return std::move(answer.json);
-    }
-    if (std::chrono::steady_clock::now() > begin + kQuietTime && !std::exchange(is_told, true)) {
-      std::cerr << "quorate: " << answer.json.error().message << " Trying for " << kPatience.count()
-                << " s.\n";
-    }
-    prefer_next_node();
-    std::this_thread::sleep_for(kPause);
-  }
+Result<FetchedResponse> ApiClient::transfer(NodeRequest request) {
+  if (auto known = nodes(); !known) return fail(known);
+  request.path = path_in_database(request.path);
+  bool may_resend = false;
+  const auto attempt = [&] {
+    NodeReply reply = cluster().try_once(request);
+    url_ = reply.url;
+    // Only the caller knows where to resume.
+    may_resend = reply.may_resend && request.resending != Resending::resumable;
+    return std::move(reply.response);
+  };
+  return retry_until(SteadyTime::clock::now() + kPatience, kPause, attempt,
+                     [&](const Error& error) {
+                       return may_resend && error.code == ErrorCode::io_error && !is_cancelled;
+                     });
 }
 
-ApiClient::Answer ApiClient::try_once(const Request& request) const {
-  const bool is_safe = request.method == "GET" || request.path == "/v1/query" ||
-                       request.path == "/v1/transactions/interactive" ||
-                       !request.idempotency_key.empty();
-  FetchRequest sent{.url = url_of(request.path),
-                    .method = request.method,
-                    .body = request.body,
-                    .authorities = options.authorities,
-                    .time = options.time,
-                    .is_repeatable = is_safe,
-                    .is_cancelled = &is_cancelled};
-  if (!options.authorization.empty())
-    sent.headers.push_back("Authorization: " + options.authorization);
+Result<JsonTree> ApiClient::send(const Request& request) {
+  if (auto known = nodes(); !known) return fail(known);
+  if (is_cancelled) return fail(ErrorCode::io_error, ErrorReason::cancelled, kCancelled);
+  const SteadyTime begin = SteadyTime::clock::now();
+  bool may_be_applied = false;
+  bool may_repeat = false;
+  const auto attempt = [&] {
+    Answer answer = try_once(request);
+    last_problem_ = std::move(answer.problem);
+    may_repeat = answer.may_repeat;
+    if (!answer.json) {
+      // An attempt that was turned away says nothing about an earlier one.
+      if (may_be_applied && !answer.is_decided) answer.json.error().outcome = Outcome::unknown;
+      may_be_applied = answer.json.error().outcome == Outcome::unknown;
+    }
+    return std::move(answer.json);
+  };
+  bool is_told = false;
+  Result<JsonTree> json = retry_until(begin + kPatience, kPause, attempt, [&](const Error& error) {
+    if (!may_repeat || is_cancelled) return false;
+    if (SteadyTime::clock::now() > begin + kQuietTime && !std::exchange(is_told, true))
+      std::cerr << "quorate: " << error.message << " Trying for " << kPatience.count() << " s.\n";
+    return true;
+  });
+  // Any other request may have changed the login.
+  if (json && (request.method == "GET" || !is_route_of_cluster(request.path)))
+    learn_when_due(request.path == "/v1/cluster" ? *json : JsonTree());
+  nodes_->members().save();
+  if (json) return json;
+  Error& error = json.error();
+  const bool is_interrupted = is_cancelled && may_repeat;
+  if (is_interrupted) {
+    error.message = kCancelled;
+    error.reason = ErrorReason::cancelled;
+  }
+  // A server that does not know the outcome says so itself.
+  const bool is_said = !is_interrupted && is_unknown_to_server(last_problem_);
+  const bool is_change =
+      !request.idempotency_key.empty() || (!is_safe(request) && last_problem_.is_null());
+  if (may_be_applied && !is_said && is_change) error.message += " It may have been applied.";
+  return json;
+}
+
+bool ApiClient::is_safe(const Request& request) {
+  return request.method == "GET" || request.path == "/v1/query" ||
+         request.path == "/v1/transactions/interactive" || !request.idempotency_key.empty();
+}
+
+ApiClient::Answer ApiClient::try_once(const Request& request) {
+  NodeRequest sent{.method = request.method,
+                   .path = path_in_database(request.path),
+                   .body = request.body,
+                   .content_type = request.content_type,
+                   .resending = is_safe(request) ? Resending::safe : Resending::never,
+                   .time = options.time};
   if (!request.file.empty()) give_file(request.file, sent);
-  if (!request.body.empty() || sent.give_body)
-    sent.headers.push_back("Content-Type: " + request.content_type);
   if (!request.idempotency_key.empty())
     sent.headers.push_back("Idempotency-Key: " + request.idempotency_key);
   if (request.lines != nullptr) {
@@ -223,85 +247,94 @@ ApiClient::Answer ApiClient::try_once(const Request& request) const {
     sent.take_body = [&request](std::string_view bytes) { return request.lines->add(bytes); };
     sent.silence = std::chrono::ceil<std::chrono::seconds>(std::exchange(sent.time, {}));
   }
-  const Result<FetchedResponse> response = fetch(sent);
-  if (!response) {
-    // With this error, nothing was sent.
-    const bool is_unsent = response.error().code == ErrorCode::node_unavailable;
-    if (response.error().code == ErrorCode::identity_mismatch) {
-      return {.json = fail(
-                  ErrorCode::identity_mismatch,
-                  "The certificate of " + url() + " is not trusted: " + response.error().message +
-                      (options.authorities.empty() ? " Name its CA with --ca or QUORATE_CA."
-                                                   : ". It may have expired, or be for another "
-                                                     "name or from another CA."))};
-    }
-    return {.json = fail(ErrorCode::io_error,
-                         "Cannot talk to " + url() + ": " + response.error().message + ".",
-                         is_unsent ? Outcome::not_applied : Outcome::unknown),
-            .may_repeat = is_safe || is_unsent};
+  NodeReply reply = cluster().try_once(sent);
+  url_ = reply.url;
+  if (reply.response) return answer_in(*reply.response, request);
+  Error& error = reply.response.error();
+  if (error.code == ErrorCode::identity_mismatch) {
+    error.message += options.authorities.empty()
+                         ? " Name its CA with --ca or QUORATE_CA."
+                         : " It may have expired, or be for another name or from another CA.";
+    return {.json = fail(error)};
   }
-  if (response->status == 204 && request.method == "DELETE") return {.json = JsonTree::object()};
-  JsonTree json = JsonTree::parse(response->body, nullptr, false);
-  if (response->status / 100 == 2 && is_response_to(request.path, json))
+  const bool has_no_line = request.lines != nullptr && !request.lines->has_begun() &&
+                           error.reason != ErrorReason::cancelled;
+  return {.json = fail(error), .may_repeat = reply.may_resend || has_no_line};
+}
+
+ApiClient::Answer ApiClient::answer_in(const FetchedResponse& response,
+                                       const Request& request) const {
+  if (response.status == 204 && request.method == "DELETE") return {.json = JsonTree::object()};
+  JsonTree json = JsonTree::parse(response.body, nullptr, false);
+  if (response.status / 100 == 2 && is_response_to(request.path, json))
     return {.json = std::move(json)};
-  const bool may_repeat = is_safe && response->status == 503;
+  const bool may_repeat = is_safe(request) && response.status == 503;
   if (json.is_object() && json.contains("detail") && json["detail"].is_string()) {
     // The server cannot know whether a key was used before. But it never takes a body of this size.
-    const bool is_unknown = json.value("outcome", "") == "unknown" && response->status != 413;
+    const bool is_unknown = json.value("outcome", "") == "unknown" && response.status != 413;
     std::string detail = json["detail"].get<std::string>();
-    if (response->status == 401)
+    if (response.status == 401)
       detail += " Here, give --login NAME, or a token in the environment variable QUORATE_TOKEN.";
-    auto failure = fail(code_of(json, response->status), std::move(detail),
+    auto failure = fail(code_of(json, response.status), std::move(detail),
                         is_unknown ? Outcome::unknown : Outcome::not_applied);
     copy_particulars(json, failure.error());
     return {
         .json = std::move(failure),
         .may_repeat = may_repeat && json.value("retryable", false),
-        .is_decided = response->status == 400 || response->status == 409 || response->status == 422,
+        .is_decided = response.status == 400 || response.status == 409 || response.status == 422,
         .problem = std::move(json)};
   }
-  std::string said = response->body.substr(0, kMostSaid);
+  std::string said = response.body.substr(0, kMostSaid);
   said.erase(said.find_last_not_of("\r\n ") + 1);
-  return {.json = fail(code_of(JsonTree::object(), response->status),
-                       url() + " answered with status " + std::to_string(response->status) +
+  return {.json = fail(code_of(JsonTree::object(), response.status),
+                       url() + " answered with status " + std::to_string(response.status) +
                            (said.empty() ? "." : ": " + said),
                        // A proxy may have passed the request on.
-                       response->status / 100 != 4 ? Outcome::unknown : Outcome::not_applied),
+                       response.status / 100 != 4 ? Outcome::unknown : Outcome::not_applied),
           .may_repeat = may_repeat};
 }
 
 Result<JsonTree> ApiClient::learn_nodes() {
-  ask_again_ = std::chrono::steady_clock::now() + kLearningPause;
   Result<JsonTree> cluster = send("GET", "/v1/cluster");
   if (!cluster) return cluster;
   if (!cluster->contains("nodes") || !cluster->contains("leader"))
     return fail(ErrorCode::io_error, url() + " is no Quorate server.");
-  for (const JsonTree& node : (*cluster)["nodes"]) {
-    const std::string url = node.value("url", "");
-    if (url.empty() || std::ranges::find(urls_, url) != urls_.end()) continue;
-    if (const Result<std::string> choice = choice_in_url(); !choice || !choice->empty()) break;
-    urls_.push_back(url);
-  }
   return cluster;
+}
+
+void ApiClient::learn_when_due(const JsonTree& status) {
+  const SteadyTime now = SteadyTime::clock::now();
+  const bool is_first = next_learning_ == SteadyTime::min();
+  if (!options.keeps_members || (now < next_learning_ && status.is_null())) return;
+  next_learning_ = now + kLearningPause;
+  const std::string leader = cluster().learn_members(status);
+  const MemberBook& members = nodes_->members();
+  // This tells whether learned URLs can serve requests that name no database.
+  if (members.has_learned() && members.is_given(url_)) [[maybe_unused]]
+    const Result<bool> is_further = is_url_of_further_database();
+  // Later, a transaction may be open, whose snapshot is on the node in use.
+  if (is_first) cluster().prefer_leader(leader);
 }
 
 Result<std::string> ApiClient::choice_in_url() {
   std::string paths = paths_in_urls(options.url);
   // A request that names its database reaches no other.
   if (!paths.empty() || !options.database.empty()) return paths;
-  if (!is_url_of_further_database_.has_value()) {
-    FetchRequest base{.url = url(),
-                      .authorities = options.authorities,
-                      .time = kPatience,
-                      .is_repeatable = true,
-                      .is_cancelled = &is_cancelled};
-    if (!options.authorization.empty())
-      base.headers.push_back("Authorization: " + options.authorization);
-    const Result<bool> is_further = leads_to_further_database(base);
-    if (!is_further) return fail(is_further);
-    is_url_of_further_database_ = *is_further;
-  }
-  return *is_url_of_further_database_ ? options.url : std::string();
+  const Result<bool> is_further = is_url_of_further_database();
+  if (!is_further) return fail(is_further);
+  return *is_further ? options.url : std::string();
+}
+
+Result<bool> ApiClient::is_url_of_further_database() {
+  if (is_url_of_further_database_.has_value()) return *is_url_of_further_database_;
+  MemberBook& members = nodes_->members();
+  // The given URLs are out of reach, so what they said last counts.
+  if (members.leads_to_main() && !members.is_given(url_)) return false;
+  Result<bool> is_further = leads_to_further_database(cluster());
+  if (!is_further) return is_further;
+  members.note_leads_to_main(!*is_further);
+  is_url_of_further_database_ = *is_further;
+  return is_further;
 }
 
 }  // namespace quorate

@@ -9,6 +9,7 @@
 
 #include "core/util/error.hpp"
 #include "server/json/json_tree.hpp"
+#include "server/remote/client/cluster_client.hpp"
 #include "server/remote/client/result_lines.hpp"
 
 namespace quorate {
@@ -24,13 +25,15 @@ struct ClientOptions {
   std::chrono::seconds time{60};
   // The database that requests for data go to. Empty: `main`. It may change between requests.
   std::string database = {};
+  // Whether it learns the members by itself, and keeps them in the user's cache directory.
+  bool keeps_members = false;
 };
 
 // Returns the text as a segment of a path, or as the value of a query parameter.
 std::string url_encoded(std::string_view text);
 
-// Sends one request at a time, and blocks. If a node does not answer, it goes on with another one,
-// and repeats the request if that is safe.
+// Sends one request at a time through a ClusterClient, and blocks. It waits for a cluster that is
+// away, and repeats a request if that is safe.
 class ApiClient {
  public:
   // To be set before the first request.
@@ -54,21 +57,26 @@ class ApiClient {
   // node is tried.
   Result<void> stream_query(const std::string& sql, ResultLines::Take take);
 
-  // Returns what GET /v1/cluster does, and remembers the nodes for later. From then on, it asks for
-  // them now and then.
+  // Sends a request whose bodies the caller streams, and returns a response of any status. It is
+  // repeated only if no response has begun. Errors: those of NodeReply.
+  Result<FetchedResponse> transfer(NodeRequest request);
+
+  // Returns what GET /v1/cluster does.
   Result<JsonTree> learn_nodes();
   // Returns the part of `options.url` that may choose a database, or an empty text. Unless it is
   // empty, the URL that a node advertises may lead to other data, and must not be used. It may ask
-  // the node that answered last, so a request must have succeeded. Error: io_error.
+  // a server, so a request must have succeeded. Error: io_error.
   Result<std::string> choice_in_url();
   // The node that answered last.
-  const std::string& url() const { return urls_.front(); }
-  // All nodes, that one first. A request must have been sent.
-  const std::vector<std::string>& urls() const { return urls_; }
+  const std::string& url() const { return url_; }
   // Returns the URL of a route on that node, and in the chosen database if it is a route of data.
   std::string url_of(std::string_view path) const;
-  // For a node that has failed in another way than send() can see.
-  void prefer_next_node();
+  // Errors: malformed_request, for a bad URL; io_error, if the CA's file cannot be read.
+  Result<std::shared_ptr<ClusterNodes>> nodes();
+  // These two require that nodes() or a request has succeeded.
+  ClusterClient cluster() const { return {nodes_, options.authorization, is_cancelled}; }
+  // Takes the options of that client, and shares what it knows about the nodes.
+  void continue_from(const ApiClient& other);
   // The problem with which the last request has failed, or null.
   const JsonTree& last_problem() const { return last_problem_; }
 
@@ -98,15 +106,19 @@ class ApiClient {
   };
 
   Result<JsonTree> send(const Request& request);
-  Answer try_once(const Request& request) const;
+  Answer try_once(const Request& request);
+  Answer answer_in(const FetchedResponse& response, const Request& request) const;
+  static bool is_safe(const Request& request);
+  std::string path_in_database(std::string_view path) const;
+  Result<bool> is_url_of_further_database();
+  void learn_when_due(const JsonTree& status);
 
-  // The one in use first.
-  std::vector<std::string> urls_;
+  std::shared_ptr<ClusterNodes> nodes_;
+  std::string url_;
   JsonTree last_problem_;
   // What leads_to_further_database() has returned.
   std::optional<bool> is_url_of_further_database_;
-  // When to ask for the nodes again.
-  std::chrono::steady_clock::time_point ask_again_ = std::chrono::steady_clock::time_point::max();
+  SteadyTime next_learning_ = SteadyTime::min();
 };
 
 }  // namespace quorate

@@ -4,8 +4,6 @@
 #include <thread>
 #include <utility>
 
-#include "server/http/http_fetch.hpp"
-
 namespace quorate {
 namespace {
 
@@ -25,20 +23,20 @@ class ChangeReader {
 
   Result<void> run() {
     server_.options.time = kFeedSilence;
-    while (true) {
-      may_pass_ = true;
-      const Result<void> read = connect();
-      if (read) return read;
-      const bool is_endless = request_.follows && has_begun_;
-      if (!may_pass_ || (++failures_ > kMostFeedFailures && !is_endless)) return read;
-      if (failures_ == 1 && has_begun_)
-        std::cerr << "quorate: " << read.error().message << " Reconnecting.\n";
-      server_.prefer_next_node();
-      std::this_thread::sleep_for(kReconnectPause);
-    }
+    return retry_until(
+        SteadyTime::max(), kReconnectPause, [this] { return connect(); },
+        [this](const Error& error) { return resumes_after(error); });
   }
 
  private:
+  bool resumes_after(const Error& error) {
+    const bool is_endless = request_.follows && has_begun_;
+    if (!may_pass_ || (++failures_ > kMostFeedFailures && !is_endless)) return false;
+    if (failures_ == 1 && has_begun_)
+      std::cerr << "quorate: " << error.message << " Reconnecting.\n";
+    return true;
+  }
+
   bool begins_with_oldest() const {
     return !has_begun_ && request_.after.empty() && !request_.wants_rows && !request_.follows;
   }
@@ -54,29 +52,27 @@ class ChangeReader {
     const std::string start = !position_.empty()    ? "after=" + url_encoded(position_)
                               : request_.wants_rows ? "rows=true"
                                                     : "rows=false";
-    FetchRequest request{.url = server_.url_of("/v1/changes?" + start + request_.parameters),
-                         .headers = {"Accept: text/event-stream"},
-                         .authorities = server_.options.authorities,
-                         .time = {},
-                         .silence = kFeedSilence,
-                         .take_body = [this](std::string_view bytes) { return add(bytes); }};
-    if (!server_.options.authorization.empty())
-      request.headers.push_back("Authorization: " + server_.options.authorization);
+    if (request_.follows && !learning_.joinable()) learning_ = server_.cluster().keep_learning();
     line_.clear();
     event_.clear();
     event_id_.clear();
     problem_ = nullptr;
-    const Result<FetchedResponse> response = fetch(request);
+    const Result<FetchedResponse> response =
+        server_.transfer({.method = "GET",
+                          .path = "/v1/changes?" + start + request_.parameters,
+                          .headers = {"Accept: text/event-stream"},
+                          .resending = Resending::resumable,
+                          .time = {},
+                          .silence = kFeedSilence,
+                          .take_body = [this](std::string_view bytes) { return add(bytes); }});
     if (is_done_) return {};
     if (response && response->status != 200)
       problem_ = JsonTree::parse(response->body, nullptr, false);
     if (problem_.contains("detail")) return refused();
     may_pass_ = !response || response->status / 100 != 4;
-    return fail(ErrorCode::io_error,
-                response
-                    ? server_.url() + " has ended the stream, with status " +
-                          std::to_string(response->status) + "."
-                    : "Cannot talk to " + server_.url() + ": " + response.error().message + ".");
+    if (!response) return fail(response);
+    return fail(ErrorCode::io_error, server_.url() + " has ended the stream, with status " +
+                                         std::to_string(response->status) + ".");
   }
 
   Result<void> refused() {
@@ -128,6 +124,7 @@ class ChangeReader {
   bool has_caught_up_ = false;
   bool is_done_ = false;
   int failures_ = 0;
+  std::jthread learning_;
 
   // --- of this connection ---
   std::string line_;

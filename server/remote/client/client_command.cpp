@@ -79,6 +79,7 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
       "QUORATE_URL and QUORATE_CA can replace --url and --ca.");
   command.callback([&chosen, run = std::move(run), flags = std::move(flags)] {
     chosen = [run, flags] {
+      flags->server.options.keeps_members = true;
       if (flags->has_database) {
         ClientOptions& options = flags->server.options;
         flags->is_database_explicit = !options.database.empty();

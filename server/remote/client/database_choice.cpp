@@ -33,21 +33,27 @@ std::string paths_in_urls(std::string_view urls) {
 }
 
 // A server refuses a request that names two databases with 400, before it looks at the login.
-Result<bool> leads_to_further_database(const FetchRequest& base) {
-  FetchRequest probe = base;
-  probe.url = base.url + "/db/main/v2";
-  Result<FetchedResponse> response = fetch(probe);
+Result<bool> leads_to_further_database(const ClusterClient& cluster) {
+  constexpr std::chrono::seconds kChoiceTime{15};
+  NodeRequest probe{.method = "GET",
+                    .path = "/db/main/v2",
+                    .resending = Resending::safe,
+                    .time = kChoiceTime,
+                    .needs_given_url = true};
+  NodeReply reply = cluster.try_once(probe);
+  const Result<FetchedResponse>& response = reply.response;
   // Either a proxy has added a prefix of its own, or the release knows none and ignores the header.
   if (response && response->status == 404) {
-    probe.url = base.url + "/v2";
+    probe.path = "/v2";
     probe.headers.emplace_back("x-namespace: main");
-    response = fetch(probe);
+    reply = cluster.try_once(probe);
   }
   if (response && response->status / 100 != 5) return response->status == 400;
-  const std::string why = response ? "it responded with status " + std::to_string(response->status)
-                                   : response.error().message;
-  return fail(ErrorCode::io_error, "Cannot tell which database " + base.url + " serves: " + why +
-                                       ". Retry, or name it with --database.");
+  const std::string why = response
+                              ? "It responded with status " + std::to_string(response->status) + "."
+                              : response.error().message;
+  return fail(ErrorCode::io_error, "Cannot tell which database " + reply.url + " serves. " + why +
+                                       " Retry, or name it with --database.");
 }
 
 std::string database_name_problem(const std::string& name) {

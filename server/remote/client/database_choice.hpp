@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/util/error.hpp"
-#include "server/http/http_fetch.hpp"
+#include "server/remote/client/cluster_client.hpp"
 
 namespace quorate {
 
@@ -20,9 +20,9 @@ std::string used_part_of(std::string_view path);
 // Returns those parts of a URL, or of several with commas between them, joined.
 std::string paths_in_urls(std::string_view urls);
 
-// Asks a server whether its host name, or a proxy on the way, makes requests go to a database other
-// than `main`. `base` has the server's URL and the login. Blocks. Error: io_error.
-Result<bool> leads_to_further_database(const FetchRequest& base);
+// Asks a given URL whether its host name, or a proxy on the way, makes requests go to a database
+// other than `main`. Blocks. Error: io_error.
+Result<bool> leads_to_further_database(const ClusterClient& cluster);
 
 // Returns what is wrong with the name, or an empty text. For the checks of options.
 std::string database_name_problem(const std::string& name);

@@ -8,7 +8,6 @@
 #include <string_view>
 
 #include "core/storage/file.hpp"
-#include "server/http/http_fetch.hpp"
 #include "server/remote/client/problem_particulars.hpp"
 
 namespace quorate {
@@ -44,10 +43,11 @@ Result<std::uint64_t> download_into(ApiClient& server, const File& file,
   std::uint64_t size = 0;
   std::string start;
   Result<void> writing;
-  FetchRequest request{.url = server.url_of("/v1/backup"),
-                       .authorities = server.options.authorities,
-                       .time = {},
-                       .silence = kLongestCopy};
+  NodeRequest request{.method = "GET",
+                      .path = "/v1/backup",
+                      .resending = Resending::safe,
+                      .time = {},
+                      .silence = kLongestCopy};
   request.take_body = [&](std::string_view bytes) {
     start += bytes.substr(0, kSqliteHeader.size() - start.size());
     if (!write_whole(file, bytes)) writing = file_error("write", path);
@@ -55,14 +55,9 @@ Result<std::uint64_t> download_into(ApiClient& server, const File& file,
     on_progress(size);
     return writing.has_value();
   };
-  if (!server.options.authorization.empty())
-    request.headers.push_back("Authorization: " + server.options.authorization);
-  const Result<FetchedResponse> response = fetch(request);
+  const Result<FetchedResponse> response = server.transfer(request);
   if (!writing) return fail(writing);
-  if (!response) {
-    return fail(ErrorCode::io_error,
-                "Cannot talk to " + server.url() + ": " + response.error().message + ".");
-  }
+  if (!response) return fail(response);
   if (response->status != 200) return refused_export(server, *response);
   if (start != kSqliteHeader)
     return fail(ErrorCode::io_error, server.url() + " has not sent a SQLite file.");

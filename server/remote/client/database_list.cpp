@@ -38,12 +38,16 @@ Result<ListedDatabase> described_database(const Result<JsonTree>& response) {
 }
 
 Result<std::vector<ListedDatabase>> list_databases(ApiClient& server) {
+  return list_databases([&server](const std::string& path) { return server.send("GET", path); });
+}
+
+Result<std::vector<ListedDatabase>> list_databases(
+    const std::function<Result<JsonTree>(const std::string&)>& get) {
   std::vector<ListedDatabase> all;
   std::string after;
   while (true) {
-    const Result<JsonTree> page =
-        server.send("GET", "/v1/databases?limit=" + std::to_string(kMaxDatabasesInPage) +
-                               (after.empty() ? "" : "&after=" + url_encoded(after)));
+    const Result<JsonTree> page = get("/v1/databases?limit=" + std::to_string(kMaxDatabasesInPage) +
+                                      (after.empty() ? "" : "&after=" + url_encoded(after)));
     if (!page) return fail(page);
     if (!page->contains("databases")) return no_description();
     for (const JsonTree& each : page->at("databases")) {
@@ -55,7 +59,7 @@ Result<std::vector<ListedDatabase>> list_databases(ApiClient& server) {
     if (!next.is_string()) return all;
     // A proxy that drops the query would make this endless.
     if (next.get<std::string>() <= after)
-      return fail(ErrorCode::io_error, server.url() + " has sent the same page twice.");
+      return fail(ErrorCode::io_error, "The server has sent the same page twice.");
     after = next.get<std::string>();
   }
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -28,5 +29,8 @@ Result<ListedDatabase> described_database(const Result<JsonTree>& response);
 
 // Returns all that the user may see, by name. Errors: those of ApiClient::send().
 Result<std::vector<ListedDatabase>> list_databases(ApiClient& server);
+// The same, with a function that returns the JSON at a path.
+Result<std::vector<ListedDatabase>> list_databases(
+    const std::function<Result<JsonTree>(const std::string&)>& get);
 
 }  // namespace quorate

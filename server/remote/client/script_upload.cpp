@@ -2,7 +2,6 @@
 
 #include <string>
 
-#include "server/http/http_fetch.hpp"
 #include "server/remote/client/problem_particulars.hpp"
 
 namespace quorate {
@@ -62,14 +61,12 @@ Result<void> upload_script(ApiClient& server, const ScriptUpload& upload) {
   ProgressLines lines(upload);
   Result<void> reading;
   bool is_sent = false;
-  FetchRequest request{.url = server.url_of("/v1/scripts?progress=true"),
-                       .method = "POST",
-                       .headers = {"Content-Type: application/sql"},
-                       .authorities = server.options.authorities,
-                       .time = {},
-                       .silence = kLongestPart,
-                       .is_cancelled = &server.is_cancelled,
-                       .take_body = [&lines](std::string_view bytes) { return lines.add(bytes); }};
+  NodeRequest request{.path = "/v1/scripts?progress=true",
+                      .content_type = "application/sql",
+                      .time = {},
+                      .silence = kLongestPart,
+
+                      .take_body = [&lines](std::string_view bytes) { return lines.add(bytes); }};
   request.give_body = [&]() -> std::optional<std::string_view> {
     const Result<std::string_view> piece = upload.read();
     if (!piece) {
@@ -79,18 +76,13 @@ Result<void> upload_script(ApiClient& server, const ScriptUpload& upload) {
     is_sent = piece->empty();
     return *piece;
   };
-  if (!server.options.authorization.empty())
-    request.headers.push_back("Authorization: " + server.options.authorization);
-  const Result<FetchedResponse> response = fetch(request);
+  const Result<FetchedResponse> response = server.transfer(request);
   if (!reading) return reading;
   const JsonTree& last = lines.last();
   if (last.contains("end")) return {};
   if (last.contains("error") && is_problem(last["error"])) return failure_by(last["error"]);
   if (server.is_cancelled) return upload_failure("The request was cancelled.", is_sent);
-  if (!response) {
-    return upload_failure("Cannot talk to " + server.url() + ": " + response.error().message + ".",
-                          is_sent);
-  }
+  if (!response) return upload_failure(response.error().message, is_sent);
   const JsonTree problem = JsonTree::parse(response->body, nullptr, false);
   if (is_problem(problem)) return failure_by(problem);
   return upload_failure(

@@ -149,10 +149,9 @@ class MigrationTally {
   bool has_given_up_ = false;
 };
 
-void migrate_until_done(const ClientOptions& options, const MigrationRun& run,
-                        MigrationTally& tally) {
+void migrate_until_done(const ApiClient& first, const MigrationRun& run, MigrationTally& tally) {
   ApiClient server;
-  server.options = options;
+  server.continue_from(first);
   while (const std::optional<std::string> name = tally.take()) {
     server.options.database = *name;
     MigrationReport report{.database = *name};
@@ -179,7 +178,7 @@ int migrate_all_databases(ApiClient& server, const MigrationRun& run, std::size_
   MigrationTally tally(run, std::move(names));
   std::vector<std::jthread> workers;
   while (workers.size() < jobs)
-    workers.emplace_back([&] { migrate_until_done(server.options, run, tally); });
+    workers.emplace_back([&] { migrate_until_done(server, run, tally); });
   workers.clear();
   return tally.finish();
 }

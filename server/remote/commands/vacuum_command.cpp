@@ -30,30 +30,14 @@ std::string size_of_database(ApiClient& server) {
   return fmt::format("{:.1f} MB", answer->at("rows").at(0).at(0).get<double>() / kMegabyte);
 }
 
-// Only the leader's process knows how far it is.
-Result<ApiClient*> prefer_leader(ApiClient& given, ApiClient& leader) {
-  const Result<JsonTree> cluster = given.send("GET", "/v1/cluster");
-  if (!cluster) return fail(cluster);
-  if (const Result<std::string> choice = given.choice_in_url(); !choice || !choice->empty())
-    return &given;
-  leader.options = given.options;
-  for (const JsonTree& node : cluster->value("nodes", JsonTree::array())) {
-    if (node.value("id", JsonTree()) != cluster->value("leader", JsonTree())) continue;
-    if (const std::string url = node.value("url", ""); !url.empty())
-      leader.options.url = url + "," + given.options.url;
-  }
-  return leader.send("GET", "/v1/vacuum") ? &leader : &given;
-}
-
 int run_vacuum(VacuumFlags& flags) {
-  ApiClient leader;
-  const Result<ApiClient*> found = prefer_leader(flags.server, leader);
-  if (!found) return report_failure(found.error().message);
-  ApiClient& server = **found;
+  ApiClient& server = flags.server;
+  // This turns to the leader. Only its process knows how far the vacuum is.
+  if (const auto cluster = server.learn_nodes(); !cluster)
+    return report_failure(cluster.error().message);
   const std::string before = size_of_database(server);
   ApiClient waiting;
-  waiting.options = server.options;
-  waiting.options.url = server.url();
+  waiting.continue_from(server);
   waiting.options.time = kPatience;
   JsonTree body = JsonTree::object();
   if (!flags.auto_vacuum.empty()) body["auto_vacuum"] = flags.auto_vacuum;

@@ -10,7 +10,7 @@
 
 #include "core/pages/mount_rules.hpp"
 #include "core/util/random_number.hpp"
-#include "server/remote/mount/cluster_link.hpp"
+#include "server/remote/mount/patience.hpp"
 
 namespace quorate::mount {
 

@@ -1,12 +1,12 @@
 #include "server/remote/mount/mount_cache.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <system_error>
 
 #include "core/cluster/database_info.hpp"
 #include "core/storage/disk.hpp"
 #include "core/util/digest.hpp"
+#include "server/remote/client/user_cache.hpp"
 
 namespace quorate::mount {
 namespace {
@@ -14,13 +14,10 @@ namespace {
 namespace fs = std::filesystem;
 
 Result<fs::path> usual_cache_of(const fs::path& mounted) {
-  const char* const cache = std::getenv("XDG_CACHE_HOME");
-  const char* const home = std::getenv("HOME");
-  const bool has_cache = cache != nullptr && *cache != '\0';
-  if (!has_cache && (home == nullptr || *home == '\0'))
+  const fs::path cache = user_cache_directory();
+  if (cache.empty())
     return fail(ErrorCode::io_error, "HOME is not set. Name a directory with --cache.");
-  return (has_cache ? fs::path(cache) : fs::path(home) / ".cache") / "quorate" / "mounts" /
-         database_id_text(digest_of(mounted.string()).low);
+  return cache / "mounts" / database_id_text(digest_of(mounted.string()).low);
 }
 
 }  // namespace

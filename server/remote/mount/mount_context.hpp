@@ -17,7 +17,7 @@ namespace quorate::mount {
 enum class MountMode : std::uint8_t { shared, read_only, exclusive };
 
 struct MountContext {
-  ClusterLink& link;
+  ClusterClient& link;
   MountLease& lease;
   // See HelperPool::run().
   std::function<Result<void>(const HelperJob&, std::uint64_t bytes)> run_helper;

@@ -41,6 +41,26 @@ MountDirectory::Entry MountDirectory::add(const ListedDatabase& listed) {
   return entry;
 }
 
+Result<JsonTree> MountDirectory::ask(NodeRequest request) const {
+  request.resending = Resending::safe;
+  request.is_unwanted = [this] { return !waits_in_outages_ && context_.lease.is_in_outage(); };
+  if (!request.is_unwanted()) {
+    const Result<std::string> body = context_.link.send(request, Clock::now() + kPatience);
+    if (body) return JsonTree::parse(*body, nullptr, false);
+    if (body.error().reason != ErrorReason::cancelled) return fail(body);
+  }
+  return fail(ErrorCode::node_unavailable, "The cluster does not respond.");
+}
+
+// Opening the database will show whether it still exists.
+MountDirectory::Entry MountDirectory::recall(const std::string& name) {
+  if (Entry entry = known(name)) return entry;
+  std::unique_lock lock(mutex_);
+  const auto listed = last_listing_.extract(name);
+  lock.unlock();
+  return listed ? add(listed.mapped()) : nullptr;
+}
+
 Result<MountDirectory::Entry> MountDirectory::find(const std::string& name, bool trusts_memory) {
   if (!shows(name)) return fail(ErrorCode::not_found, "The mount does not show " + name + ".");
   Entry entry = known(name);
@@ -48,36 +68,40 @@ Result<MountDirectory::Entry> MountDirectory::find(const std::string& name, bool
   // An exclusive mount is about to stop once a database has ended.
   const bool has_ended = database && database->has_ended() && context_.mode != MountMode::exclusive;
   if (entry && !has_ended && (database || trusts_memory)) return entry;
-  const Result<std::string> body = context_.link.send(
-      {.method = "GET", .path = path_of_database(name)}, Clock::now() + kPatience);
   const Result<ListedDatabase> listed =
-      body ? described_database(JsonTree::parse(*body, nullptr, false)) : fail(body);
+      described_database(ask({.method = "GET", .path = path_of_database(name)}));
   const bool is_another = listed ? entry && listed->id != entry->client().id()
                                  : listed.error().code == ErrorCode::not_found;
   if (entry && (has_ended || is_another)) remove(entry);
-  if (!listed) return fail(listed);
-  return add(*listed);
+  if (listed) return add(*listed);
+  if (Entry seen = may_pass(listed.error()) ? recall(name) : nullptr) return seen;
+  return fail(listed);
 }
 
 Result<MountDirectory::Entry> MountDirectory::create(const std::string& name) {
   if (auto valid = check_database_name(name); !valid) return fail(valid);
   if (!shows(name) || context_.mode == MountMode::read_only)
     return fail(ErrorCode::not_permitted, "This mount cannot create the database " + name + ".");
-  const Result<std::string> created = context_.link.send(
-      {.method = "PUT", .path = path_of_database(name), .body = "{}", .is_json = true},
-      Clock::now() + kPatience);
+  const Result<JsonTree> created =
+      ask({.method = "PUT", .path = path_of_database(name), .body = "{}"});
   if (!created && created.error().reason != ErrorReason::database_exists) return fail(created);
   return find(name);
 }
 
-Result<std::vector<std::string>> MountDirectory::list_names() const {
-  ApiClient server;
-  server.options = context_.link.options();
-  const Result<std::vector<ListedDatabase>> databases = list_databases(server);
+Result<std::vector<std::string>> MountDirectory::list_names() {
+  constexpr std::chrono::seconds kListingTime{15};
+  const Result<std::vector<ListedDatabase>> databases =
+      list_databases([&](const std::string& path) {
+        return ask({.method = "GET", .path = path, .time = kListingTime});
+      });
   if (!databases) return fail(databases);
   std::vector<std::string> names;
+  const std::lock_guard lock(mutex_);
+  last_listing_.clear();
   for (const ListedDatabase& database : *databases) {
-    if (shows(database.name)) names.push_back(database.name);
+    if (!shows(database.name)) continue;
+    names.push_back(database.name);
+    last_listing_.emplace(database.name, database);
   }
   return names;
 }

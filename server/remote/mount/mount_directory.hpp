@@ -4,6 +4,7 @@
 // Threads: any. Calls block.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -32,17 +33,24 @@ class MountDirectory {
     on_replacement_ = std::move(listener);
   }
 
-  // Asks the cluster, unless the database is open or `trusts_memory`. Error: not_found.
+  // From now on, no call waits for a cluster that is in an outage. The kernel locks the directory
+  // during these calls, so one that waits would keep all programs from opening any database.
+  void stop_waiting_in_outages() { waits_in_outages_ = false; }
+
+  // Asks the cluster, unless the database is open or `trusts_memory`. In an outage, it finds those
+  // that it has seen before. Error: not_found.
   Result<Entry> find(const std::string& name, bool trusts_memory = false);
   // Returns null if the entry has been replaced.
   Entry find(std::uint64_t number) const;
   // Succeeds also if the database exists. Errors: not_permitted, malformed_request.
   Result<Entry> create(const std::string& name);
-  Result<std::vector<std::string>> list_names() const;
+  Result<std::vector<std::string>> list_names();
   std::vector<Entry> entries() const;
 
  private:
   bool shows(const std::string& name) const;
+  Result<JsonTree> ask(NodeRequest request) const;
+  Entry recall(const std::string& name);
   Entry known(const std::string& name) const;
   void remove(const Entry& entry);
   Entry add(const ListedDatabase& listed);
@@ -50,10 +58,12 @@ class MountDirectory {
   const MountContext& context_;
   const std::set<std::string> names_;
   std::function<void(std::uint64_t)> on_replacement_;
+  std::atomic<bool> waits_in_outages_ = true;
   // Guards everything below.
   mutable std::mutex mutex_;
   std::map<std::string, Entry> by_name_;
   std::unordered_map<std::uint64_t, Entry> by_number_;
+  std::map<std::string, ListedDatabase> last_listing_;
   std::uint64_t last_number_ = 0;
 };
 

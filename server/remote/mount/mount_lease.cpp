@@ -5,9 +5,7 @@
 
 #include <algorithm>
 #include <array>
-#include <condition_variable>
 #include <ctime>
-#include <mutex>
 #include <utility>
 
 #include "core/cluster/database_info.hpp"
@@ -18,8 +16,8 @@ namespace {
 
 constexpr Millis kReportPause{400};
 constexpr Millis kReportTime{1'000};
-// An election takes less.
-constexpr std::chrono::seconds kQuietOutage{2};
+// Noticing a silent leader and electing another takes less.
+constexpr Millis kQuietOutage{2'500};
 // The lease is not used for this part of its length: clocks drift, and ending a command takes time.
 constexpr int kMarginShare = 16;
 
@@ -44,14 +42,14 @@ bool is_of_leader(const std::string& response) {
 
 }  // namespace
 
-MountLease::MountLease(ClusterLink& link, Millis length)
+MountLease::MountLease(ClusterClient& link, Millis length)
     : link_(link),
       length_(length),
       owner_{.mount = random_number() | 1U,
              .lease_ms = static_cast<std::uint32_t>(length.count()),
              .host = host_name()} {}
 
-LinkRequest MountLease::report(bool is_leaving) const {
+NodeRequest MountLease::report(bool is_leaving) const {
   const MountReport now = describe_();
   const JsonTree body{{"host", owner_.host},  {"directory", now.directory},
                       {"mode", now.mode},     {"databases", now.databases},
@@ -60,25 +58,30 @@ LinkRequest MountLease::report(bool is_leaving) const {
   return {.method = "PUT",
           .path = "/v1/mounts/" + database_id_text(owner_.mount),
           .body = to_text(body),
-          .is_json = true,
+          .resending = Resending::safe,
           .time = std::max(kReportTime, length_ / 4)};
 }
 
 Result<void> MountLease::start(std::function<MountReport()> describe) {
   describe_ = std::move(describe);
   const Millis sent = since_boot();
-  if (auto first = link_.send(report(false), Clock::now() + kPatience); !first) return fail(first);
+  const Result<std::string> first = link_.send(report(false), Clock::now() + kPatience);
+  if (!first) return fail(first);
   renew(sent);
-  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+  is_at_follower_ = !is_of_leader(*first);
+  threads_.push_back(
+      repeat_in_background([this](const std::stop_token&) { return send_report(); }));
+  threads_.push_back(repeat_in_background(std::bind_front(&MountLease::search_leader, this)));
+  threads_.push_back(link_.keep_learning());
   return {};
 }
 
 void MountLease::leave() {
   is_lost_ = true;
-  if (!thread_.joinable()) return;
-  thread_ = {};
+  if (threads_.empty()) return;
+  threads_.clear();
   // Without it, the lease runs out.
-  [[maybe_unused]] const Result<std::string> left = link_.try_once(report(true));
+  [[maybe_unused]] const Result<std::string> left = link_.try_for_body(report(true));
 }
 
 bool MountLease::is_lost() {
@@ -90,42 +93,40 @@ Millis MountLease::time_left() const {
   return is_lost_ ? Millis(0) : valid_until_.load() - since_boot();
 }
 
+bool MountLease::is_in_outage() const {
+  return is_failing_ && Clock::now() > heard_at_.load() + kQuietOutage;
+}
+
 void MountLease::renew(Millis sent) {
+  heard_at_ = Clock::now();
   if (!is_lost()) valid_until_ = sent + length_ - length_ / kMarginShare;
 }
 
-void MountLease::run(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any pause;
-  std::size_t searched = 0;
-  Clock::time_point heard = Clock::now();
-  bool is_told = false;
-  while (!stop.stop_requested() && !is_lost()) {
-    const Clock::time_point sent = Clock::now();
-    const Millis sent_since_boot = since_boot();
-    const Result<std::string> response = link_.try_once(report(false));
-    const bool is_heard = response.has_value();
-    if (is_heard) {
-      heard = sent;
-      renew(sent_since_boot);
-      if (std::exchange(is_told, false)) spdlog::info("The cluster responds again.");
-    } else if (Clock::now() > heard + kQuietOutage && !std::exchange(is_told, true)) {
+Clock::time_point MountLease::send_report() {
+  const Clock::time_point next = Clock::now() + kReportPause;
+  if (is_lost()) return next;
+  const Millis sent = since_boot();
+  const Result<std::string> response = link_.try_for_body(report(false));
+  is_failing_ = !response;
+  is_at_follower_ = response && !is_of_leader(*response);
+  if (!response) {
+    if (is_in_outage() && !std::exchange(has_logged_outage_, true))
       spdlog::warn("The cluster does not respond: {}", response.error().message);
-    }
-    if (is_heard && link_.nodes() > 1 && !is_of_leader(*response)) search_leader(++searched);
-    std::unique_lock lock(mutex);
-    pause.wait_until(lock, stop, is_heard ? sent + kReportPause : Clock::now() + kRetryPause,
-                     [] { return false; });
+    return Clock::now() + kRetryPause;
   }
+  renew(sent);
+  if (std::exchange(has_logged_outage_, false)) spdlog::info("The cluster responds again.");
+  return next;
 }
 
-// The attempt ends before the next report is due.
-void MountLease::search_leader(std::size_t attempt) {
-  const std::size_t node = link_.preferred_node() + 1 + attempt % (link_.nodes() - 1);
-  LinkRequest request = report(false);
-  request.time = kReportPause;
-  const Result<std::string> response = link_.try_node(node, request);
-  if (response && is_of_leader(*response)) link_.prefer_node(node);
+Clock::time_point MountLease::search_leader(const std::stop_token& stop) {
+  if (is_at_follower_.exchange(false)) {
+    NodeRequest request = report(false);
+    request.time = kReportTime;
+    request.is_unwanted = [&] { return stop.stop_requested() || is_lost(); };
+    link_.search_leader(request, is_of_leader);
+  }
+  return Clock::now() + kReportPause;
 }
 
 }  // namespace quorate::mount

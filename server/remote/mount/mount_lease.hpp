@@ -1,5 +1,6 @@
-// Reports to the leader on a thread of its own, and finds the leader's node that way. For an
-// exclusive mount, the reports renew the lease under which it owns its databases.
+// Reports to the leader on a thread of its own, which waits for nothing else. For an exclusive
+// mount, the reports renew the lease under which it owns its databases. Two further threads find
+// the leader's node and learn the members.
 //
 // Threads: any. It lives as long as the process.
 #pragma once
@@ -8,9 +9,11 @@
 #include <functional>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "core/pages/page_step.hpp"
-#include "server/remote/mount/cluster_link.hpp"
+#include "server/remote/client/cluster_client.hpp"
+#include "server/remote/mount/patience.hpp"
 
 namespace quorate::mount {
 
@@ -18,7 +21,7 @@ inline constexpr Millis kDefaultLease{4'000};
 
 class MountLease {
  public:
-  MountLease(ClusterLink& link, Millis length);
+  MountLease(ClusterClient& link, Millis length);
 
   const PageOwner& owner() const { return owner_; }
 
@@ -33,14 +36,17 @@ class MountLease {
   // From now on, a lease that has ended is not renewed any more.
   void rely_on_it() { is_relied_on_ = true; }
   bool is_lost();
+  // Whether the reports have been failing for longer than a failover takes.
+  bool is_in_outage() const;
 
  private:
-  LinkRequest report(bool is_leaving) const;
+  NodeRequest report(bool is_leaving) const;
   void renew(Millis sent);
-  void search_leader(std::size_t attempt);
-  void run(const std::stop_token& stop);
+  // Both return when they are due again.
+  Clock::time_point send_report();
+  Clock::time_point search_leader(const std::stop_token& stop);
 
-  ClusterLink& link_;
+  ClusterClient& link_;
   const Millis length_;
   const PageOwner owner_;
   std::function<MountReport()> describe_;
@@ -48,7 +54,12 @@ class MountLease {
   std::atomic<Millis> valid_until_;
   std::atomic<bool> is_relied_on_ = false;
   std::atomic<bool> is_lost_ = false;
-  std::jthread thread_;
+  std::atomic<Clock::time_point> heard_at_;
+  std::atomic<bool> is_failing_ = false;
+  std::atomic<bool> is_at_follower_ = false;
+  // Only the reporting thread uses it.
+  bool has_logged_outage_ = false;
+  std::vector<std::jthread> threads_;
 };
 
 }  // namespace quorate::mount

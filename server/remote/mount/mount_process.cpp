@@ -24,10 +24,10 @@ constexpr std::chrono::seconds kStopTime{2};
 
 class MountProcess {
  public:
-  MountProcess(const ApiClient& server, MountOptions options, const ServiceManager& manager)
+  MountProcess(ApiClient& server, MountOptions options, const ServiceManager& manager)
       : options_(std::move(options)),
         manager_(manager),
-        link_(server.options, server.urls(), signals_.is_cancelled()),
+        link_(*server.nodes(), server.options.authorization, signals_.is_cancelled()),
         lease_(link_, options_.lease),
         bare_directory_(options_.directory),
         context_{.link = link_,
@@ -84,6 +84,7 @@ class MountProcess {
       if (auto owned = own_all(*entries); !owned) return owned;
     }
     signals_.set_cancelling(false);
+    directory_.stop_waiting_in_outages();
     if (auto mounted = fuse_.start(files_); !mounted) return mounted;
     is_serving_ = true;
     const std::string status = "Mounted on " + options_.directory.string();
@@ -211,7 +212,7 @@ class MountProcess {
   child::SignalRelay& signals_ = child::SignalRelay::of_process();
   const MountOptions options_;
   const ServiceManager& manager_;
-  ClusterLink link_;
+  ClusterClient link_;
   MountLease lease_;
   HelperPool helpers_;
   const BareDirectory bare_directory_;
@@ -236,6 +237,9 @@ void run_mount(ApiClient& server, MountOptions options) {
   exit_unless(directory);
   const Result<MountCache> cache = MountCache::open(options.cache, *directory);
   exit_unless(cache);
+  const Result<std::shared_ptr<ClusterNodes>> nodes = server.nodes();
+  exit_unless(nodes);
+  (*nodes)->members().keep_in(cache->path / "members", false);
   exit_unless(server.send("GET", "/v1/databases?limit=1"));
   options.directory = *directory;
   options.cache = cache->path;

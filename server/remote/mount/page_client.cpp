@@ -1,11 +1,11 @@
 #include "server/remote/mount/page_client.hpp"
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 #include "core/cluster/database_info.hpp"
 #include "core/util/error_reason.hpp"
+#include "server/remote/client/api_client.hpp"
 
 namespace quorate::mount {
 namespace {
@@ -34,25 +34,33 @@ std::string PageClient::path_of(std::string_view route) const {
   return "/db/" + url_encoded(name_) + std::string(route) + "?id=" + id_;
 }
 
-LinkRequest PageClient::request_with(std::string_view route, std::string body, Millis time) const {
+NodeRequest PageClient::request_with(std::string_view route, std::string body, Millis time) const {
   return {.path = path_of(route) + "&timeout_ms=" + std::to_string(time.count()),
           .body = std::move(body),
-          .time = time + kTravelTime};
+          .content_type = "application/octet-stream",
+          // Otherwise, curl waits for 100 Continue before it sends a large body.
+          .headers = {"Expect:"},
+          .resending = Resending::safe,
+          .time = time + kTravelTime,
+          .waits_for_write_lock = true};
 }
 
 Result<PageReply> PageClient::query(const PageQuery& query, Clock::time_point deadline) const {
-  for (Millis time = kFirstAttemptTime;; time = longer(time)) {
-    Result<std::string> reply =
-        link_.try_once(request_with("/v1/pages/query", encode(query), time));
-    if (reply) return decode_page_reply(*reply);
-    const bool is_slow = reply.error().code == ErrorCode::statement_timeout;
-    if (!(is_slow || may_pass(reply.error())) || Clock::now() >= deadline) return fail(reply);
-    std::this_thread::sleep_for(kRetryPause);
-  }
+  Millis time = kFirstAttemptTime;
+  const auto attempt = [&] {
+    return link_.try_for_body(request_with("/v1/pages/query", encode(query), time));
+  };
+  const Result<std::string> reply =
+      retry_until(deadline, kRetryPause, attempt, [&time](const Error& error) {
+        time = longer(time);
+        return error.code == ErrorCode::statement_timeout || may_pass(error);
+      });
+  return reply ? decode_page_reply(*reply) : fail(reply);
 }
 
 Result<PageOutcome> PageClient::try_step(const PageStep& step, Millis time) const {
-  const Result<std::string> outcome = link_.try_once(request_with("/v1/pages", encode(step), time));
+  const Result<std::string> outcome =
+      link_.try_for_body(request_with("/v1/pages", encode(step), time));
   return outcome ? decode_page_outcome(*outcome) : fail(outcome);
 }
 
@@ -60,14 +68,16 @@ Result<void> PageClient::commit(const PageStepHead& head, const CommitPages& pag
   const Millis for_size(pages.count * pages.page_bytes / kSlowestBytesPerMs);
   const Clock::time_point deadline = Clock::now() + kPatience + 2 * for_size;
   bool is_in_doubt = false;
-  for (Millis time = kFirstAttemptTime;; time = longer(time)) {
+  Millis time = kFirstAttemptTime;
+  const auto attempt = [&] {
     Result<void> done = try_commit(head, pages, time, time + for_size);
     if (done) return done;
     is_in_doubt |= done.error().outcome != Outcome::not_applied;
     if (is_in_doubt) done.error().outcome = Outcome::unknown;
-    if (!may_pass(done.error()) || Clock::now() >= deadline) return done;
-    std::this_thread::sleep_for(kRetryPause);
-  }
+    time = longer(time);
+    return done;
+  };
+  return retry_until(deadline, kRetryPause, attempt, may_pass);
 }
 
 Result<void> PageClient::try_commit(PageStepHead head, const CommitPages& pages, Millis time,
@@ -95,15 +105,19 @@ Result<void> PageClient::try_commit(PageStepHead head, const CommitPages& pages,
 Result<void> PageClient::own(const PageOwner& owner) const {
   const JsonTree body{
       {"mount", database_id_text(owner.mount)}, {"host", owner.host}, {"lease_ms", owner.lease_ms}};
-  const Result<std::string> owned = link_.try_once(
-      {.method = "PUT", .path = path_of("/v1/owner"), .body = to_text(body), .is_json = true});
+  const Result<std::string> owned = link_.try_for_body({.method = "PUT",
+                                                        .path = path_of("/v1/owner"),
+                                                        .body = to_text(body),
+                                                        .resending = Resending::safe});
   return owned ? Result<void>() : fail(owned);
 }
 
 Result<void> PageClient::disown(MountId mount, Clock::time_point deadline) const {
-  const Result<std::string> released = link_.send(
-      {.method = "DELETE", .path = path_of("/v1/owner") + "&mount=" + database_id_text(mount)},
-      deadline);
+  const Result<std::string> released =
+      link_.send({.method = "DELETE",
+                  .path = path_of("/v1/owner") + "&mount=" + database_id_text(mount),
+                  .resending = Resending::safe},
+                 deadline);
   return released ? Result<void>() : fail(released);
 }
 

@@ -9,9 +9,12 @@
 
 #include "core/pages/page_query.hpp"
 #include "core/pages/page_step.hpp"
-#include "server/remote/mount/cluster_link.hpp"
+#include "server/remote/client/cluster_client.hpp"
+#include "server/remote/mount/patience.hpp"
 
 namespace quorate::mount {
+
+using quorate::may_pass;
 
 // Whether the error says that the database is not the one that was opened, and never will be.
 bool is_gone(const Error& error);
@@ -27,7 +30,7 @@ struct CommitPages {
 class PageClient {
  public:
   // The link must outlive the client. `id` keeps it from a later database of that name.
-  PageClient(ClusterLink& link, std::string name, std::string id)
+  PageClient(ClusterClient& link, std::string name, std::string id)
       : link_(link), name_(std::move(name)), id_(std::move(id)) {}
 
   const std::string& name() const { return name_; }
@@ -47,11 +50,11 @@ class PageClient {
 
  private:
   std::string path_of(std::string_view route) const;
-  LinkRequest request_with(std::string_view route, std::string body, Millis time) const;
+  NodeRequest request_with(std::string_view route, std::string body, Millis time) const;
   Result<void> try_commit(PageStepHead head, const CommitPages& pages, Millis time,
                           Millis last_time) const;
 
-  ClusterLink& link_;
+  ClusterClient& link_;
   const std::string name_;
   const std::string id_;
 };

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <unordered_set>
 
-#include "server/remote/mount/cluster_link.hpp"
+#include "server/remote/mount/patience.hpp"
 
 namespace quorate::mount {
 

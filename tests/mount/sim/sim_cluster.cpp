@@ -82,6 +82,8 @@ struct SimCluster::Node {
     parse_target(sent.url.substr(config.id.size()), *request).value();
     request->body = sent.body;
     const std::string& path = request->path;
+    // Without an identity, mounts use only the nodes that they are given.
+    if (path == kIdentityPath) return respond(HttpResponse{.body = "{}"});
     if (path.starts_with("/v1/mounts/"))
       return report(parse_mount_id(path.substr(path.rfind('/') + 1), "").value(), respond);
     const auto handler = path.ends_with("/pages")   ? post_pages
@@ -231,7 +233,8 @@ void SimCluster::kill(const std::string& name, std::int64_t down_us) {
   node.node.reset();
   node.files.cut_power();
   for (const auto& connection : std::exchange(node.connections, {})) {
-    if (const auto open = connection.lock()) open->set(fail(ErrorCode::io_error, "reset"));
+    if (const auto open = connection.lock())
+      open->set(fail(ErrorCode::io_error, "reset", Outcome::unknown));
   }
   world_.executor().post_at(now_us() + down_us, [this, &node] { start(node); });
 }
@@ -249,7 +252,13 @@ void SimCluster::isolate(const std::string& name) {
   }
 }
 
-Result<FetchedResponse> SimCluster::fetch(LinkFaults& link, const FetchRequest& request) {
+std::shared_ptr<ClusterNodes> SimCluster::nodes_behind(LinkFaults& link) {
+  return std::make_shared<ClusterNodes>(
+      names_, NodeAccess{.fetch = std::bind_front(&SimCluster::fetch, this, std::ref(link))});
+}
+
+Result<FetchedResponse> SimCluster::fetch(LinkFaults& link, const FetchRequest& request,
+                                          const FetchWatch& watch) {
   Node& node = node_of(request.url.substr(0, request.url.find('/')));
   const auto awaited = std::make_shared<Awaited<Result<FetchedResponse>>>();
   const auto has = [&link, &node](std::int64_t until_us) {
@@ -278,7 +287,13 @@ Result<FetchedResponse> SimCluster::fetch(LinkFaults& link, const FetchRequest& 
   if (has(link.holds_requests_us))
     when_us = link.holds_requests_us + random().between(0, 4 * kSecond);
   if (!has(link.loses_requests_us)) world_.executor().post_at(when_us, arrive);
-  return awaited->wait(request.time.count() * kMs).value_or(fail(ErrorCode::io_error, "timed out"));
+  const FetchProgress progress{.moved_at = SteadyTime::clock::now(), .is_sent = true};
+  const std::int64_t end_us = now_us() + request.time.count() * kMs;
+  while (now_us() < end_us && watch.keeps_waiting(progress)) {
+    if (auto response = awaited->wait(std::min(end_us - now_us(), kFetchWatchPause.count() * kMs)))
+      return std::move(*response);
+  }
+  return fail(ErrorCode::io_error, "timed out", Outcome::unknown);
 }
 
 void SimCluster::create_database() {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "server/http/http_fetch.hpp"
+#include "server/remote/client/cluster_nodes.hpp"
 #include "tests/mount/sim/simulated_system.hpp"
 #include "tests/sim/network.hpp"
 
@@ -40,7 +40,8 @@ class SimCluster {
   const std::vector<std::string>& names() const { return names_; }
   // Returns any node if none leads.
   std::string leader() const;
-  Result<FetchedResponse> fetch(LinkFaults& link, const FetchRequest& request);
+  // Returns the nodes as a client sees them through this link, which must outlive them.
+  std::shared_ptr<ClusterNodes> nodes_behind(LinkFaults& link);
 
   // These need a calm cluster.
   void create_database();
@@ -60,6 +61,8 @@ class SimCluster {
   struct Node;
   struct Handlers;
 
+  Result<FetchedResponse> fetch(LinkFaults& link, const FetchRequest& request,
+                                const FetchWatch& watch);
   Node& node_of(const std::string& name) const;
   void start(Node& node);
 

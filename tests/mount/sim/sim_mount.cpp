@@ -55,8 +55,7 @@ void Client::end() {
 
 SimMount::SimMount(SimCluster& cluster, LinkFaults& link, const HostPlan& plan,
                    const std::filesystem::path& cache)
-    : link_({}, cluster.names(), is_cancelled_,
-            [&cluster, &link](const FetchRequest& sent) { return cluster.fetch(link, sent); }),
+    : link_(cluster.nodes_behind(link), "", is_cancelled_),
       lease_(link_, mount::kDefaultLease),
       bare_directory_(cache),
       context_{.link = link_,

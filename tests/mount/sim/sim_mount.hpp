@@ -95,7 +95,7 @@ class SimMount : public Process {
   Result<void> run_helper(const mount::HelperJob& job);
 
   const std::atomic<bool> is_cancelled_ = false;
-  mount::ClusterLink link_;
+  ClusterClient link_;
   mount::MountLease lease_;
   const mount::BareDirectory bare_directory_;
   const mount::MountContext context_;

@@ -125,11 +125,10 @@ class Trial {
   }
 
   std::filesystem::path fetch_database() {
-    LinkFaults no_faults;
+    // A probe may still be on its way when this returns.
+    static LinkFaults no_faults;
     const std::atomic<bool> is_cancelled = false;
-    mount::ClusterLink link({}, cluster_.names(), is_cancelled, [&](const FetchRequest& sent) {
-      return cluster_.fetch(no_faults, sent);
-    });
+    ClusterClient link(cluster_.nodes_behind(no_faults), "", is_cancelled);
     const mount::PageClient client(link, kDatabaseName, database_id_text(kDatabaseId));
     std::filesystem::path path = directory_ / fmt::format("fetched{}.db", now_us());
     Result<mount::FetchedFile> file = mount::FetchedFile::open(client, path);
