@@ -226,7 +226,7 @@ install_for_group() {
       ;;
     sdk)
       install_commands javac=default-jdk-headless mvn=maven go=golang-go node=nodejs npm=npm
-      install_packages python3-venv
+      install_packages "${CHAOS_PACKAGES[@]}" python3-venv
       install_tool generator "$GENERATOR" get_generator
       install_proxies
       ;;

@@ -57,8 +57,10 @@ class Worker:
     """A client of the given nodes. Thread-safe. Its process ends with `with`."""
 
     def __init__(self, command, language, urls, timeout_s=60, attempt_timeout_s=10, consistency="linearizable",
-                 **same_in_all):
+                 learn_members=False, **same_in_all):
         options = OPTIONS[language](timeout_s=timeout_s, attempt_timeout_s=attempt_timeout_s, consistency=consistency)
+        if learn_members:
+            options["learnMembers" if language == "typescript" else "learn_members"] = True
         options.update(same_in_all)
         self._process = subprocess.Popen([*map(str, command), json.dumps({"urls": urls, **options})], text=True,
                                          stdin=subprocess.PIPE, stdout=subprocess.PIPE)

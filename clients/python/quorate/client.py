@@ -15,6 +15,7 @@ from .calls import Calls, post_of, server_timeout_ms
 from .databases import PAGE_DATABASES, Database, checked_name, data_prefix, database_path, to_database, to_point_in_time
 from .errors import Error, error_of
 from .history import Event, Filters, Undo, as_list, changes_path, to_conditions, to_event, to_undo
+from .members import Members
 from .nodes import Deadline, Method, Node, split_urls
 from .retries import Retries
 from .subscription import SILENCE_S, Feed, Subscription
@@ -42,11 +43,13 @@ class Client:
     consistency        what reads must see: "linearizable", "leader", or "local", which every node can serve by itself.
                        With all of them, you see your own writes, and never go back in time
     ca                 a file with the certificates of the authorities to trust, instead of the system's
+    learn_members      also uses the nodes that the cluster names. Then only `database` chooses the database, not a URL
     """
 
     def __init__(self, urls: str | Iterable[str] | None = None, *, token: str | None = None, user: str | None = None,
                  password: str = "", timeout_s: float = 30.0, attempt_timeout_s: float = 10.0,
-                 consistency: str = "linearizable", ca: str | None = None, database: str | None = None) -> None:
+                 consistency: str = "linearizable", ca: str | None = None, database: str | None = None,
+                 learn_members: bool = False) -> None:
         if not 0 < timeout_s <= MAX_TIMEOUT_S:
             raise ValueError(f"timeout_s must be above 0 and at most {MAX_TIMEOUT_S:.0f}")
         if urls is None:
@@ -54,16 +57,15 @@ class Client:
             token = _variable("QUORATE_TOKEN") if token is None and user is None else token
             ca = _variable("QUORATE_CA") if ca is None else ca
             database = _variable("QUORATE_DATABASE") if database is None else database
-        tls = ssl.create_default_context(cafile=ca)
-        self._nodes = [Node(url, tls) for url in split_urls(urls)]
-        if not self._nodes:
-            raise ValueError("urls must name at least one node. Pass them, or set QUORATE_URL")
+        if learn_members and database is None:
+            database = "main"
         headers = {"Content-Type": "application/json"}
         if token is not None:
             headers["Authorization"] = f"Bearer {token.strip()}"
         elif user is not None:
             headers["Authorization"] = f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
-        self._calls = Calls(Retries(self._nodes, attempt_timeout_s), headers, timeout_s=timeout_s,
+        members = Members(split_urls(urls), ssl.create_default_context(cafile=ca), headers if learn_members else None)
+        self._calls = Calls(Retries(members, attempt_timeout_s), headers, timeout_s=timeout_s,
                             attempt_timeout_s=attempt_timeout_s, consistency=consistency,
                             prefix="" if database is None else data_prefix(database))
 
@@ -236,7 +238,7 @@ class Client:
 
     def close(self) -> None:
         """Closes idle connections, which otherwise happens by itself. Leaving `with` calls it."""
-        for node in self._nodes:
+        for node in self._calls.retries.members.nodes:
             node.close()
 
     def __enter__(self) -> Client:

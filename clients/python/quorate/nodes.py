@@ -4,25 +4,31 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import functools
 import http.client
 import json
+import math
 import os
 import re
 import socket
 import ssl
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 from .errors import UNTRUSTED, Error, error_of
 from .history import as_list, to_conflicts
+from .silence import FINAL_SILENCE_S, PROMPT_S, Pulse, Watch
+from .sockets import connect_watched
 from .values import from_json
 
 CHUNK_BYTES = 1 << 16
 DATA = b"data:"
 # Servers close a connection that has been idle for a minute.
 MAX_IDLE_S = 30.0
+# After so long without a response, a learned address may belong to another machine.
+TRUST_S = 5.0
 # Any other comma belongs to a path.
 URL_SEPARATOR = re.compile(r",(?=\s*(?:https?://|,|$))", re.IGNORECASE)
 
@@ -78,7 +84,9 @@ class Response:
 
         Only the first chunk has to arrive before the deadline.
         """
-        return map(from_json, self._lines(chunk_timeout_s))
+        for line in self._lines(chunk_timeout_s):
+            self._socket.watch.limit_s = FINAL_SILENCE_S
+            yield from_json(line)
 
     def events(self, silence_s: float) -> Iterator[Any]:
         """The server-sent events, as `json.loads` parses them. An `error` event and the end of the body are errors."""
@@ -129,16 +137,19 @@ class Response:
 
 
 class Node:
-    """A URL and its idle connections. Thread-safe."""
+    """A URL and its idle connections. Thread-safe. `pulses` are all nodes'. A learned URL has an `identity`."""
 
-    def __init__(self, url: str, tls: ssl.SSLContext) -> None:
+    def __init__(self, url: str, tls: ssl.SSLContext, pulses: Sequence[Pulse], identity: str | None = None) -> None:
         self._idle: collections.deque[tuple[float, int, http.client.HTTPConnection]] = collections.deque()
         parts = urlsplit(url)
         if parts.scheme not in ("http", "https") or parts.hostname is None:
             raise ValueError(f"{url!r} is not a URL like http://127.0.0.1:8080")
-        self._url = url
-        self._host, self._port, self._prefix = parts.hostname, parts.port, parts.path.rstrip("/")
-        self._tls = tls if parts.scheme == "https" else None
+        self.url = url
+        self._prefix = parts.path.rstrip("/")
+        trust = tls if parts.scheme == "https" else None
+        self._connect = functools.partial(_connect, parts.hostname, parts.port, trust)
+        self._pulses = pulses
+        self.pulse = Pulse(self._connect, self._prefix, identity)
 
     @contextlib.contextmanager
     def post(self, path: str, headers: Mapping[str, str], body: bytes | None, deadline: Deadline,
@@ -152,9 +163,9 @@ class Node:
         connection = response = None
         outcome = "not_applied"
         try:
-            connection = self._take_idle() or self._connect(deadline)
+            connection = self._open(deadline, is_safe=change is None or "Idempotency-Key" in headers)
             if on_connected is not None:
-                on_connected(connection.sock)
+                on_connected(connection.sock.plain)
             if "Idempotency-Key" in headers or change is not None:
                 outcome = "unknown"
             connection.sock.settimeout(deadline.next_timeout_s())
@@ -162,15 +173,17 @@ class Node:
             with contextlib.suppress(BrokenPipeError):
                 connection.request(method, self._prefix + path, body, dict(headers))
             response = Response(connection, deadline)
+            self.pulse.heard_at = time.monotonic()
             if response.status != status:
                 raise response.error()
             yield response
         except ssl.SSLCertVerificationError as error:
-            detail = f"The certificate of {self._url} is not trusted: {error.verify_message}."
+            detail = f"The certificate of {self.url} is not trusted: {error.verify_message}."
             raise Error(UNTRUSTED, detail, retryable=True) from error
         except (OSError, http.client.HTTPException, json.JSONDecodeError) as error:
+            self.pulse.heard_at = -math.inf
             self.close()  # the other connections have probably failed as well
-            detail = f"No complete response from {self._url}: {str(error) or type(error).__name__}."
+            detail = f"No complete response from {self.url}: {str(error) or type(error).__name__}."
             raise Error("connection_failed", detail, outcome=outcome, retryable=True) from error
         finally:
             if connection is not None:
@@ -197,11 +210,21 @@ class Node:
                 return connection
             connection.close()
 
-    def _connect(self, deadline: Deadline) -> http.client.HTTPConnection:
-        timeout_s = deadline.next_timeout_s()
-        if self._tls is None:
-            connection = http.client.HTTPConnection(self._host, self._port, timeout=timeout_s)
-        else:
-            connection = http.client.HTTPSConnection(self._host, self._port, timeout=timeout_s, context=self._tls)
-        connection.connect()
+    def _open(self, deadline: Deadline, *, is_safe: bool) -> http.client.HTTPConnection:
+        watch = Watch(self.pulse, self._pulses)
+        if self.pulse.identity is not None or (not is_safe and watch.has_others()):
+            watch.confirm(TRUST_S if is_safe else PROMPT_S, deadline.next_timeout_s())
+        connection = self._take_idle() or connect_watched(self._connect, watch, deadline.next_timeout_s())
+        connection.sock.watch = watch
+        if not is_safe:
+            watch.limit_s = FINAL_SILENCE_S
         return connection
+
+
+def _connect(host: str, port: int | None, tls: ssl.SSLContext | None, timeout_s: float) -> http.client.HTTPConnection:
+    if tls is None:
+        connection = http.client.HTTPConnection(host, port, timeout=timeout_s)
+    else:
+        connection = http.client.HTTPSConnection(host, port, timeout=timeout_s, context=tls)
+    connection.connect()
+    return connection

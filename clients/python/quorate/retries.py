@@ -10,13 +10,13 @@ All attempts of a write have the same Idempotency-Key, so it takes effect once.
 
 from __future__ import annotations
 
-import itertools
 import random
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator
 from typing import TypeVar
 
 from .errors import UNTRUSTED, Error
+from .members import Members
 from .nodes import Deadline, Node
 
 T = TypeVar("T")
@@ -29,26 +29,25 @@ OVERLOADED = 429
 class Retries:
     """Calls that any of the nodes can serve. Thread-safe. They begin with the node that last worked."""
 
-    def __init__(self, nodes: Sequence[Node], attempt_timeout_s: float) -> None:
-        self._nodes = nodes
+    def __init__(self, members: Members, attempt_timeout_s: float) -> None:
+        self.members = members
         self._attempt_timeout_s = attempt_timeout_s
-        self._preferred = random.randrange(len(nodes))
+        self._preferred = random.choice(members.nodes)
 
     def run(self, attempt: Callable[[Node, Deadline], T], deadline: Deadline) -> T:
         """The result of the first attempt that succeeds. The outcome of an error covers all attempts."""
-        first = self._preferred
         may_be_applied = False
-        for count in itertools.count(1):
-            position = (first + count - 1) % len(self._nodes)
+        for count, node in enumerate(self.nodes_in_turn(), 1):
             try:
                 timeout_s = min(self._attempt_timeout_s, deadline.remaining_s())
-                result = attempt(self._nodes[position], Deadline(timeout_s))
-                self._preferred = position
+                result = attempt(node, Deadline(timeout_s))
+                self._preferred = node
+                self.members.learn_when_due(node)
                 return result
             except Error as error:
                 may_be_applied = may_be_applied or error.outcome == "unknown"
                 pause_s = self.pause_s(error, count)
-                is_hopeless = error.code == UNTRUSTED and count >= len(self._nodes)
+                is_hopeless = error.code == UNTRUSTED and count >= len(self.members.nodes)
                 if is_hopeless or not is_repeated(error) or pause_s >= deadline.remaining_s():
                     if may_be_applied and error.outcome == "not_applied":
                         error.outcome = "unknown"
@@ -56,14 +55,20 @@ class Retries:
             time.sleep(pause_s)
         raise AssertionError
 
-    def nodes_in_order(self) -> list[Node]:
-        """All nodes, beginning with the one that last worked."""
-        first = self._preferred
-        return [*self._nodes[first:], *self._nodes[:first]]
+    def nodes_in_turn(self) -> Iterator[Node]:
+        """Endless rounds, which begin with the node that last worked. Silent nodes are left out until they respond."""
+        while True:
+            nodes, preferred = self.members.nodes, self._preferred
+            first = nodes.index(preferred) if preferred in nodes else 0
+            nodes = [*nodes[first:], *nodes[:first]]
+            yield from [node for node in nodes if not node.pulse.is_silent()] or nodes
+            for node in nodes:
+                if node.pulse.is_silent():
+                    node.pulse.probe()
 
     def pause_s(self, error: Error, attempts: int) -> float:
         """How long to wait after so many attempts, of which the last one ended with `error`."""
-        rounds, tried = divmod(attempts, len(self._nodes))
+        rounds, tried = divmod(attempts, len(self.members.nodes))
         if tried != 0 and error.status != OVERLOADED:
             return 0
         spread_s = max(error.retry_after_s, min(rounds * PAUSE_STEP_S, LONGEST_PAUSE_S))

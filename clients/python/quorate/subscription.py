@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import itertools
 import socket
 import threading
 from collections.abc import Callable, Generator, Iterator, Mapping
@@ -44,10 +43,9 @@ class _Follower(Generic[T]):
         self._socket: socket.socket | None = None
 
     def follow(self, retries: Retries, timeout_s: float, attempt_timeout_s: float) -> Generator[T, None, None]:
-        nodes = retries.nodes_in_order()
         deadline: Deadline | None = Deadline(timeout_s)
         failures = 0
-        for node in itertools.cycle(nodes):
+        for node in retries.nodes_in_turn():
             steady = Deadline(STEADY_S)
             first_s = min(attempt_timeout_s, deadline.remaining_s()) if deadline else attempt_timeout_s
             try:
@@ -56,6 +54,7 @@ class _Follower(Generic[T]):
                         if self._is_closed.is_set():
                             return
                         deadline = None
+                        retries.members.learn_when_due(node)
                         failures = 0 if steady.remaining_s() < 0 else failures
                         if (item := self._feed.take(event)) is not None:
                             yield item
@@ -64,7 +63,7 @@ class _Follower(Generic[T]):
                     return
                 failures += 1
                 pause_s = retries.pause_s(error, failures)
-                is_hopeless = error.code == UNTRUSTED and failures >= len(nodes)
+                is_hopeless = error.code == UNTRUSTED and failures >= len(retries.members.nodes)
                 if not is_repeated(error) or (deadline and (is_hopeless or pause_s >= deadline.remaining_s())):
                     raise
                 if self._is_closed.wait(pause_s):

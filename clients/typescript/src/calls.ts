@@ -1,6 +1,7 @@
 import { QuorateError } from './errors.js';
 import { post, type Reply, type Request } from './http.js';
 import { Deadline, isRepeated, type Retries } from './retries.js';
+import type { Pulse } from './silence.js';
 import { fromJson, toJson } from './values.js';
 
 // For programs that are compiled without the library "esnext.disposable".
@@ -87,19 +88,20 @@ export class Calls {
     this.#index = Math.max(this.#index, index);
   }
 
-  /** One attempt of a call, at the node with this URL. */
-  request<T>(call: Call<T>, url: string, timeoutMs: number, more: Record<string, string> = {}): Request {
+  /** One attempt of a call, at this node. */
+  request<T>(call: Call<T>, node: Pulse, timeoutMs: number, more: Record<string, string> = {}): Request {
     const { path, body } = call.request(Math.max(1, Math.min(Math.ceil(timeoutMs * SERVER_SHARE), MAX_SERVER_MS)));
     const headers = { ...this.settings.headers, ...call.headers, ...more };
-    return { url: url + this.settings.prefix + path, headers, body, timeoutMs, change: call.change };
+    const watch = this.settings.retries.members.watch(node);
+    return { url: node.url + this.settings.prefix + path, headers, body, timeoutMs, watch, change: call.change };
   }
 
   /** The first successful response. */
   async send<T>(call: Call<T>, sending: Sending = {}): Promise<Reply<T>> {
     const { deadline = this.deadline(), key, retries = this.settings.retries } = sending;
     const more: Record<string, string> = key === undefined ? {} : { 'Idempotency-Key': key };
-    const reply = await retries.run(deadline, (url, timeoutMs) =>
-      post<T>(this.request(call, url, timeoutMs, more), call.parse));
+    const reply = await retries.run(deadline, (node, timeoutMs) =>
+      post<T>(this.request(call, node, timeoutMs, more), call.parse));
     const index = call.indexOf ? (call.indexOf(reply.body) ?? 0) : reply.index;
     this.remember(index);
     return { ...reply, index };

@@ -6,6 +6,7 @@ import {
   type UndoOptions,
 } from './history.js';
 import { post, postForLines, type Request } from './http.js';
+import { Members } from './members.js';
 import { Retries } from './retries.js';
 import { type Rows, toRow, toRows, uniqueNames } from './rows.js';
 import { type Receipt, type Result, type Statement, toResult } from './statements.js';
@@ -38,6 +39,8 @@ export interface Options {
    * your own writes, and never go back in time.
    */
   consistency?: 'linearizable' | 'leader' | 'local';
+  /** Also uses the nodes that the cluster names. Then only `database` chooses the database, not a URL. */
+  learnMembers?: boolean;
 }
 
 export interface TransactionOptions {
@@ -60,16 +63,17 @@ export class Client {
     const inherited = (name: string) => (urls === undefined ? variable(name) : undefined);
     const { user, password = '', timeoutMs = 30_000, attemptTimeoutMs = 10_000 } = options;
     const { token = user === undefined ? inherited('QUORATE_TOKEN') : undefined } = options;
-    const { database = inherited('QUORATE_DATABASE') } = options;
+    const { database = inherited('QUORATE_DATABASE') ?? (options.learnMembers ? 'main' : undefined) } = options;
     if (!(timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS)) {
       throw new RangeError(`timeoutMs must be above 0 and at most ${MAX_TIMEOUT_MS}`);
     }
-    const retries = new Retries(splitUrls(urls ?? inherited('QUORATE_URL') ?? []), attemptTimeoutMs);
     const headers: Record<string, string> = { 'Content-Type': 'application/json' };
     if (token !== undefined) headers.Authorization = `Bearer ${token}`;
     else if (user !== undefined) {
       headers.Authorization = `Basic ${toBase64(new TextEncoder().encode(`${user}:${password}`))}`;
     }
+    const given = splitUrls(urls ?? inherited('QUORATE_URL') ?? []);
+    const retries = new Retries(new Members(given, options.learnMembers ? headers : undefined), attemptTimeoutMs);
     const prefix = database === undefined ? '' : dataPrefix(database);
     const consistency = options.consistency ?? 'linearizable';
     this.#calls = new Calls({ retries, headers, prefix, timeoutMs, attemptTimeoutMs, consistency });
@@ -85,9 +89,9 @@ export class Client {
   async *stream<T = Row>(sql: string, params?: Params): AsyncGenerator<T, void> {
     const call = postOf('/v1/query', this.#reading(sql, params));
     const { retries, attemptTimeoutMs } = this.#calls.settings;
-    const { head, lines } = await retries.run(this.#calls.deadline(), async (url, timeoutMs) => {
+    const { head, lines } = await retries.run(this.#calls.deadline(), async (node, timeoutMs) => {
       const accept = { Accept: 'application/x-ndjson' };
-      const lines = postForLines(this.#calls.request(call, url, timeoutMs, accept), attemptTimeoutMs);
+      const lines = postForLines(this.#calls.request(call, node, timeoutMs, accept), attemptTimeoutMs);
       return { head: (await lines.next()).value, lines };
     });
     this.#calls.remember(head.index);
@@ -155,10 +159,14 @@ export class Client {
    */
   subscribe<T = ChangeRow>(options: SubscribeOptions = {}): Subscription<ChangeEvent<T>> {
     let after = options.after;
-    const { prefix, headers } = this.#calls.settings;
+    const { prefix, headers, retries } = this.#calls.settings;
     return this.#follow(options, {
-      request: (url, timeoutMs) =>
-        ({ url: url + prefix + changesPath(options, after), headers: { ...headers, ...EVENTS }, timeoutMs }),
+      request: (node, timeoutMs) => ({
+        url: node.url + prefix + changesPath(options, after),
+        headers: { ...headers, ...EVENTS },
+        timeoutMs,
+        watch: retries.members.watch(node),
+      }),
       take: (event) => {
         after = event.position ?? after;
         this.#calls.remember(event.index ?? 0);
@@ -171,8 +179,8 @@ export class Client {
   live<T = Row>(sql: string, params?: Params, options: FollowOptions = {}): Subscription<Rows<T>> {
     let last: string | undefined;
     return this.#follow(options, {
-      request: (url, timeoutMs) =>
-        this.#calls.request(postOf('/v1/live', this.#reading(sql, params)), url, timeoutMs, EVENTS),
+      request: (node, timeoutMs) =>
+        this.#calls.request(postOf('/v1/live', this.#reading(sql, params)), node, timeoutMs, EVENTS),
       take: (event) => {
         if (event.type !== 'result') return undefined;
         const { index, columns, rows } = event as RawResult;
@@ -198,7 +206,7 @@ export class Client {
 
   /** A client of another database, with the nodes and options of this one. It sends no request. */
   forDatabase(name: string): Client {
-    const other = new Client(this.#calls.settings.retries.urlsInOrder());
+    const other = new Client(this.#calls.settings.retries.members.nodes.map(({ url }) => url));
     other.#calls = this.#calls.withPrefix(dataPrefix(name));
     return other;
   }
@@ -257,8 +265,8 @@ export class Client {
 
   async #manage(path: string, request: Partial<Request> = {}, parse: (text: string) => any = JSON.parse): Promise<any> {
     const { retries, headers } = this.#calls.settings;
-    const { body } = await retries.run(this.#calls.deadline(), (url, timeoutMs) =>
-      post({ url: url + path, headers, timeoutMs, ...request }, parse));
+    const { body } = await retries.run(this.#calls.deadline(), (node, timeoutMs) =>
+      post({ url: node.url + path, headers, timeoutMs, watch: retries.members.watch(node), ...request }, parse));
     return body;
   }
 

@@ -1,5 +1,6 @@
 import { type Problem, QuorateError, UNTRUSTED } from './errors.js';
 import { toConflict } from './history.js';
+import { FINAL_SILENCE_MS, type Watch } from './silence.js';
 import { fromJson, fromJsonWithRows } from './values.js';
 
 /** A POST to one node; without a body, a GET. */
@@ -8,6 +9,7 @@ export interface Request {
   headers: Record<string, string>;
   body?: string;
   timeoutMs: number;
+  watch: Watch;
   /** Of a request that changes something: another method, and the status of its success. */
   change?: { method: string; status: number };
 }
@@ -39,7 +41,10 @@ export function post<T>(request: Request, parse: (text: string) => T): Promise<R
  * error. The timeout of the request is that of the first chunk.
  */
 export async function* postForLines(request: Request, chunkTimeoutMs: number): AsyncGenerator<any, never> {
-  for await (const line of readLines(request, chunkTimeoutMs, new AbortController())) yield fromJson(line);
+  for await (const line of readLines(request, chunkTimeoutMs, new AbortController())) {
+    request.watch.limitMs = FINAL_SILENCE_MS;
+    yield fromJson(line);
+  }
   throw cutOff(request);
 }
 
@@ -86,9 +91,11 @@ async function* readLines(
   }
 }
 
-async function send({ url, headers, body, change }: Request, { signal }: AbortController): Promise<Response> {
+async function send({ url, headers, body, change, watch }: Request, { signal }: AbortController): Promise<Response> {
   const method = change?.method ?? (body === undefined ? 'GET' : 'POST');
+  await watch.confirm(change === undefined || 'Idempotency-Key' in headers, signal);
   const response = await fetch(url, { method, headers, body, signal });
+  watch.own.heardAt = performance.now();
   if (response.status === (change?.status ?? 200)) return response;
   const { status } = response;
   const text = await response.text();
@@ -119,13 +126,14 @@ function cutOff(request: Request): QuorateError {
   return connectionFailed(request, new Error('the result was cut off'));
 }
 
-function connectionFailed({ url, headers, change }: Request, cause: any): QuorateError {
+function connectionFailed({ url, headers, change, watch }: Request, cause: any): QuorateError {
+  watch.own.heardAt = -Infinity;
   const reason = cause.cause?.code ?? cause.message;
   if (IS_ABOUT_CERTIFICATE.test(reason)) {
     const detail = `The certificate of ${new URL(url).origin} is not trusted: ${reason}.`;
     return new QuorateError({ code: UNTRUSTED, detail, outcome: 'not_applied', retryable: true }, cause);
   }
-  const isSent = !NOT_CONNECTED.includes(reason);
+  const isSent = watch.isConfirmed && !NOT_CONNECTED.includes(reason);
   return new QuorateError({
     code: 'connection_failed',
     detail: `No complete response from ${new URL(url).origin}: ${reason}.`,
@@ -138,11 +146,13 @@ async function finish<T>(
   request: Request, timeoutMs: number, abort: AbortController, step: () => Promise<T>,
 ): Promise<T> {
   const timer = setTimeout(() => abort.abort(new Error('timed out')), timeoutMs);
+  const endWatch = request.watch.during(abort);
   try {
     return await step();
   } catch (error) {
     throw error instanceof QuorateError ? error : connectionFailed(request, error);
   } finally {
     clearTimeout(timer);
+    endWatch();
   }
 }

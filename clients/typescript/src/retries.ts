@@ -1,4 +1,6 @@
 import { QuorateError, UNTRUSTED } from './errors.js';
+import type { Members } from './members.js';
+import type { Pulse } from './silence.js';
 
 export const PAUSE_STEP_MS = 100;
 export const LONGEST_PAUSE_MS = 1000;
@@ -30,32 +32,33 @@ export class Deadline {
  * All attempts of a write have the same Idempotency-Key, so that it takes effect once.
  */
 export class Retries {
-  readonly #urls: readonly string[];
+  readonly members: Members;
   readonly #attemptTimeoutMs: number;
-  /** The position of the URL that last worked. */
-  #preferred: number;
+  /** The node that last worked. */
+  #preferred: Pulse;
 
-  constructor(urls: readonly string[], attemptTimeoutMs: number) {
-    this.#urls = urls;
+  constructor(members: Members, attemptTimeoutMs: number) {
+    this.members = members;
     this.#attemptTimeoutMs = attemptTimeoutMs;
-    this.#preferred = Math.floor(Math.random() * urls.length);
+    this.#preferred = members.nodes[Math.floor(Math.random() * members.nodes.length)]!;
   }
 
   /** The result of the first attempt that succeeds. The outcome of an error is that of all attempts together. */
-  async run<T>(deadline: Deadline, attempt: (url: string, timeoutMs: number) => Promise<T>): Promise<T> {
-    const first = this.#preferred;
+  async run<T>(deadline: Deadline, attempt: (node: Pulse, timeoutMs: number) => Promise<T>): Promise<T> {
+    const nodes = this.nodesInTurn();
     let mayBeApplied = false;
     for (let count = 1; ; count++) {
-      const position = (first + count - 1) % this.#urls.length;
+      const node = nodes.next().value;
       try {
-        const result = await attempt(this.#urls[position]!, Math.min(this.#attemptTimeoutMs, deadline.remainingMs()));
-        this.#preferred = position;
+        const result = await attempt(node, Math.min(this.#attemptTimeoutMs, deadline.remainingMs()));
+        this.#preferred = node;
+        await this.members.learnWhenDue(node);
         return result;
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         mayBeApplied ||= error.outcome === 'unknown';
         const pauseMs = this.pauseMs(error, count);
-        const isHopeless = error.code === UNTRUSTED && count >= this.#urls.length;
+        const isHopeless = error.code === UNTRUSTED && count >= this.members.nodes.length;
         if (isHopeless || !isRepeated(error) || pauseMs >= deadline.remainingMs()) {
           throw mayBeApplied && error.outcome === 'not_applied' ? error.with({ outcome: 'unknown' }) : error;
         }
@@ -66,20 +69,26 @@ export class Retries {
 
   /** Begins with the same node, and moves to others by itself. */
   copy(): Retries {
-    const other = new Retries(this.#urls, this.#attemptTimeoutMs);
+    const other = new Retries(this.members, this.#attemptTimeoutMs);
     other.#preferred = this.#preferred;
     return other;
   }
 
-  /** All URLs, beginning with the one that last worked. */
-  urlsInOrder(): string[] {
-    return [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)];
+  /** Endless rounds, which begin with the node that last worked. Silent nodes are left out until they respond. */
+  *nodesInTurn(): Generator<Pulse, never> {
+    for (;;) {
+      const { nodes } = this.members;
+      const first = Math.max(0, nodes.indexOf(this.#preferred));
+      const responding = [...nodes.slice(first), ...nodes.slice(0, first)].filter((node) => !node.isSilent());
+      yield* responding.length > 0 ? responding : nodes;
+      for (const node of nodes) if (node.isSilent()) void node.probe();
+    }
   }
 
   /** How long to wait after so many attempts, of which the last one ended with `error`. */
   pauseMs(error: QuorateError, attempts: number): number {
-    if (attempts % this.#urls.length !== 0 && error.status !== OVERLOADED) return 0;
-    const rounds = Math.floor(attempts / this.#urls.length);
+    if (attempts % this.members.nodes.length !== 0 && error.status !== OVERLOADED) return 0;
+    const rounds = Math.floor(attempts / this.members.nodes.length);
     const leastMs = (error.retry_after_s ?? 0) * 1000;
     // Random, so that clients which failed together do not return together.
     return leastMs + Math.random() * Math.max(leastMs, Math.min(rounds * PAUSE_STEP_MS, LONGEST_PAUSE_MS));

@@ -3,6 +3,7 @@ import { QuorateError, UNTRUSTED } from './errors.js';
 import type { RawEvent } from './history.js';
 import { type Request, readEvents } from './http.js';
 import { Deadline, isRepeated } from './retries.js';
+import type { Pulse } from './silence.js';
 
 const SILENCE_MS = 15_000;
 // A stream that ends sooner counts as a failed attempt, so that a node which drops every stream is not flooded.
@@ -16,7 +17,7 @@ export interface FollowOptions {
 /** What a subscription follows. */
 export interface Feed<T> {
   /** The request that continues after the last event taken. */
-  request(url: string, timeoutMs: number): Request;
+  request(node: Pulse, timeoutMs: number): Request;
   /** What the caller gets for an event, if anything. */
   take(event: RawEvent): T | undefined;
 }
@@ -74,17 +75,19 @@ export class Subscription<T> implements AsyncIterableIterator<T> {
   async *#follow(
     feed: Feed<T>, { retries, timeoutMs, attemptTimeoutMs }: Settings, silenceMs: number,
   ): AsyncGenerator<T, void> {
-    const urls = retries.urlsInOrder();
+    const nodes = retries.nodesInTurn();
     let deadline: Deadline | undefined = new Deadline(timeoutMs);
     let failures = 0;
-    for (let turn = 0; !this.#isClosed; turn++) {
+    while (!this.#isClosed) {
+      const node = nodes.next().value;
       const abort = new AbortController();
       this.#interrupt = () => abort.abort();
       const steady = new Deadline(STEADY_MS);
       const firstMs = Math.min(attemptTimeoutMs, deadline?.remainingMs() ?? Infinity);
-      const request = feed.request(urls[turn % urls.length] as string, firstMs);
+      const request = feed.request(node, firstMs);
       try {
         for await (const event of readEvents(request, silenceMs, abort)) {
+          await retries.members.learnWhenDue(node);
           if (this.#isClosed) return;
           deadline = undefined;
           if (steady.remainingMs() < 0) failures = 0;
@@ -95,7 +98,7 @@ export class Subscription<T> implements AsyncIterableIterator<T> {
         if (this.#isClosed) return;
         if (!(error instanceof QuorateError) || !isRepeated(error)) throw error;
         const pauseMs = retries.pauseMs(error, ++failures);
-        const isHopeless = error.code === UNTRUSTED && failures >= urls.length;
+        const isHopeless = error.code === UNTRUSTED && failures >= retries.members.nodes.length;
         if (deadline && (isHopeless || pauseMs >= deadline.remainingMs())) throw error;
         await this.#pause(pauseMs);
       }
