@@ -1,6 +1,7 @@
 """Neither a lease nor a lookup waits for DNS, or for another request."""
 
 import contextlib
+import functools
 import os
 import socketserver
 import subprocess
@@ -97,7 +98,11 @@ def test_a_standby_with_one_url_takes_over_without_that_node(cluster, name, moun
     owner = mount("--exclusive", "--database", name, urls=node.url)
     standby = mount("--exclusive", "--database", name, urls=node.url, waits=False)
     standby.wait_log("Standing by")
+    status = functools.partial(quorate, [node], "status", check=False, XDG_CACHE_HOME=str(owner.cache))
+    status()
     node.kill()
+    done = status()
+    assert done.returncode == 1 and "n3" in done.stdout, "another node tells the status, which is not healthy"
     connect(owner / name).run("CREATE TABLE t AS SELECT 7 AS a")
     owner.stop()
     assert wait_until(standby.is_mounted, PATIENCE_S), standby.log()

@@ -116,13 +116,31 @@ bool serves_with_all_nodes(const JsonTree& cluster) {
          });
 }
 
+// A status has the health of the node that sends it, and the user has asked about the given ones.
+Result<JsonTree> ask_given_node_first(ApiClient& server) {
+  if (const auto nodes = server.nodes();
+      nodes && !(*nodes)->members().is_given((*nodes)->current()))
+    (*nodes)->prefer((*nodes)->members().given().front());
+  return server.learn_nodes();
+}
+
+// Whether another node has responded for a given one. The leader may not have missed that one yet.
+bool lacks_given_node(ApiClient& server) {
+  const MemberBook& members = (*server.nodes())->members();
+  return !members.is_given(server.url()) &&
+         std::ranges::any_of(members.given(), [&members](const std::string& url) {
+           return members.is_advertised(url);
+         });
+}
+
 // Returns the last status, or why there was none.
 Result<JsonTree> wait_for_all_nodes(Flags& flags) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(flags.wait_s);
   while (true) {
-    Result<JsonTree> cluster = flags.server.learn_nodes();
-    const bool is_over = cluster ? serves_with_all_nodes(*cluster)
-                                 : cluster.error().code == ErrorCode::not_permitted;
+    Result<JsonTree> cluster = ask_given_node_first(flags.server);
+    const bool is_over = cluster
+                             ? serves_with_all_nodes(*cluster) && !lacks_given_node(flags.server)
+                             : cluster.error().code == ErrorCode::not_permitted;
     if (is_over || std::chrono::steady_clock::now() >= deadline) return cluster;
     std::this_thread::sleep_for(kWaitPause);
   }
@@ -132,6 +150,8 @@ int show_status(Flags& flags) {
   flags.server.options.time = kStatusTime;
   do {
     const Result<JsonTree> cluster = wait_for_all_nodes(flags);
+    const bool is_whole =
+        cluster && serves_with_all_nodes(*cluster) && !lacks_given_node(flags.server);
     if (flags.watches) write_unescaped(std::cout, "\033[H\033[J");
     if (!cluster && !flags.watches) return report_failure(cluster.error().message);
     if (!cluster)
@@ -144,8 +164,7 @@ int show_status(Flags& flags) {
     if (cluster && !flags.is_json && verdict_of(*cluster, "can_commit").value("ok", false))
       std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
     if (!flags.watches) {
-      const bool is_healthy =
-          serves_with_all_nodes(*cluster) && (flags.wait_s != 0 || has_sound_backup(*cluster));
+      const bool is_healthy = is_whole && (flags.wait_s != 0 || has_sound_backup(*cluster));
       return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;
     }
     std::this_thread::sleep_for(kInterval);
