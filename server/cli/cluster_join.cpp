@@ -11,6 +11,7 @@
 #include "server/cli/own_address.hpp"
 #include "server/joining/join_token.hpp"
 #include "server/remote/client/api_client.hpp"
+#include "server/remote/commands/join_tokens.hpp"
 #include "server/remote/shell/text_table.hpp"
 #include "server/tls/small_files.hpp"
 
@@ -106,7 +107,8 @@ Result<JsonTree> redeem_at(const JoinContact& contact, const std::string& urls,
     return fail(written);
   ApiClient server;
   server.options = {.url = contact.url + "," + urls, .authorities = trusted};
-  Result<JsonTree> joined = server.send_once("/v1/cluster/join", request);
+  Result<JsonTree> joined =
+      send_until_node_is_missed([&] { return server.send_once("/v1/cluster/join", request); });
   remove(trusted, absent);
   return joined;
 }

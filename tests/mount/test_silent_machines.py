@@ -10,7 +10,7 @@ import subprocess
 import time
 
 import pytest
-from mounts import BINARY, PATIENCE_S, Mount, NamespaceNetwork, environment, wait_until
+from mounts import BINARY, PATIENCE_S, Mount, NamespaceNetwork, environment
 from writer import Writer
 
 # isort: split  (mounts makes them importable)
@@ -106,7 +106,6 @@ def test_a_mount_with_one_url_outlives_all_three_machines(site, tmp_path, ending
         tell(f"{node} ({nodes_of(site)[node]['role']}, {site[name].url}) drops all packets from now on")
         drop_all_packets(site[name])
         site[name].kill()
-        assert wait_until(lambda node=node: nodes_of(site)[node]["state"] == "unreachable", PATIENCE_S, 0.1)
         line = show(f"cluster token --replace {node}")
         site[SPARES[node]].serve(line.replace(" join ", f" join {site[name].url},")).wait_log("joins as node")
         tell(f"{site[SPARES[node]].url} joins as {node}")

@@ -37,10 +37,20 @@ int print_join_command(JoinTokenFlags& flags) {
 
 }  // namespace
 
+Result<JsonTree> send_until_node_is_missed(const std::function<Result<JsonTree>()>& send) {
+  constexpr std::chrono::seconds kMissingTime{3};
+  constexpr std::chrono::milliseconds kMissingPause{400};
+  return retry_until(
+      SteadyTime::clock::now() + kMissingTime, kMissingPause, send, [](const Error& error) {
+        return error.code == ErrorCode::identity_mismatch && error.outcome == Outcome::not_applied;
+      });
+}
+
 Result<JoinCommand> create_join_command(ApiClient& server, const JsonTree& request) {
   const Result<JsonTree> cluster = server.learn_nodes();
   if (!cluster) return fail(cluster);
-  const Result<JsonTree> created = server.send("POST", "/v1/cluster/join-tokens", request);
+  const Result<JsonTree> created = send_until_node_is_missed(
+      [&] { return server.send("POST", "/v1/cluster/join-tokens", request); });
   if (!created) return fail(created);
   std::string urls = urls_of_running_nodes(*cluster);
   if (urls.empty()) urls = server.url();

@@ -18,6 +18,11 @@ struct JoinCommand {
   std::string token_id;
 };
 
+// Repeats a request for a few seconds while it is refused with identity_mismatch. A leader takes
+// over a second to miss a silent node, also after each election, and until then refuses to replace
+// it.
+Result<JsonTree> send_until_node_is_missed(const std::function<Result<JsonTree>()>& send);
+
 // Creates a join token with this body of POST /v1/cluster/join-tokens. The command names the nodes
 // that are running.
 Result<JoinCommand> create_join_command(ApiClient& server, const JsonTree& request);
