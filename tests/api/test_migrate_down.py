@@ -109,6 +109,7 @@ def test_a_way_down_is_known_by_what_it_does(node, migrate):
         ("ALTER TABLE a ADD b", "ALTER TABLE a DROP COLUMN b"), ("CREATE UNIQUE INDEX i ON a (b)", "DROP INDEX i"),
         ("ALTER TABLE a RENAME TO b", "ALTER TABLE b RENAME TO a"), ("INSERT INTO a VALUES (1)", "DELETE FROM a"),
         ("UPDATE a SET b = b * 100", "UPDATE a SET b = b / 100"), ("DROP VIEW v", "CREATE VIEW v AS SELECT 1"))]
+    files.append("ALTER TABLE u RENAME a TO c;\n-- To undo this:\nALTER TABLE u RENAME c TO a;")
     for text in files:
         assert "Line 2: This comment may begin the way down" in migrate({"1.sql": text}, status=1), text
     assert "way down" in migrate({"1.sql": "-- +goose Up\n" + files[0]}, status=1)

@@ -113,7 +113,10 @@ class ReversalFinder {
     if (heading_ && (is_above(added_, effects.removed, *heading_) ||
                      is_above(removed_, effects.added, *heading_)))
       return heading_;
-    if (!effects.added.empty()) remark_.reset();
+    const bool renames_back = remark_ && !effects.removed.empty() &&
+                              effects.added != effects.removed &&
+                              is_above(removed_, effects.added, *remark_);
+    if (!effects.added.empty() && !renames_back) remark_.reset();
     if (remark_ && is_above(added_, effects.removed, *remark_)) return remark_;
     for (const std::string& object : effects.added) added_.emplace(object, place);
     for (const std::string& object : effects.removed) removed_.emplace(object, place);

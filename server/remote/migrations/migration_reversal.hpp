@@ -11,7 +11,7 @@ namespace quorate {
 
 // Returns the offset of a comment that speaks of going back, and below which the SQL reverses what
 // it did above. After a comment that begins with "down", any statement counts. After others, such
-// as "To roll back:", only the removals that follow it directly do.
+// as "To roll back:", only the removals and renames that follow it directly do.
 std::optional<std::size_t> find_reversal(std::string_view sql, SqlDialect dialect);
 
 }  // namespace quorate
