@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "server/csv/csv_number.hpp"
 #include "server/csv/csv_writer.hpp"
 
@@ -62,8 +63,17 @@ bool CsvRecords::count_skipped(Tally& tally, const CsvRecord& record, std::strin
 }
 
 bool CsvRecords::repeats_header(const CsvRecord& record) const {
-  return width_ > 1 && std::ranges::equal(record.fields, layout_.header, {}, &CsvField::text) &&
-         std::ranges::equal(record.fields, layout_.is_name_quoted, {}, &CsvField::is_quoted);
+  if (width_ < 2 || record.fields.size() != layout_.header.size()) return false;
+  for (std::size_t i = record.fields.size(); i-- > 0;) {
+    const CsvField& field = record.fields[i];
+    if (field.text == layout_.header[i] && field.is_quoted == layout_.is_name_quoted[i]) continue;
+    if (i != 0) return false;
+    // Each of the joined files may begin with a byte order mark, behind which quotes are text.
+    const std::string quote = layout_.is_name_quoted[0] ? "\"" : "";
+    return field.text ==
+           std::string("\xEF\xBB\xBF").append(quote).append(layout_.header[0]).append(quote);
+  }
+  return true;
 }
 
 Result<bool> CsvRecords::skip(const CsvRecord& record) {

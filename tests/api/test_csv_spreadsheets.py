@@ -24,6 +24,7 @@ FORMS = [
     (WORDS.replace(",", ", "), WORDS, "spaces"),
     (WORDS.replace(",", ", ", 5) + ", , \n", WORDS, "spaces"),
     (WORDS.replace("yawl", "boat,owner,port\nyawl"), WORDS, "repeated header"),
+    ("\ufeff" + BOATS.replace("yawl", "\ufeffboat,length,fee\nyawl"), BOATS, "repeated header"),
 ]
 
 
