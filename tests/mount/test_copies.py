@@ -54,6 +54,15 @@ def test_a_program_that_trusts_size_and_time_gets_a_current_copy(cluster, name, 
     assert copied_sum() == 302 and run("stat", "-c", "%s %y", file) == before
 
 
+def test_tar_finds_an_idle_mount_unchanged(name, mount, tmp_path):
+    host = mount("--database", name)
+    run("stat", host.path)
+    run("sqlite3", host / name, "CREATE TABLE t (a, b)", ADD_ROWS)
+    run("tar", "-C", host.path, "-cf", tmp_path / "copy.tar", ".")
+    run("tar", "-C", tmp_path, "-xf", tmp_path / "copy.tar", f"./{name}")
+    assert run("sqlite3", tmp_path / name, "SELECT sum(a) FROM t") == ["300"]
+
+
 def test_a_new_database_is_not_empty_so_fresh_installs_are_imported(cluster, mount, tmp_path):
     install = ["PRAGMA auto_vacuum = FULL", "CREATE TABLE t (a)", "PRAGMA auto_vacuum"]
     file = mount("--database", "fresh.db") / "fresh.db"

@@ -89,11 +89,11 @@ void look_up(fuse_req_t request, fuse_ino_t, const char* name) {
 void reply_attributes(fuse_req_t request, fuse_ino_t inode) {
   const FuseFiles& files = files_of(request);
   if (inode == FUSE_ROOT_ID) {
-    struct stat cache = {};
-    ::stat(files.context.cache.c_str(), &cache);
-    cache.st_ino = inode;
-    cache = with_owner(files, cache, S_IFDIR | ACCESSPERMS);
-    fuse_reply_attr(request, &cache, kForeverSeconds);
+    static const std::time_t first_seen = std::time(nullptr);
+    struct stat root = with_owner(files, {}, S_IFDIR | ACCESSPERMS);
+    root.st_ino = inode;
+    root.st_atime = root.st_mtime = root.st_ctime = first_seen;
+    fuse_reply_attr(request, &root, kForeverSeconds);
   } else if (const auto entry = files.directory.find(inode >> kPartBits)) {
     const fuse_entry_param described = describe(files, *entry, part_of(inode));
     fuse_reply_attr(request, &described.attr, described.attr_timeout);

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 #include <utility>
 
 #include "core/cluster/database_info.hpp"
 #include "core/util/random_number.hpp"
+#include "server/remote/child/lease_clock.hpp"
 
 namespace quorate::mount {
 namespace {
@@ -20,14 +20,6 @@ constexpr Millis kReportTime{1'000};
 constexpr Millis kQuietOutage{2'500};
 // The lease is not used for this part of its length: clocks drift, and ending a command takes time.
 constexpr int kMarginShare = 16;
-
-// Unlike the steady clock, it also counts while the machine is suspended.
-Millis since_boot() {
-  timespec time{};
-  ::clock_gettime(CLOCK_BOOTTIME, &time);
-  return std::chrono::floor<Millis>(std::chrono::seconds(time.tv_sec) +
-                                    std::chrono::nanoseconds(time.tv_nsec));
-}
 
 std::string host_name() {
   std::array<char, 256> name{};
@@ -64,7 +56,7 @@ NodeRequest MountLease::report(bool is_leaving) const {
 
 Result<void> MountLease::start(std::function<MountReport()> describe) {
   describe_ = std::move(describe);
-  const Millis sent = since_boot();
+  const Millis sent = child::since_boot();
   const Result<std::string> first = link_.send(report(false), Clock::now() + kPatience);
   if (!first) return fail(first);
   renew(sent);
@@ -90,7 +82,7 @@ bool MountLease::is_lost() {
 }
 
 Millis MountLease::time_left() const {
-  return is_lost_ ? Millis(0) : valid_until_.load() - since_boot();
+  return is_lost_ ? Millis(0) : valid_until_.load() - child::since_boot();
 }
 
 bool MountLease::is_in_outage() const {
@@ -105,7 +97,7 @@ void MountLease::renew(Millis sent) {
 Clock::time_point MountLease::send_report() {
   const Clock::time_point next = Clock::now() + kReportPause;
   if (is_lost()) return next;
-  const Millis sent = since_boot();
+  const Millis sent = child::since_boot();
   const Result<std::string> response = link_.try_for_body(report(false));
   is_failing_ = !response;
   is_at_follower_ = response && !is_of_leader(*response);

@@ -170,7 +170,7 @@ class MountProcess {
   static Error lease_has_ended() {
     return {.code = ErrorCode::node_unavailable,
             .message =
-                "The lease has ended, because the leader was out of reach. A standby may "
+                "The lease has ended, because it could not be renewed in time. A standby may "
                 "own the databases by now, so this mount stops."};
   }
 
