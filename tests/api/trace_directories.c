@@ -1,6 +1,6 @@
 // A library for LD_PRELOAD that appends "mkdir PATH" or "fsync PATH" to the file that TRACE_FILE
 // names, for each such call that succeeds.
-#define _GNU_SOURCE
+#define _GNU_SOURCE  // NOLINT(bugprone-reserved-identifier)
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <limits.h>

@@ -152,8 +152,11 @@ def test_a_read_of_a_database_that_has_ended_does_not_call_it_malformed(cluster,
     """It reads from the WAL, or from a part of the database file that the kernel has not cached."""
     host = mount()
     writer = connect((mount() if is_fetched else host) / name)
-    writer.run("PRAGMA wal_autocheckpoint = 0", "CREATE TABLE t (a)", LARGE)
     reader = connect(host / name)
+    if not is_fetched:
+        # Opening it later would move the WAL into the file.
+        reader.run("PRAGMA user_version")
+    writer.run("PRAGMA wal_autocheckpoint = 0", "CREATE TABLE t (a)", LARGE)
     reader.run("BEGIN", "SELECT 1 FROM sqlite_schema")
     quorate(cluster, "db", "delete", name, "--yes")
     host.wait_log("has been deleted")

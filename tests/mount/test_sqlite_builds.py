@@ -36,11 +36,12 @@ class Application:
 
     def run(self, seed):
         rng, done, end = random.Random(seed), 0, time.monotonic() + 2 * PATIENCE_S
-        for number in itertools.takewhile(lambda _: done < TRANSFERS, itertools.count()):
+        numbers = itertools.count()
+        while done < TRANSFERS:
             assert time.monotonic() < end, "it does not get the write lock"
             try:
                 self.connection.run("PRAGMA cache_size = 10", "PRAGMA wal_autocheckpoint = 50")
-                chaos_client.transfer(self, rng, f"{seed}-{number}", self.journal.note)
+                chaos_client.transfer(self, rng, f"{seed}-{next(numbers)}", self.journal.note)
                 done += 1
                 chaos_client.read(self, self.journal.note)
                 if rng.random() < 0.2:

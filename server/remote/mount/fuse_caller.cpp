@@ -17,6 +17,7 @@ using Retrieval = std::promise<std::string>;
 void finish_retrieval(fuse_req_t request, void* cookie, fuse_ino_t, off_t, fuse_bufvec* source) {
   const std::unique_ptr<Retrieval> retrieval(static_cast<Retrieval*>(cookie));
   std::string bytes(fuse_buf_size(source), '\0');
+  // NOLINTNEXTLINE(bugprone-invalid-enum-default-initialization): a buffer in memory has no flags.
   fuse_bufvec target{};
   target.count = 1;
   target.buf[0].size = bytes.size();
