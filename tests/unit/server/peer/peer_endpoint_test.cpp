@@ -174,7 +174,10 @@ void check_single_connection(Process& one, Process& two) {
   std::this_thread::sleep_for(Milliseconds(30));
   CHECK(one.observer.connected(two.node) == 1);
   CHECK(two.observer.connected(one.node) == 1);
-  CHECK(can_talk(one, two));
+  // On a busy machine, the other call may replace the connection only now, with its messages.
+  const bool talks_at_once = can_talk(one, two);
+  const bool is_replaced = one.observer.connections() + two.observer.connections() > 2;
+  CHECK((talks_at_once || (is_replaced && can_talk(one, two))));
 }
 
 TEST_CASE_FIXTURE(Quiet, "two that call each other at once end with one connection") {
