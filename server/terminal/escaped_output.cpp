@@ -15,6 +15,7 @@ class EscapingBuffer final : public std::streambuf {
   explicit EscapingBuffer(std::streambuf& target) : target_(target) {}
 
   bool pass(std::string_view text) {
+    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is passed
     return target_.sputn(text.data(), std::ssize(text)) == std::ssize(text);
   }
 
