@@ -2,15 +2,15 @@ import { Calls, postOf } from './calls.js';
 import { checkedName, type CreateOptions, type Database, databasePath, dataPrefix, type ForkOptions } from './databases.js';
 import { QuorateError } from './errors.js';
 import {
-  type ChangeEvent, type ChangeRow, changesPath, type RawResult, type SubscribeOptions, toEvent, toUndo, type Undo,
-  type UndoOptions,
+  type ChangeEvent, type ChangeRow, changesPath, type FollowOptions, type RawResult, type SubscribeOptions, toEvent,
+  toUndo, type Undo, type UndoOptions,
 } from './history.js';
 import { post, postForLines, type Request } from './http.js';
 import { Members } from './members.js';
 import { Retries } from './retries.js';
 import { type Rows, toRow, toRows, uniqueNames } from './rows.js';
 import { type Receipt, type Result, type Statement, toResult } from './statements.js';
-import { type Feed, type FollowOptions, Subscription } from './subscription.js';
+import { type Feed, Subscription } from './subscription.js';
 import { Table } from './tables.js';
 import { type BeginOptions, type RunOptions, Transaction } from './transactions.js';
 import { splitUrls, variable } from './urls.js';

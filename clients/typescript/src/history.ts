@@ -1,4 +1,3 @@
-import type { FollowOptions } from './subscription.js';
 import { toNamedRow, type Value } from './values.js';
 
 export type Json = null | boolean | string | number | bigint | Json[] | { [name: string]: Json };
@@ -65,6 +64,11 @@ export interface ProgressEvent extends Positioned {
 /** Later releases may add types. Ignore those that you do not know. */
 export type ChangeEvent<T = ChangeRow> =
   TransactionEvent<T> | DefinitionEvent | RestoreEvent | RowsEvent<T> | ProgressEvent;
+
+export interface FollowOptions {
+  /** A node that sends nothing for so long, not even a progress mark, is left for the next one: 15 s unless given. */
+  silenceMs?: number;
+}
 
 export interface SubscribeOptions extends FollowOptions {
   /** Unless given, all that have a history and that you may read. */

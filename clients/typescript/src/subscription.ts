@@ -9,11 +9,6 @@ const SILENCE_MS = 15_000;
 // A stream that ends sooner counts as a failed attempt, so that a node which drops every stream is not flooded.
 const STEADY_MS = 5_000;
 
-export interface FollowOptions {
-  /** A node that sends nothing for so long, not even a progress mark, is left for the next one: 15 s unless given. */
-  silenceMs?: number;
-}
-
 /** What a subscription follows. */
 export interface Feed<T> {
   /** The request that continues after the last event taken. */
