@@ -2,11 +2,11 @@
 #include <iostream>
 #include <string_view>
 
+#include "clients/fuse/command_keeper.hpp"
+#include "common/process/escaped_output.hpp"
+#include "common/process/logging.hpp"
 #include "engines/registry.hpp"
 #include "server/cli/cli.hpp"
-#include "server/remote/child/command_keeper.hpp"
-#include "server/telemetry/logging.hpp"
-#include "server/terminal/escaped_output.hpp"
 
 int main(int argc, char** argv) {
   try {

@@ -15,8 +15,12 @@ LAYERS = {
     "core": {"core"},
     "engines": {"core", "engines"},
     "config": {"core", "config"},
-    "server": {"core", "engines", "config", "server"},
+    "common": {"core", "engines", "common"},
+    "clients": {"core", "engines", "config", "common", "clients"},
+    "server": {"core", "engines", "config", "common", "server"},
 }
+# The one program has the commands of the server and of the clients.
+COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*[<"]([^">\n]+)[">]', re.MULTILINE)
 
 
@@ -42,6 +46,8 @@ def check_layers(includes: list[Include]) -> Iterator[str]:
         layer, target = include.file.parts[0], include.header.parts[0]
         if ".." in include.header.parts:
             yield f"{include}: name a header by its path from the top of the repository"
+        elif target == "clients" and str(include.file).startswith(COMPOSITION_ROOT):
+            continue
         elif target in {*LAYERS, "tests"} and target not in LAYERS[layer]:
             yield f"{include}: {layer}/ must not include {target}/"
         elif layer != "server" and str(include.header).startswith(("boost/asio", "boost/beast")):

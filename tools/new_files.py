@@ -26,7 +26,12 @@ def require_commit(commit: str) -> None:
 
 
 def is_moved(former: PurePosixPath, now: PurePosixPath) -> bool:
-    """Whether a file kept its name and its two top directories, or its only one. Others may now stand between them."""
+    """Whether a file kept its name and its two top directories, or its only one. Others may now stand between them.
+
+    C++ that went from server/ to clients/ or common/ only has to keep its name.
+    """
+    if former.parts[0] == "server" and now.parts[0] in ("clients", "common") and now.suffix in (".cpp", ".hpp"):
+        return former.name == now.name
     top, directories = former.parent.parts[:2], now.parent.parts
     return former.name == now.name and bool(top) and directories[:1] == top[:1] and top[-1] in directories
 

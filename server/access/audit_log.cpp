@@ -9,7 +9,7 @@
 #include <chrono>
 #include <cstring>
 
-#include "server/json/json_tree.hpp"
+#include "common/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

@@ -7,17 +7,17 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "common/json/base64.hpp"
+#include "common/secrets/secrets.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/access/database_roles.hpp"
 #include "server/access/jwt_verifier.hpp"
-#include "server/access/secrets.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/client_network.hpp"
 #include "server/http/problem.hpp"
 #include "server/http/proxy_marks.hpp"
-#include "server/json/base64.hpp"
 
 namespace quorate {
 

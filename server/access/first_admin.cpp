@@ -4,8 +4,8 @@
 #include <future>
 #include <thread>
 
+#include "common/secrets/secrets.hpp"
 #include "core/util/unix_time.hpp"
-#include "server/access/secrets.hpp"
 
 namespace quorate {
 namespace {

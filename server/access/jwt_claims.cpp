@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "common/json/json_tree.hpp"
 #include "core/cluster/database_info.hpp"
-#include "server/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

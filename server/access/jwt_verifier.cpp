@@ -4,9 +4,9 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "common/secrets/secrets.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/access/key_source.hpp"
-#include "server/access/secrets.hpp"
 
 namespace quorate {
 namespace {

@@ -8,7 +8,7 @@
 #include <memory>
 #include <sstream>
 
-#include "server/json/base64.hpp"
+#include "common/json/base64.hpp"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "common/http/http_fetch.hpp"
 #include "core/text/text_file.hpp"
-#include "server/http/http_fetch.hpp"
 #include "server/http/url_text.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "server/access/secrets.hpp"
+#include "common/secrets/secrets.hpp"
 
 namespace quorate {
 

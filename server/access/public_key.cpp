@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "server/json/base64.hpp"
+#include "common/json/base64.hpp"
 
 namespace quorate {
 namespace {

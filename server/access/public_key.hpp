@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "common/json/json_tree.hpp"
 #include "server/access/signed_token.hpp"
-#include "server/json/json_tree.hpp"
 
 namespace quorate {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "server/json/base64.hpp"
-#include "server/json/json_tree.hpp"
+#include "common/json/base64.hpp"
+#include "common/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

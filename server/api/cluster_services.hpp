@@ -9,7 +9,7 @@
 
 #include "server/api/http_metrics.hpp"
 #include "server/api/served_databases.hpp"
-#include "server/backup/backup_keeper.hpp"
+#include "server/backup/writing/backup_keeper.hpp"
 #include "server/cluster/running_cluster.hpp"
 
 namespace quorate {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/json/json_writer.hpp"
 #include "core/coordinator/database.hpp"
 #include "core/data/query.hpp"
 #include "core/data/transaction.hpp"
@@ -17,7 +18,6 @@
 #include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

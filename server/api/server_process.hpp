@@ -10,7 +10,7 @@
 #include "core/coordinator/cluster.hpp"
 #include "server/access/authenticator.hpp"
 #include "server/access/shared_slots.hpp"
-#include "server/backup/upload_place.hpp"
+#include "server/backup/restoring/upload_place.hpp"
 
 namespace quorate {
 

@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "common/json/json_writer.hpp"
 #include "core/cluster/database_info.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
@@ -18,7 +19,6 @@
 #include "server/http/accepted_media.hpp"
 #include "server/http/request_id.hpp"
 #include "server/joining/node_gate.hpp"
-#include "server/json/json_writer.hpp"
 #include "server/libsql/libsql_replicas.hpp"
 
 namespace quorate {

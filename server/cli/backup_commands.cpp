@@ -11,13 +11,13 @@
 #include <memory>
 #include <tuple>
 
+#include "clients/cpp/database_choice.hpp"
 #include "core/storage/durable_directories.hpp"
-#include "server/backup/backup_restore.hpp"
-#include "server/backup/database_list.hpp"
-#include "server/backup/restore_check.hpp"
+#include "server/backup/format/database_list.hpp"
+#include "server/backup/restoring/backup_restore.hpp"
+#include "server/backup/restoring/restore_check.hpp"
 #include "server/cli/backup_history.hpp"
 #include "server/cli/backup_source.hpp"
-#include "server/remote/client/database_choice.hpp"
 
 namespace quorate {
 namespace {

@@ -7,14 +7,14 @@
 #include <fstream>
 #include <iostream>
 
+#include "clients/cli/terminal/progress.hpp"
+#include "clients/cli/terminal/text_table.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/undo/row_difference.hpp"
 #include "server/cli/backup_history.hpp"
 #include "server/history/undo/block_frames.hpp"
-#include "server/remote/shell/progress.hpp"
-#include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
 namespace {

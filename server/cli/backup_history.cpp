@@ -4,12 +4,12 @@
 #include <cctype>
 #include <iterator>
 
+#include "clients/cli/terminal/text_table.hpp"
 #include "core/data/changes.hpp"
 #include "core/util/ascii.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
-#include "server/backup/database_list.hpp"
-#include "server/remote/shell/text_table.hpp"
+#include "server/backup/format/database_list.hpp"
 
 namespace quorate {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "server/backup/backup_restore.hpp"
+#include "server/backup/restoring/backup_restore.hpp"
 
 namespace quorate {
 

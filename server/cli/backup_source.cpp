@@ -9,7 +9,7 @@
 #include <iostream>
 #include <sstream>
 
-#include "server/remote/shell/progress.hpp"
+#include "clients/cli/terminal/progress.hpp"
 
 namespace quorate {
 namespace {

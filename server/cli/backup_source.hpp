@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "server/backup/backup_restore.hpp"
+#include "server/backup/restoring/backup_restore.hpp"
 
 namespace quorate {
 

@@ -11,6 +11,17 @@
 #include <iostream>
 #include <sstream>
 
+#include "clients/cli/commands/account_commands.hpp"
+#include "clients/cli/commands/changes_command.hpp"
+#include "clients/cli/commands/database_commands.hpp"
+#include "clients/cli/commands/history_command.hpp"
+#include "clients/cli/commands/migrate_command.hpp"
+#include "clients/cli/commands/node_commands.hpp"
+#include "clients/cli/commands/sql_command.hpp"
+#include "clients/cli/commands/vacuum_command.hpp"
+#include "clients/cli/status/cluster_table.hpp"
+#include "clients/mount/helper_job.hpp"
+#include "clients/mount/mount_command.hpp"
 #include "config/loader.hpp"
 #include "config/otel_variables.hpp"
 #include "config/setting.hpp"
@@ -26,17 +37,6 @@
 #include "server/cli/recover_command.hpp"
 #include "server/cli/serve_command.hpp"
 #include "server/cli/undo_command.hpp"
-#include "server/remote/commands/account_commands.hpp"
-#include "server/remote/commands/changes_command.hpp"
-#include "server/remote/commands/database_commands.hpp"
-#include "server/remote/commands/history_command.hpp"
-#include "server/remote/commands/migrate_command.hpp"
-#include "server/remote/commands/node_commands.hpp"
-#include "server/remote/commands/sql_command.hpp"
-#include "server/remote/commands/vacuum_command.hpp"
-#include "server/remote/mount/helper_job.hpp"
-#include "server/remote/mount/mount_command.hpp"
-#include "server/remote/shell/cluster_table.hpp"
 
 namespace quorate {
 

@@ -3,8 +3,8 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "clients/cli/commands/join_tokens.hpp"
 #include "server/cli/node_setup.hpp"
-#include "server/remote/commands/join_tokens.hpp"
 
 namespace quorate {
 namespace {

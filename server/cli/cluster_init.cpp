@@ -6,10 +6,10 @@
 #include <iostream>
 #include <sstream>
 
+#include "clients/cli/commands/join_tokens.hpp"
 #include "server/cli/cluster_commands.hpp"
 #include "server/cli/node_setup.hpp"
 #include "server/cli/own_address.hpp"
-#include "server/remote/commands/join_tokens.hpp"
 #include "server/tls/certificate_renewer.hpp"
 
 namespace quorate {

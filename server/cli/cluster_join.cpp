@@ -4,16 +4,16 @@
 #include <ranges>
 #include <thread>
 
+#include "clients/cli/commands/join_tokens.hpp"
+#include "clients/cli/terminal/text_table.hpp"
+#include "clients/cpp/api_client.hpp"
+#include "common/secrets/secrets.hpp"
+#include "common/secrets/small_files.hpp"
 #include "core/storage/file.hpp"
-#include "server/access/secrets.hpp"
 #include "server/cli/cluster_commands.hpp"
 #include "server/cli/node_setup.hpp"
 #include "server/cli/own_address.hpp"
 #include "server/joining/join_token.hpp"
-#include "server/remote/client/api_client.hpp"
-#include "server/remote/commands/join_tokens.hpp"
-#include "server/remote/shell/text_table.hpp"
-#include "server/tls/small_files.hpp"
 
 namespace quorate {
 namespace {

@@ -8,13 +8,13 @@
 #include <ostream>
 #include <set>
 
+#include "common/json/json_writer.hpp"
 #include "core/storage/file.hpp"
 #include "server/app/access_options.hpp"
-#include "server/backup/backup_store.hpp"
+#include "server/backup/stores/backup_store.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/file_access.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
-#include "server/json/json_writer.hpp"
 #include "server/tls/certificate_authority.hpp"
 #include "server/tls/tls_context.hpp"
 

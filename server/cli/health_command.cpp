@@ -5,8 +5,8 @@
 #include <ostream>
 #include <string>
 
+#include "common/http/http_fetch.hpp"
 #include "config/setting_values.hpp"
-#include "server/http/http_fetch.hpp"
 
 namespace quorate {
 namespace {

@@ -7,14 +7,14 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "common/json/json_writer.hpp"
+#include "common/secrets/small_files.hpp"
 #include "config/toml_file.hpp"
 #include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
 #include "core/text/text_file.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cli/own_address.hpp"
-#include "server/json/json_writer.hpp"
-#include "server/tls/small_files.hpp"
 
 namespace quorate {
 namespace {

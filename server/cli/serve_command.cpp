@@ -16,6 +16,8 @@
 #include <stop_token>
 #include <thread>
 
+#include "common/csv/csv_compat.hpp"
+#include "common/process/logging.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/access/first_admin.hpp"
 #include "server/app/access_options.hpp"
@@ -23,20 +25,18 @@
 #include "server/app/history_services.hpp"
 #include "server/app/node_credentials.hpp"
 #include "server/app/spare_memory.hpp"
-#include "server/backup/restore_upload.hpp"
-#include "server/backup/roster_keeper.hpp"
+#include "server/backup/restoring/restore_upload.hpp"
+#include "server/backup/writing/roster_keeper.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cli/file_limit.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
-#include "server/csv/csv_compat.hpp"
 #include "server/health/health_notifier.hpp"
 #include "server/health/planned_stop.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
 #include "server/legacy/sql_log_upgrade.hpp"
-#include "server/telemetry/logging.hpp"
 #include "server/telemetry/trace_exporter.hpp"
 
 namespace quorate {

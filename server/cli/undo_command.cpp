@@ -4,11 +4,11 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "clients/cli/commands/undo_preview.hpp"
+#include "clients/cli/commands/undo_target.hpp"
+#include "clients/cli/terminal/text_table.hpp"
 #include "core/util/error_reason.hpp"
 #include "server/cli/backup_difference.hpp"
-#include "server/remote/commands/undo_preview.hpp"
-#include "server/remote/commands/undo_target.hpp"
-#include "server/remote/shell/text_table.hpp"
 
 namespace quorate {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "server/remote/client/client_command.hpp"
+#include "clients/cpp/client_command.hpp"
 
 namespace quorate {
 

@@ -1,8 +1,8 @@
 #include "server/cluster/member_admission.hpp"
 
+#include "common/json/json_writer.hpp"
 #include "server/access/audit_log.hpp"
 #include "server/joining/node_gate.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 namespace {

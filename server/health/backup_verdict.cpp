@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/history/history_query.hpp"
-#include "server/backup/backup_roster.hpp"
+#include "server/backup/writing/backup_roster.hpp"
 #include "server/http/await_result.hpp"
 
 namespace quorate {

@@ -10,8 +10,8 @@
 #include <stop_token>
 #include <thread>
 
+#include "common/process/service_manager.hpp"
 #include "server/api/cluster_services.hpp"
-#include "server/telemetry/service_manager.hpp"
 
 namespace quorate {
 

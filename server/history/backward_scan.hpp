@@ -10,11 +10,11 @@
 #include <string>
 #include <string_view>
 
+#include "common/json/json_writer.hpp"
 #include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
 #include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "common/json/json_writer.hpp"
 #include "core/history/history_block.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

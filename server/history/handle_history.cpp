@@ -3,13 +3,13 @@
 #include <limits>
 #include <utility>
 
+#include "common/json/json_tree.hpp"
 #include "core/history/history_commands.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/history/history_access.hpp"
 #include "server/history/history_handlers.hpp"
 #include "server/history/position_stamp.hpp"
-#include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {

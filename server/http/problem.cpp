@@ -1,8 +1,8 @@
 #include "server/http/problem.hpp"
 
+#include "common/json/json_writer.hpp"
 #include "core/util/error_reason.hpp"
 #include "server/http/accepted_media.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

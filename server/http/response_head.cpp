@@ -4,7 +4,7 @@
 #include <charconv>
 #include <ctime>
 
-#include "server/json/json_writer.hpp"
+#include "common/json/json_writer.hpp"
 
 namespace quorate {
 

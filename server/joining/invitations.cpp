@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "server/access/secrets.hpp"
+#include "common/secrets/secrets.hpp"
 
 namespace quorate {
 namespace {

@@ -1,10 +1,10 @@
 #include "server/json/json_column.hpp"
 
+#include "common/json/base64.hpp"
+#include "common/json/json_writer.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/values/conversions.hpp"
-#include "server/json/base64.hpp"
 #include "server/json/json_document.hpp"
-#include "server/json/json_writer.hpp"
 #include "server/json/parameters_json.hpp"
 
 namespace quorate {

@@ -3,11 +3,11 @@
 
 #include <string_view>
 
+#include "common/json/json_value.hpp"
 #include "core/data/value.hpp"
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
-#include "server/json/json_value.hpp"
 
 namespace quorate {
 

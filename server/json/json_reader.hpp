@@ -5,8 +5,8 @@
 #include <memory>
 #include <string_view>
 
+#include "common/json/json_value.hpp"
 #include "core/util/error.hpp"
-#include "server/json/json_value.hpp"
 #include "server/json/parameter_rows_json.hpp"
 
 namespace quorate {

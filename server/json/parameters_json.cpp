@@ -3,7 +3,7 @@
 #include <charconv>
 #include <limits>
 
-#include "server/json/base64.hpp"
+#include "common/json/base64.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/request_fields.hpp"
 

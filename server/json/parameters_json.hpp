@@ -3,11 +3,11 @@
 
 #include <string_view>
 
+#include "common/json/json_value.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/value.hpp"
 #include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
-#include "server/json/json_value.hpp"
 
 namespace quorate {
 

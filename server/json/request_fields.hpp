@@ -7,11 +7,11 @@
 #include <string>
 #include <string_view>
 
+#include "common/json/json_value.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/query.hpp"
 #include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
-#include "server/json/json_value.hpp"
 
 namespace quorate {
 

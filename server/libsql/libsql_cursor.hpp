@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "server/json/json_writer.hpp"
+#include "common/json/json_writer.hpp"
 #include "server/libsql/libsql_batch.hpp"
 
 namespace quorate {

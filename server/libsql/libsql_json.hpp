@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "common/json/json_value.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/transaction.hpp"
-#include "server/json/json_value.hpp"
 #include "server/libsql/libsql_infinity.hpp"
 
 namespace quorate {

@@ -3,11 +3,11 @@
 #include <limits>
 #include <utility>
 
+#include "common/json/json_tree.hpp"
 #include "core/pages/page_step.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
-#include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/mounts/mount_handlers.hpp"
 #include "server/mounts/mount_requests.hpp"

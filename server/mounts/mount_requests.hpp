@@ -4,11 +4,11 @@
 #include <string>
 #include <string_view>
 
+#include "common/json/json_value.hpp"
 #include "core/cluster/mount_report.hpp"
 #include "server/api/served_database.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_pointer.hpp"
-#include "server/json/json_value.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "server/json/base64.hpp"
+#include "common/json/base64.hpp"
 
 namespace quorate {
 

@@ -6,13 +6,13 @@
 #include <optional>
 #include <string>
 
+#include "common/json/json_value.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/table_description.hpp"
 #include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_value.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_options.hpp"
 

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "common/json/json_value.hpp"
 #include "core/data/table_description.hpp"
 #include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
-#include "server/json/json_value.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_precondition.hpp"
 #include "server/rows/row_sql.hpp"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "server/json/base64.hpp"
+#include "common/json/base64.hpp"
+#include "common/json/json_writer.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_writer.hpp"
 #include "server/json/parameters_json.hpp"
 
 namespace quorate {

@@ -6,9 +6,9 @@
 #include <cmath>
 #include <ranges>
 
+#include "common/json/base64.hpp"
 #include "core/util/ascii.hpp"
 #include "server/http/request_target.hpp"
-#include "server/json/base64.hpp"
 #include "server/rows/url_value.hpp"
 
 namespace quorate {

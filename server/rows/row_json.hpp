@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
+#include "common/json/json_writer.hpp"
 #include "core/data/query.hpp"
 #include "server/http/http_message.hpp"
-#include "server/json/json_writer.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_page.hpp"
 

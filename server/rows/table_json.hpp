@@ -1,8 +1,8 @@
 // Converts tables to JSON, for GET /v1/tables and GET /v1/tables/{table}.
 #pragma once
 
+#include "common/json/json_tree.hpp"
 #include "core/data/table_description.hpp"
-#include "server/json/json_tree.hpp"
 
 namespace quorate {
 

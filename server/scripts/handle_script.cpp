@@ -2,6 +2,7 @@
 #include <ranges>
 #include <utility>
 
+#include "common/dumps/dump_survey.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
@@ -10,7 +11,6 @@
 #include "server/api/served_database.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/json/request_fields.hpp"
-#include "server/scripts/dump_survey.hpp"
 #include "server/scripts/long_script.hpp"
 #include "server/scripts/script_handlers.hpp"
 

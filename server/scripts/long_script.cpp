@@ -4,11 +4,11 @@
 #include <memory>
 #include <utility>
 
+#include "common/dumps/dump_survey.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/http/problem.hpp"
-#include "server/scripts/dump_survey.hpp"
 
 namespace quorate {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "common/dumps/dump_survey.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/scripts/dump_survey.hpp"
 
 namespace quorate {
 namespace {

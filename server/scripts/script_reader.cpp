@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "common/dumps/carriage_returns.hpp"
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/quoting.hpp"
-#include "server/scripts/carriage_returns.hpp"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <new>
 
-#include "server/http/http_fetch.hpp"
-#include "server/json/json_tree.hpp"
+#include "common/http/http_fetch.hpp"
+#include "common/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

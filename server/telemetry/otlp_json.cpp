@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "server/json/json_tree.hpp"
+#include "common/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

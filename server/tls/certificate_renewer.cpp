@@ -7,7 +7,7 @@
 #include <ctime>
 #include <mutex>
 
-#include "server/tls/small_files.hpp"
+#include "common/secrets/small_files.hpp"
 
 namespace quorate {
 namespace {

@@ -1,4 +1,4 @@
-"""`quorate migrate` never runs a way down. tests/unit/server/remote/migrations has the spellings of markers."""
+"""`quorate migrate` never runs a way down. tests/unit/clients/migrations has the spellings of markers."""
 
 import subprocess
 

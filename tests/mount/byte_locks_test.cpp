@@ -1,4 +1,4 @@
-#include "server/remote/mount/byte_locks.hpp"
+#include "clients/mount/byte_locks.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "server/remote/mount/page_fetch.hpp"
+#include "clients/mount/page_fetch.hpp"
 
 #include <doctest/doctest.h>
 

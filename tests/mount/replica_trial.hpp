@@ -13,7 +13,7 @@
 #include <random>
 #include <string>
 
-#include "server/remote/mount/local_replica.hpp"
+#include "clients/mount/local_replica.hpp"
 #include "tests/unit/temporary_directory.hpp"
 
 namespace quorate::mount {

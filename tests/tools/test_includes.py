@@ -16,6 +16,7 @@ GOOD = {
     "engines/registry.hpp": ['"engines/memory/engine.hpp"', '"core/data/value.hpp"'],
     "config/settings.hpp": ['"core/util/error.hpp"'],
     "server/main.cpp": ['"config/settings.hpp"', '"engines/registry.hpp"', "<boost/asio.hpp>"],
+    "server/cli/cli.cpp": ['"clients/cli/sql.hpp"', '"common/csv/reader.hpp"'],
     "tests/unit/api_test.cpp": ['"server/api.hpp"', '"tests/support.hpp"', "<boost/beast.hpp>"],
 }
 
@@ -54,6 +55,9 @@ def test_a_directory_and_its_subdirectory_can_form_a_cycle(tmp_path):
     ("engines/new/new.hpp", '"config/settings.hpp"', "engines/ must not include config/"),
     ("engines/new/new.hpp", '"server/api.hpp"', "engines/ must not include server/"),
     ("config/new.cpp", '"engines/registry.hpp"', "config/ must not include engines/"),
+    ("server/api/new.cpp", '"clients/cpp/client.hpp"', "server/ must not include clients/"),
+    ("clients/cpp/new.cpp", '"server/api.hpp"', "clients/ must not include server/"),
+    ("common/csv/new.cpp", '"clients/cpp/client.hpp"', "common/ must not include clients/"),
     ("server/new.cpp", '"tests/support.hpp"', "server/ must not include tests/"),
     ("core/new.cpp", "<boost/asio/post.hpp>", "only server/ may include Asio or Beast"),
     ("engines/new.cpp", '"boost/beast.hpp"', "only server/ may include Asio or Beast"),

@@ -1,7 +1,7 @@
 #include "server/api/admin/cluster_json.hpp"
 
 #include "core/util/unix_time.hpp"
-#include "server/backup/backup_catalog.hpp"
+#include "server/backup/format/backup_catalog.hpp"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include "core/util/random_number.hpp"
 #include "server/api/admin/pending_base.hpp"
 #include "server/api/idempotency_header.hpp"
-#include "server/backup/past_database.hpp"
+#include "server/backup/restoring/past_database.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "core/cluster/database_info.hpp"
 #include "server/api/cluster_services.hpp"
-#include "server/backup/backup_point.hpp"
+#include "server/backup/format/backup_point.hpp"
 
 namespace quorate {
 

@@ -4,11 +4,11 @@
 #include <map>
 #include <string>
 
+#include "common/json/json_tree.hpp"
+#include "common/json/json_value.hpp"
 #include "core/cluster/accounts.hpp"
 #include "server/api/admin/database_names.hpp"
 #include "server/json/json_pointer.hpp"
-#include "server/json/json_tree.hpp"
-#include "server/json/json_value.hpp"
 
 namespace quorate {
 

@@ -2,8 +2,9 @@
 #include <limits>
 #include <set>
 
+#include "common/json/json_tree.hpp"
+#include "common/secrets/secrets.hpp"
 #include "core/util/unix_time.hpp"
-#include "server/access/secrets.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/grant_json.hpp"
@@ -12,7 +13,6 @@
 #include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"
 #include "server/joining/admission_records.hpp"
-#include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {

@@ -7,13 +7,13 @@
 #include <memory>
 #include <set>
 
+#include "common/json/json_tree.hpp"
 #include "core/storage/file.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/pending_base.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/http/await_result.hpp"
-#include "server/json/json_tree.hpp"
 
 namespace quorate {
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <span>
 
+#include "common/json/json_tree.hpp"
 #include "config/setting_values.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_json.hpp"
@@ -15,7 +16,6 @@
 #include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {

@@ -1,8 +1,9 @@
 // GET /v1/cluster/ca, POST /v1/cluster/join-tokens and POST /v1/cluster/join
 #include <algorithm>
 
+#include "common/json/json_tree.hpp"
+#include "common/secrets/secrets.hpp"
 #include "core/util/unix_time.hpp"
-#include "server/access/secrets.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/node_admission.hpp"
@@ -11,7 +12,6 @@
 #include "server/http/request_target.hpp"
 #include "server/joining/invitations.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/tls/certificate_renewer.hpp"
 

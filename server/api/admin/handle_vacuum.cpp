@@ -1,10 +1,10 @@
 // POST and GET /v1/vacuum
 #include <algorithm>
 
+#include "common/json/json_tree.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
-#include "server/json/json_tree.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {

@@ -11,7 +11,7 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/server_process.hpp"
-#include "server/backup/restore_upload.hpp"
+#include "server/backup/restoring/restore_upload.hpp"
 
 namespace quorate {
 

@@ -3,9 +3,9 @@
 
 #include <memory>
 
+#include "common/csv/csv_loader.hpp"
 #include "server/api/ingest/ingest_reader.hpp"
 #include "server/api/ingest/upload_text.hpp"
-#include "server/csv/csv_loader.hpp"
 
 namespace quorate {
 

@@ -1,8 +1,8 @@
 #include "server/api/ingest/csv_upload.hpp"
 
+#include "common/csv/csv_survey.hpp"
+#include "common/json/json_tree.hpp"
 #include "core/util/hex.hpp"
-#include "server/csv/csv_survey.hpp"
-#include "server/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

@@ -1,9 +1,9 @@
 #include "server/api/ingest/ingest_options.hpp"
 
+#include "common/csv/csv_compat.hpp"
 #include "core/text/utf8.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/query/query_json.hpp"
-#include "server/csv/csv_compat.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/json/request_fields.hpp"
 

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <optional>
 
+#include "common/csv/csv_options.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/transaction.hpp"
-#include "server/csv/csv_options.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "common/csv/row_batch.hpp"
 #include "core/util/error.hpp"
-#include "server/csv/row_batch.hpp"
 
 namespace quorate {
 

@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "common/json/json_writer.hpp"
 #include "core/util/quoting.hpp"
 #include "server/json/json_column.hpp"
-#include "server/json/json_writer.hpp"
 #include "server/json/parameters_json.hpp"
 
 namespace quorate {

@@ -8,12 +8,12 @@
 #include <unordered_map>
 #include <vector>
 
+#include "common/csv/column_guard.hpp"
+#include "common/csv/column_names.hpp"
+#include "common/csv/csv_layout.hpp"
+#include "common/json/json_value.hpp"
 #include "server/api/ingest/ingest_reader.hpp"
 #include "server/api/ingest/insert_pattern.hpp"
-#include "server/csv/column_guard.hpp"
-#include "server/csv/column_names.hpp"
-#include "server/csv/csv_layout.hpp"
-#include "server/json/json_value.hpp"
 
 namespace quorate {
 

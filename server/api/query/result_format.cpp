@@ -2,9 +2,9 @@
 
 #include <cmath>
 
+#include "common/csv/csv_writer.hpp"
+#include "common/json/base64.hpp"
 #include "core/text/utf8.hpp"
-#include "server/csv/csv_writer.hpp"
-#include "server/json/base64.hpp"
 
 namespace quorate {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <optional>
 
+#include "common/json/base64.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/wire/chunk_compression.hpp"
-#include "server/json/base64.hpp"
 
 namespace quorate {
 namespace {

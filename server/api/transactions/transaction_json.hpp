@@ -5,11 +5,11 @@
 #include <span>
 #include <string>
 
+#include "common/json/json_writer.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/coordinator.hpp"
 #include "core/data/transaction.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

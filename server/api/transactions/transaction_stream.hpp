@@ -8,12 +8,12 @@
 #include <optional>
 #include <string>
 
+#include "common/json/json_writer.hpp"
 #include "server/access/shared_slots.hpp"
 #include "server/api/line_reader.hpp"
 #include "server/api/served_database.hpp"
 #include "server/api/transactions/waiting_lines.hpp"
 #include "server/http/body_stream.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

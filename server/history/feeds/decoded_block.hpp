@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "common/json/json_writer.hpp"
 #include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
 #include "server/history/feeds/subscriber_memory.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/json/json_writer.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/http/http_message.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
+#include "common/json/json_tree.hpp"
+#include "common/json/json_writer.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/quoting.hpp"
 #include "server/history/shapes/where_parser.hpp"
-#include "server/json/json_tree.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/json/json_writer.hpp"
 #include "core/util/quoting.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 namespace {

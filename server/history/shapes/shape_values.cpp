@@ -5,12 +5,12 @@
 #include <cmath>
 #include <utility>
 
+#include "common/json/json_tree.hpp"
+#include "common/json/json_writer.hpp"
 #include "core/text/utf8.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/hex.hpp"
 #include "core/util/quoting.hpp"
-#include "server/json/json_tree.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 namespace {

@@ -5,10 +5,10 @@
 #include <functional>
 #include <string>
 
+#include "common/json/json_writer.hpp"
 #include "core/coordinator/database.hpp"
 #include "core/history/undo_commands.hpp"
 #include "server/api/router.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

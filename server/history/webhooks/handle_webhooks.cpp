@@ -2,8 +2,9 @@
 #include <set>
 #include <utility>
 
+#include "common/json/json_tree.hpp"
+#include "common/secrets/secrets.hpp"
 #include "core/history/history_commands.hpp"
-#include "server/access/secrets.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/history/change_json.hpp"
@@ -13,7 +14,6 @@
 #include "server/history/webhooks/webhook_request.hpp"
 #include "server/history/webhooks/webhook_signature.hpp"
 #include "server/http/request_target.hpp"
-#include "server/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

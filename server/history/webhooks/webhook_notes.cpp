@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/json/json_tree.hpp"
+#include "common/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
+#include "common/json/json_writer.hpp"
 #include "core/history/history_query.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/history/history_access.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

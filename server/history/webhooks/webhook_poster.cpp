@@ -4,9 +4,9 @@
 #include <array>
 #include <utility>
 
+#include "common/http/system_ca_file.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
-#include "server/http/system_ca_file.hpp"
 
 namespace quorate {
 namespace {

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "common/json/json_writer.hpp"
 #include "core/util/error.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_writer.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <sodium.h>
 
-#include "server/json/base64.hpp"
+#include "common/json/base64.hpp"
 
 namespace quorate {
 namespace {

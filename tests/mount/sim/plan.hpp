@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "server/remote/mount/mount_context.hpp"
+#include "clients/mount/mount_context.hpp"
 
 namespace quorate::mount_sim {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "server/remote/client/cluster_nodes.hpp"
+#include "clients/cpp/cluster_nodes.hpp"
 #include "tests/mount/sim/simulated_system.hpp"
 #include "tests/sim/network.hpp"
 

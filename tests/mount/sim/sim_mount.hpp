@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "server/remote/mount/mount_entry.hpp"
+#include "clients/mount/mount_entry.hpp"
 #include "tests/contract/sqlite/shuffled_writes.hpp"
 #include "tests/mount/sim/plan.hpp"
 #include "tests/mount/sim/sim_cluster.hpp"

@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
+#include "common/secrets/secrets.hpp"
 #include "server/access/login_throttle.hpp"
-#include "server/access/secrets.hpp"
 #include "server/access/user_quota.hpp"
 
 namespace quorate {

@@ -1,4 +1,4 @@
-#include "server/backup/applied_horizon.hpp"
+#include "server/backup/writing/applied_horizon.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
-#include "server/backup/unfinished_writes.hpp"
+#include "server/backup/writing/unfinished_writes.hpp"
 
 #include <doctest/doctest.h>
 
 #include "core/wire/batch_codec.hpp"
-#include "server/backup/content_chain.hpp"
+#include "server/backup/format/content_chain.hpp"
 
 namespace quorate {
 namespace {

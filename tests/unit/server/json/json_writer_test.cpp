@@ -5,9 +5,9 @@
 #include <random>
 #include <string>
 
-#include "server/json/base64.hpp"
+#include "common/json/base64.hpp"
+#include "common/json/json_writer.hpp"
 #include "server/json/json_reader.hpp"
-#include "server/json/json_writer.hpp"
 #include "server/json/parameters_json.hpp"
 #include "server/json/rows_json.hpp"
 

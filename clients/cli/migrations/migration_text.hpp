@@ -1,0 +1,49 @@
+// The text of a migration, and its checksums. A file stays the same migration when it is saved with
+// other line ends, a byte order mark or another encoding.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "clients/cli/migrations/migration.hpp"
+#include "core/sql/sql_lexer.hpp"
+
+namespace quorate {
+
+enum class MigrationChecksum : std::uint8_t {
+  // Quorate's own, in hexadecimal.
+  digest,
+  // Prisma and Drizzle, in hexadecimal.
+  sha256,
+  // sqlx, in base64.
+  sha384,
+  // Flyway: of the lines without their ends, as a signed number.
+  crc32,
+};
+
+class MigrationText {
+ public:
+  // `encoding` is that of files that are not Unicode, or empty. Error: the file cannot be read.
+  static Result<MigrationText> read(const Migration& migration, const std::string& encoding,
+                                    SqlDialect dialect);
+
+  // UTF-8, with the file's own kind of line end turned into LF. Error: it is not valid in its
+  // encoding.
+  const Result<std::string>& text() const { return text_; }
+
+  // From now on, the checksums are those of this text.
+  void identify_by(std::string text);
+  // What the history records.
+  std::string digest() const;
+  // Whether the file has this checksum in any of the forms in which it may have been saved.
+  bool matches(MigrationChecksum kind, const std::string& checksum) const;
+
+ private:
+  std::string bytes_;
+  Result<std::string> text_;
+  // What the checksums are of, unless it is `bytes_`.
+  std::optional<std::string> identity_;
+};
+
+}  // namespace quorate

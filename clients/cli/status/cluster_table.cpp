@@ -1,0 +1,227 @@
+#include "clients/cli/status/cluster_table.hpp"
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <iostream>
+#include <thread>
+
+#include "clients/cli/status/mount_table.hpp"
+#include "clients/cli/terminal/terminal.hpp"
+#include "clients/cli/terminal/text_table.hpp"
+#include "clients/cpp/client_command.hpp"
+#include "clients/cpp/duration_option.hpp"
+#include "common/process/escaped_output.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::seconds kInterval{1};
+constexpr std::chrono::milliseconds kWaitPause{200};
+// Short enough that the client goes on to the next URL if a node hangs.
+constexpr std::chrono::seconds kStatusTime{10};
+
+struct Flags : ServerFlags {
+  bool watches = false;
+  bool is_json = false;
+  unsigned wait_s = 0;
+};
+
+std::string free_disk(const JsonTree& node) {
+  const std::uint64_t bytes = node.value("disk_free_bytes", std::uint64_t{0});
+  if (bytes == 0) return "";
+  constexpr std::uint64_t kGiB = 1024UL * 1024 * 1024;
+  return bytes < kGiB ? std::to_string(bytes / 1024 / 1024) + " MiB"
+                      : std::to_string(bytes / kGiB) + " GiB";
+}
+
+// The server counts the whole log for a node that it has no word from.
+std::string behind(const JsonTree& node) {
+  const std::string state = node.value("state", "");
+  const bool is_unheard = (state == "unreachable" || state == "unknown" || state == "starting") &&
+                          node.value("applied_index", std::uint64_t{0}) == 0 &&
+                          node.value("match_index", std::uint64_t{0}) == 0;
+  return is_unheard ? "" : std::to_string(node.value("lag", std::uint64_t{0}));
+}
+
+std::string heard_from(const JsonTree& node) {
+  if (!node.contains("last_contact_ms")) return "";
+  const auto ms = node["last_contact_ms"].get<std::int64_t>();
+  return ms < 1'000 ? "now" : std::to_string(ms / 1'000) + " s ago";
+}
+
+void remove_empty_columns(TextTable& table) {
+  for (std::size_t i = table.columns.size(); i-- > 0;) {
+    const auto is_empty = [i](const auto& row) { return row[i].text.empty(); };
+    if (!std::ranges::all_of(table.rows, is_empty)) continue;
+    table.columns.erase(table.columns.begin() + static_cast<std::ptrdiff_t>(i));
+    for (auto& row : table.rows) row.erase(row.begin() + static_cast<std::ptrdiff_t>(i));
+  }
+}
+
+std::string backup_lines(const JsonTree& backup) {
+  std::string state = backup.value("state", "");
+  std::ranges::replace(state, '_', ' ');
+  std::string out = "Backup: " + on_one_line(state);
+  if (backup.contains("complete_at")) {
+    out += "; has everything up to " + on_one_line(backup.value("complete_at", "")) + ", index " +
+           std::to_string(backup.value("index", std::uint64_t{0}));
+  }
+  if (backup.contains("detail")) out += ". " + on_one_line(backup.value("detail", ""));
+  const JsonTree check = backup.value("restore_check", JsonTree::object());
+  out += "\nRestore check: ";
+  if (check.contains("detail"))
+    return out + "failed. " + on_one_line(check.value("detail", "")) + "\n";
+  if (!check.contains("passed_at")) return out + "none yet\n";
+  return out + "passed at " + on_one_line(check.value("passed_at", "")) + ", index " +
+         std::to_string(check.value("index", std::uint64_t{0})) + "\n";
+}
+
+bool has_sound_backup(const JsonTree& cluster) {
+  const JsonTree backup = cluster.value("backup", JsonTree::object());
+  const std::string state = backup.value("state", "");
+  return state != "failing" && state != "late" &&
+         backup.value("restore_check", JsonTree::object()).value("state", "") != "failed";
+}
+
+// A server of release 0.3 gives no verdicts.
+JsonTree verdict_of(const JsonTree& cluster, const char* check) {
+  return cluster.value("health", JsonTree::object()).value(check, JsonTree{{"ok", true}});
+}
+
+std::string verdict_text(const JsonTree& verdict) {
+  if (verdict.value("ok", false)) return "yes";
+  return on_one_line("no (" + verdict.value("reason", "") + "). " + verdict.value("detail", ""));
+}
+
+std::string health_lines(const JsonTree& cluster) {
+  if (!cluster.contains("health")) return "";
+  return "This server can read: " + verdict_text(verdict_of(cluster, "can_read")) +
+         "\nThe cluster can commit: " + verdict_text(verdict_of(cluster, "can_commit")) +
+         "\nThis server is safe to stop: " + verdict_text(verdict_of(cluster, "safe_to_stop")) +
+         "\n";
+}
+
+std::string safe_to_stop_cell(const JsonTree& node) {
+  if (!node.contains("safe_to_stop")) return "";
+  return node["safe_to_stop"].value("ok", false) ? "yes" : "no";
+}
+
+bool serves_with_all_nodes(const JsonTree& cluster) {
+  return cluster["leader"].is_string() && verdict_of(cluster, "can_read").value("ok", false) &&
+         verdict_of(cluster, "can_commit").value("ok", false) &&
+         std::ranges::all_of(cluster["nodes"], [](const JsonTree& node) {
+           return node.value("state", "") == "running";
+         });
+}
+
+// A status has the health of the node that sends it, and the user has asked about the given ones.
+Result<JsonTree> ask_given_node_first(ApiClient& server) {
+  if (const auto nodes = server.nodes();
+      nodes && !(*nodes)->members().is_given((*nodes)->current()))
+    (*nodes)->prefer((*nodes)->members().given().front());
+  return server.learn_nodes();
+}
+
+// Whether another node has responded for a given one. The leader may not have missed that one yet.
+bool lacks_given_node(ApiClient& server) {
+  const MemberBook& members = (*server.nodes())->members();
+  return !members.is_given(server.url()) &&
+         std::ranges::any_of(members.given(), [&members](const std::string& url) {
+           return members.is_advertised(url);
+         });
+}
+
+// Returns the last status, or why there was none.
+Result<JsonTree> wait_for_all_nodes(Flags& flags) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(flags.wait_s);
+  while (true) {
+    Result<JsonTree> cluster = ask_given_node_first(flags.server);
+    const bool is_over = cluster
+                             ? serves_with_all_nodes(*cluster) && !lacks_given_node(flags.server)
+                             : cluster.error().code == ErrorCode::not_permitted;
+    if (is_over || std::chrono::steady_clock::now() >= deadline) return cluster;
+    std::this_thread::sleep_for(kWaitPause);
+  }
+}
+
+int show_status(Flags& flags) {
+  flags.server.options.time = kStatusTime;
+  do {
+    const Result<JsonTree> cluster = wait_for_all_nodes(flags);
+    const bool is_whole =
+        cluster && serves_with_all_nodes(*cluster) && !lacks_given_node(flags.server);
+    if (flags.watches) write_unescaped(std::cout, "\033[H\033[J");
+    if (!cluster && !flags.watches) return report_failure(cluster.error().message);
+    if (!cluster)
+      std::cout << on_one_line(cluster.error().message) << std::endl;
+    else if (flags.is_json)
+      std::cout << cluster->dump(2) << std::endl;
+    else
+      std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
+    // Only a leader knows them.
+    if (cluster && !flags.is_json && verdict_of(*cluster, "can_commit").value("ok", false))
+      std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
+    if (!flags.watches) {
+      const bool is_healthy = is_whole && (flags.wait_s != 0 || has_sound_backup(*cluster));
+      return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;
+    }
+    std::this_thread::sleep_for(kInterval);
+  } while (true);
+}
+
+}  // namespace
+
+std::string draw_nodes(const JsonTree& cluster, std::size_t width) {
+  TextTable table{.columns = {"node", "role", "state", "version", "behind", "free disk",
+                              "heard from", "safe to stop", "address", "detail"}};
+  for (const JsonTree& node : cluster["nodes"]) {
+    const auto text = [&node](const char* name) {
+      return TextCell{.text = on_one_line(node.value(name, ""))};
+    };
+    table.rows.push_back({text("id"),
+                          text("role"),
+                          text("state"),
+                          text("version"),
+                          {.text = behind(node), .is_number = true},
+                          {.text = free_disk(node), .is_number = true},
+                          {.text = heard_from(node)},
+                          {.text = safe_to_stop_cell(node)},
+                          text(node.contains("url") ? "url" : "peer"),
+                          text("detail")});
+  }
+  remove_empty_columns(table);
+  return draw(table, width);
+}
+
+std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
+  const bool has_leader = cluster["leader"].is_string();
+  std::string out = on_one_line("cluster " + cluster.value("cluster_id", "") + ", " +
+                                cluster.value("mode", "") + ", ");
+  out += has_leader ? "led by " + cluster["leader"].get<std::string>() : "without a leader";
+  out += ", index " + std::to_string(cluster.value("commit_index", std::uint64_t{0})) + "\n";
+  if (!has_leader) out += "That is all that this server knows. Ask the others, too, with --url.\n";
+  out += draw_nodes(cluster, width) + health_lines(cluster);
+  return cluster.contains("backup") ? out + backup_lines(cluster["backup"]) : out;
+}
+
+void add_status_command(CLI::App& app, std::function<int()>& chosen) {
+  const auto flags = std::make_shared<Flags>();
+  CLI::App& command = add_client_command(
+      app, "status", "Show the nodes of a cluster, and whether they are healthy", chosen,
+      [flags] { return show_status(*flags); }, flags);
+  auto* watch = command.add_flag("--watch", flags->watches, "Refresh every second.");
+  command
+      .add_option("--wait", flags->wait_s,
+                  "Wait up to this long, such as 90 or 2m, until every node runs and the cluster "
+                  "can commit. "
+                  "The backup does not count then.")
+      ->type_name("SECONDS")
+      ->transform(duration_in(DurationUnit::seconds))
+      ->check(CLI::Validator(CLI::PositiveNumber).description(""))
+      ->excludes(watch);
+  command.add_flag("--json", flags->is_json, "Print what GET /v1/cluster returns.");
+}
+
+}  // namespace quorate

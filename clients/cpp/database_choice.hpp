@@ -1,0 +1,30 @@
+// Decides which database a command works on.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "clients/cpp/cluster_client.hpp"
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+// Returns `option`, the value of --database, or else QUORATE_DATABASE, or an empty text. Error:
+// malformed_request, for a bad name.
+Result<std::string> choose_database(const std::string& option);
+
+// Returns what comes before each route, of the path of a URL. A path is ignored, as release 0.3
+// does, unless it has /db/ and so may lead to another database.
+std::string used_part_of(std::string_view path);
+
+// Returns those parts of a URL, or of several with commas between them, joined.
+std::string paths_in_urls(std::string_view urls);
+
+// Asks a given URL whether its host name, or a proxy on the way, makes requests go to a database
+// other than `main`. Blocks. Error: io_error.
+Result<bool> leads_to_further_database(const ClusterClient& cluster);
+
+// Returns what is wrong with the name, or an empty text. For the checks of options.
+std::string database_name_problem(const std::string& name);
+
+}  // namespace quorate

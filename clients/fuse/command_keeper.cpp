@@ -1,0 +1,227 @@
+#include "clients/fuse/command_keeper.hpp"
+
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+#include <sys/timerfd.h>
+#include <sys/wait.h>
+
+#include <array>
+#include <cstdlib>
+#include <iostream>
+#include <optional>
+#include <utility>
+
+#include "clients/fuse/exec_arguments.hpp"
+#include "clients/fuse/keeper_messages.hpp"
+#include "clients/fuse/lease_clock.hpp"
+#include "clients/fuse/process_tree.hpp"
+#include "core/storage/file.hpp"
+
+namespace quorate::child {
+namespace {
+
+// As in a shell.
+constexpr int kFirstSignalCode = 128;
+constexpr std::size_t kMaxSignalsAtOnce = 1'024;
+constexpr std::chrono::seconds kMaxReapTime{10};
+constexpr int kReapPauseMs = 100;
+
+class CommandKeeper {
+ public:
+  // With all signals blocked, only SIGKILL ends the keeper, and it may assign the terminal.
+  CommandKeeper() {
+    sigset_t signals{};
+    ::sigfillset(&signals);
+    ::sigprocmask(SIG_SETMASK, &signals, &first_mask_);
+    ::sigemptyset(&signals);
+    ::sigaddset(&signals, SIGCHLD);
+    child_events_ = ::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
+  }
+
+  void run(const std::vector<std::string>& words) {
+    for (;; wait_for_news()) {
+      const std::optional<std::vector<KeeperOrder>> signals = read_orders();
+      if (!signals) break;
+      if (lease_end_ && since_boot() >= *lease_end_) {
+        report(Report::lease_ended);
+        break;
+      }
+      if (command_ == 0 && !start(words)) return report(Report::cannot_run, errno);
+      for (const KeeperOrder& order : *signals) deliver(order);
+      if (!follow_children()) break;
+    }
+    if (command_ != 0) end_all();
+  }
+
+ private:
+  using Report = KeeperReport::Kind;
+
+  // A paused holder reads nothing, and must not block the keeper.
+  static void report(Report kind, int number = 0) {
+    send_message(kKeeperSocket, KeeperReport{.kind = kind, .number = number}, MSG_DONTWAIT);
+  }
+
+  // Applies the renewals, and returns the other orders, or nullopt if the holder is gone.
+  std::optional<std::vector<KeeperOrder>> read_orders() {
+    std::vector<KeeperOrder> signals;
+    for (KeeperOrder order; signals.size() < kMaxSignalsAtOnce;) {
+      const Received received = receive_message(kKeeperSocket, order);
+      if (received == Received::end) return std::nullopt;
+      if (received == Received::nothing) break;
+      if (order.kind == KeeperOrder::Kind::renew) {
+        lease_end_ = order.lease_end;
+      } else {
+        signals.push_back(order);
+      }
+    }
+    return signals;
+  }
+
+  void wait_for_news() const {
+    if (lease_end_) {
+      const auto seconds = std::chrono::floor<std::chrono::seconds>(*lease_end_);
+      itimerspec time{};
+      time.it_value.tv_sec = seconds.count();
+      time.it_value.tv_nsec = std::chrono::nanoseconds(*lease_end_ - seconds).count();
+      ::timerfd_settime(lease_timer_, TFD_TIMER_ABSTIME, &time, nullptr);
+    }
+    std::array<pollfd, 3> sources{
+        {{kKeeperSocket, POLLIN, 0}, {lease_timer_, POLLIN, 0}, {child_events_, POLLIN, 0}}};
+    ::poll(sources.data(), sources.size(), -1);
+    take_child_event(0);
+  }
+
+  void take_child_event(int timeout_ms) const {
+    pollfd source{child_events_, POLLIN, 0};
+    ::poll(&source, 1, timeout_ms);
+    signalfd_siginfo event{};
+    [[maybe_unused]] const ssize_t size = ::read(child_events_, &event, sizeof(event));
+  }
+
+  // If it returns false, errno says why. In the holder's process group, the command would get each
+  // signal to that group twice.
+  bool start(const std::vector<std::string>& words) {
+    if (child_events_ < 0 || lease_timer_ < 0 || ::prctl(PR_SET_CHILD_SUBREAPER, 1) != 0)
+      return false;
+    const ExecArguments arguments(words);
+    const sighandler_t first_child_action = std::signal(SIGCHLD, SIG_DFL);
+    command_ = ::fork();
+    if (command_ < 0) return false;
+    ::setpgid(command_, command_);
+    if (command_ > 0) return true;
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (is_interactive()) move_terminal(holder_group_, ::getpid());
+    std::signal(SIGCHLD, first_child_action);
+    ::sigprocmask(SIG_SETMASK, &first_mask_, nullptr);
+    arguments.execute(words.front().c_str());
+    report(Report::cannot_run, errno);
+    ::_exit(EXIT_FAILURE);
+  }
+
+  // Any other command gets the terminal only once it uses it, because a pager may need it.
+  static bool is_interactive() {
+    struct stat output = {};
+    return ::isatty(STDIN_FILENO) == 1 && ::fstat(STDOUT_FILENO, &output) == 0 &&
+           !S_ISFIFO(output.st_mode);
+  }
+
+  bool has_terminal(pid_t group) const {
+    return terminal_.is_open() && ::tcgetpgrp(terminal_.descriptor()) == group;
+  }
+
+  bool move_terminal(pid_t from, pid_t to) const {
+    return has_terminal(from) && ::tcsetpgrp(terminal_.descriptor(), to) == 0;
+  }
+
+  void deliver(const KeeperOrder& order) const {
+    using Order = KeeperOrder::Kind;
+    if (order.signal == SIGCONT) {
+      if (is_interactive()) move_terminal(holder_group_, command_);
+      ::kill(-command_, SIGCONT);
+    } else if (order.kind == Order::queue_signal) {
+      ::sigqueue(command_, order.signal, order.value);
+    } else {
+      ::kill(order.kind == Order::signal_group ? -command_ : command_, order.signal);
+    }
+  }
+
+  // Reaps orphans. Returns false once the command has ended.
+  bool follow_children() {
+    for (int status = 0;;) {
+      const pid_t process = ::waitpid(-1, &status, WNOHANG | WUNTRACED | WCONTINUED);
+      if (process <= 0) return true;
+      if (process != command_) continue;
+      if (WIFSTOPPED(status)) {
+        follow_stop(WSTOPSIG(status));
+      } else if (WIFCONTINUED(status)) {
+        report(Report::continued);
+        wake_holder();
+      } else {
+        report(Report::exited,
+               WIFEXITED(status) ? WEXITSTATUS(status) : kFirstSignalCode + WTERMSIG(status));
+        return false;
+      }
+    }
+  }
+
+  void follow_stop(int signal) {
+    const bool wants_terminal = terminal_.is_open() && (signal == SIGTTIN || signal == SIGTTOU);
+    if (wants_terminal && move_terminal(holder_group_, command_)) {
+      ::kill(-command_, SIGCONT);
+      return;
+    }
+    const bool is_of_job = wants_terminal || has_terminal(command_);
+    // A debugger or a throttle means only the command. But some editors answer Ctrl-Z with SIGSTOP.
+    if (signal == SIGSTOP && !is_of_job) return;
+    is_stopped_ = true;
+    report(is_of_job ? Report::job_stopped : Report::stopped, signal == SIGSTOP ? SIGTSTP : signal);
+  }
+
+  // The holder stops with the command, which may then continue or end without it.
+  void wake_holder() {
+    if (std::exchange(is_stopped_, false) && ::getppid() == holder_) ::kill(holder_, SIGCONT);
+  }
+
+  void end_all() {
+    ::kill(-command_, SIGKILL);
+    const std::vector<pid_t> survivors = kill_descendants(::getpid());
+    move_terminal(command_, holder_group_);
+    wake_holder();
+    for (const pid_t process : survivors) {
+      std::cerr << "quorate: Cannot kill the command's process " << process
+                << ", because it belongs to another user. Run quorate as root or as that user.\n";
+    }
+    // A search can miss a process whose parent is just ending, so only ECHILD is proof.
+    for (const auto deadline = since_boot() + kMaxReapTime; since_boot() < deadline;) {
+      const pid_t reaped = ::waitpid(-1, nullptr, WNOHANG);
+      if (reaped < 0) return;
+      if (reaped > 0) continue;
+      kill_descendants(::getpid());
+      take_child_event(kReapPauseMs);
+    }
+  }
+
+  const pid_t holder_ = ::getppid();
+  const pid_t holder_group_ = ::getpgid(holder_);
+  const File terminal_{"/dev/tty", O_RDONLY | O_NONBLOCK};
+  const int lease_timer_ = ::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+  int child_events_ = -1;
+  sigset_t first_mask_{};
+  std::optional<std::chrono::milliseconds> lease_end_;
+  // Also the id of its process group.
+  pid_t command_ = 0;
+  bool is_stopped_ = false;
+};
+
+}  // namespace
+
+int run_keeper(const std::vector<std::string>& command) {
+  if (::fcntl(kKeeperSocket, F_SETFD, FD_CLOEXEC) != 0) return EXIT_FAILURE;
+  ::prctl(PR_SET_NAME, "keeper");
+  CommandKeeper().run(command);
+  return EXIT_SUCCESS;
+}
+
+}  // namespace quorate::child

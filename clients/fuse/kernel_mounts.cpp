@@ -1,0 +1,41 @@
+#include "clients/fuse/kernel_mounts.hpp"
+
+#include <array>
+#include <charconv>
+#include <cstring>
+#include <fstream>
+#include <string>
+#include <string_view>
+
+#include "core/storage/file.hpp"
+
+namespace quorate::mount {
+
+int kernel_mount_id(const std::filesystem::path& path) {
+  constexpr std::string_view kField = "mnt_id:\t";
+  const File directory(path, O_PATH);
+  if (!directory.is_open()) return 0;
+  std::array<char, 64> name{"/proc/self/fdinfo/"};
+  std::to_chars(name.data() + std::strlen(name.data()), &name.back(), directory.descriptor());
+  const int info = ::open(name.data(), O_RDONLY | O_CLOEXEC);
+  if (info < 0) return 0;
+  std::array<char, 256> bytes{};
+  const ssize_t size = ::read(info, bytes.data(), bytes.size());
+  ::close(info);
+  const std::string_view text(bytes.data(), size < 0 ? 0 : static_cast<std::size_t>(size));
+  int id = 0;
+  if (const std::size_t at = text.find(kField); at != std::string_view::npos)
+    std::from_chars(text.begin() + at + kField.size(), text.end(), id);
+  return id;
+}
+
+bool is_quorate_mount(const std::filesystem::path& path) {
+  const std::string start = std::to_string(kernel_mount_id(path)) + ' ';
+  std::ifstream mounts("/proc/self/mountinfo");
+  for (std::string line; std::getline(mounts, line);) {
+    if (line.starts_with(start)) return line.contains(" - fuse.quorate ");
+  }
+  return false;
+}
+
+}  // namespace quorate::mount

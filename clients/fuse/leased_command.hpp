@@ -1,0 +1,62 @@
+// Runs a command that must outlive neither a lease nor this process, the lease's holder. The same
+// goes for all its descendants; a keeper process sees to that (command_keeper.hpp). Signals and job
+// control reach the command as if it ran in this process's place.
+//
+// Threads: the main thread. A process runs one such command at a time.
+#pragma once
+
+#include <sys/resource.h>
+#include <sys/types.h>
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "clients/fuse/signal_relay.hpp"
+#include "core/util/error.hpp"
+
+namespace quorate::child {
+
+struct CommandOptions {
+  // Not empty.
+  std::vector<std::string> words;
+  rlimit open_files = {};
+  // Empty if there is no lease.
+  std::function<std::chrono::milliseconds()> lease_left = {};
+};
+
+class LeasedCommand {
+ public:
+  explicit LeasedCommand(SignalRelay& signals) : signals_(signals) {}
+  LeasedCommand(const LeasedCommand&) = delete;
+  LeasedCommand& operator=(const LeasedCommand&) = delete;
+
+  // The command gets the environment with which this process began, without its login.
+  Result<void> start(CommandOptions options);
+  bool is_started() const { return keeper_ != 0; }
+
+  // Passes the lease's renewals on, so call it many times per lease. Blocks while job control has
+  // stopped the command. Returns the exit code as a shell would, or nullopt if the command has not
+  // ended. Errors: it cannot be run, the lease has ended, or the keeper was killed.
+  Result<std::optional<int>> poll();
+  // Sends SIGKILL to the command and all its descendants. Does not wait.
+  void kill();
+  // After kill(): waits until they are gone, and have thus released their ports and locks.
+  void wait(std::chrono::milliseconds limit);
+
+ private:
+  void renew() const;
+  std::unexpected<Error> cannot_run(int error) const;
+
+  SignalRelay& signals_;
+  CommandOptions options_;
+  pid_t keeper_ = 0;
+  int socket_ = -1;
+  // Our descendants from before the command.
+  std::set<pid_t> unrelated_;
+};
+
+}  // namespace quorate::child

@@ -1,0 +1,124 @@
+#include "clients/fuse/mount_lease.hpp"
+
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "clients/fuse/lease_clock.hpp"
+#include "core/cluster/database_info.hpp"
+#include "core/util/random_number.hpp"
+
+namespace quorate::mount {
+namespace {
+
+constexpr Millis kReportPause{400};
+constexpr Millis kReportTime{1'000};
+// Noticing a silent leader and electing another takes less.
+constexpr Millis kQuietOutage{2'500};
+// The lease is not used for this part of its length: clocks drift, and ending a command takes time.
+constexpr int kMarginShare = 16;
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  ::gethostname(name.data(), name.size() - 1);
+  return name.data();
+}
+
+bool is_of_leader(const std::string& response) {
+  const JsonTree json = JsonTree::parse(response, nullptr, false);
+  return json.is_object() && json.value("is_leader", JsonTree()) == true;
+}
+
+}  // namespace
+
+MountLease::MountLease(ClusterClient& link, Millis length)
+    : link_(link),
+      length_(length),
+      owner_{.mount = random_number() | 1U,
+             .lease_ms = static_cast<std::uint32_t>(length.count()),
+             .host = host_name()} {}
+
+NodeRequest MountLease::report(bool is_leaving) const {
+  const MountReport now = describe_();
+  const JsonTree body{{"host", owner_.host},  {"directory", now.directory},
+                      {"mode", now.mode},     {"databases", now.databases},
+                      {"lag_ms", now.lag_ms}, {"locks", now.locks},
+                      {"leaving", is_leaving}};
+  return {.method = "PUT",
+          .path = "/v1/mounts/" + database_id_text(owner_.mount),
+          .body = to_text(body),
+          .resending = Resending::safe,
+          .time = std::max(kReportTime, length_ / 4)};
+}
+
+Result<void> MountLease::start(std::function<MountReport()> describe) {
+  describe_ = std::move(describe);
+  const Millis sent = child::since_boot();
+  const Result<std::string> first = link_.send(report(false), Clock::now() + kPatience);
+  if (!first) return fail(first);
+  renew(sent);
+  is_at_follower_ = !is_of_leader(*first);
+  threads_.push_back(
+      repeat_in_background([this](const std::stop_token&) { return send_report(); }));
+  threads_.push_back(repeat_in_background(std::bind_front(&MountLease::search_leader, this)));
+  threads_.push_back(link_.keep_learning());
+  return {};
+}
+
+void MountLease::leave() {
+  is_lost_ = true;
+  if (threads_.empty()) return;
+  threads_.clear();
+  // Without it, the lease runs out.
+  [[maybe_unused]] const Result<std::string> left = link_.try_for_body(report(true));
+}
+
+bool MountLease::is_lost() {
+  if (is_relied_on_ && !is_valid()) is_lost_ = true;
+  return is_lost_;
+}
+
+Millis MountLease::time_left() const {
+  return is_lost_ ? Millis(0) : valid_until_.load() - child::since_boot();
+}
+
+bool MountLease::is_in_outage() const {
+  return is_failing_ && Clock::now() > heard_at_.load() + kQuietOutage;
+}
+
+void MountLease::renew(Millis sent) {
+  heard_at_ = Clock::now();
+  if (!is_lost()) valid_until_ = sent + length_ - length_ / kMarginShare;
+}
+
+Clock::time_point MountLease::send_report() {
+  const Clock::time_point next = Clock::now() + kReportPause;
+  if (is_lost()) return next;
+  const Millis sent = child::since_boot();
+  const Result<std::string> response = link_.try_for_body(report(false));
+  is_failing_ = !response;
+  is_at_follower_ = response && !is_of_leader(*response);
+  if (!response) {
+    if (is_in_outage() && !std::exchange(has_logged_outage_, true))
+      spdlog::warn("The cluster does not respond: {}", response.error().message);
+    return Clock::now() + kRetryPause;
+  }
+  renew(sent);
+  if (std::exchange(has_logged_outage_, false)) spdlog::info("The cluster responds again.");
+  return next;
+}
+
+Clock::time_point MountLease::search_leader(const std::stop_token& stop) {
+  if (is_at_follower_.exchange(false)) {
+    NodeRequest request = report(false);
+    request.time = kReportTime;
+    request.is_unwanted = [&] { return stop.stop_requested() || is_lost(); };
+    link_.search_leader(request, is_of_leader);
+  }
+  return Clock::now() + kReportPause;
+}
+
+}  // namespace quorate::mount

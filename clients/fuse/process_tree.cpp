@@ -1,0 +1,70 @@
+#include "clients/fuse/process_tree.hpp"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <string>
+
+#include "core/util/whole_number.hpp"
+
+namespace quorate::child {
+namespace {
+
+constexpr int kMaxKillRounds = 100;
+
+// Reading `stat` instead would block while the process closes a file of a paused mount in execve.
+std::optional<pid_t> parent_of(const std::filesystem::path& process) {
+  constexpr std::string_view kField = "PPid:\t";
+  std::ifstream status(process / "status");
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with(kField)) return whole_number<pid_t>(line.substr(kField.size()));
+  }
+  return std::nullopt;
+}
+
+std::map<pid_t, std::vector<pid_t>> children_by_parent() {
+  std::error_code error;
+  if (std::filesystem::read_symlink("/proc/self", error) != std::to_string(::getpid())) return {};
+  std::map<pid_t, std::vector<pid_t>> children;
+  for (std::filesystem::directory_iterator entry("/proc", error), end; entry != end;
+       entry.increment(error)) {
+    const std::optional<pid_t> process = whole_number<pid_t>(entry->path().filename().string());
+    if (!process) continue;
+    if (const auto parent = parent_of(entry->path())) children[*parent].push_back(*process);
+  }
+  return children;
+}
+
+}  // namespace
+
+std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared) {
+  std::map<pid_t, std::vector<pid_t>> children = children_by_parent();
+  std::vector<pid_t> found{root};
+  for (std::size_t next = 0; next < found.size(); ++next) {
+    for (const pid_t process : children[found[next]]) {
+      if (process != root && !spared.contains(process)) found.push_back(process);
+    }
+  }
+  found.erase(found.begin());
+  return found;
+}
+
+std::vector<pid_t> kill_descendants(pid_t root, const std::set<pid_t>& spared) {
+  std::set<pid_t> seen;
+  std::vector<pid_t> survivors;
+  for (int round = 0; round < kMaxKillRounds; ++round) {
+    const std::size_t seen_before = seen.size();
+    for (const pid_t process : descendants_of(root, spared)) {
+      if (seen.insert(process).second && ::kill(process, SIGKILL) != 0 && errno == EPERM)
+        survivors.push_back(process);
+    }
+    if (seen.size() == seen_before) break;
+  }
+  return survivors;
+}
+
+}  // namespace quorate::child

@@ -1,0 +1,63 @@
+// Finds the separator and the header of a CSV file, and the column of each field.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/csv/csv_options.hpp"
+#include "common/csv/csv_reader.hpp"
+#include "core/sql/sql_lexer.hpp"
+
+namespace quorate {
+
+// So much of the start of a file decides its layout.
+inline constexpr std::size_t kCsvSampleBytes = 4UL * 1024 * 1024;
+
+// The table that a file is loaded into. A new table has no columns.
+struct CsvTarget {
+  SqlDialect dialect = SqlDialect::sqlite;
+  // Of the columns that can be written.
+  std::vector<std::string> names = {};
+  std::vector<std::string> types = {};
+  // The names of the others.
+  std::vector<std::string> generated = {};
+
+  void add_column(std::string name, std::string type, bool is_generated);
+};
+
+struct CsvColumn {
+  // Its position in a record.
+  std::size_t field = 0;
+  std::string name;
+  // As the file has it; may be empty.
+  std::string header = {};
+  std::string type = {};
+};
+
+struct CsvLayout {
+  CsvSyntax syntax;
+  bool is_new_table = false;
+  // 0 if there is none.
+  std::uint64_t header_line = 0;
+  // The rows begin after this line.
+  std::uint64_t last_head_line = 0;
+  // All fields of the header.
+  std::vector<std::string> header = {};
+  std::vector<bool> is_name_quoted = {};
+  // The fields whose values the table computes itself.
+  std::vector<std::size_t> generated_fields = {};
+  // Empty if the file has no rows and no header.
+  std::vector<CsvColumn> columns = {};
+  // A note that names another way to read the file, or nothing.
+  std::string other_reading = {};
+};
+
+// `text` is the start of the file, or all of it if `is_whole`. Errors: malformed_request,
+// also if the file can be read in two ways; limit_exceeded.
+Result<CsvLayout> find_csv_layout(std::string_view text, bool is_whole, const CsvOptions& options,
+                                  const CsvTarget& target);
+
+}  // namespace quorate

@@ -1,0 +1,50 @@
+// Looks at the rows of a file, or at its first ones, to decide how they are imported.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/csv/column_guard.hpp"
+#include "common/csv/column_survey.hpp"
+#include "common/csv/csv_blob.hpp"
+#include "common/csv/csv_plan.hpp"
+#include "common/csv/csv_records.hpp"
+
+namespace quorate {
+
+// Takes constant memory. Errors: malformed_request, limit_exceeded.
+class CsvSurvey {
+ public:
+  CsvSurvey(CsvOptions options, CsvTarget target)
+      : options_(std::move(options)), target_(std::move(target)) {}
+
+  // Takes the next chunk of the file, from its start. An empty one is the end.
+  Result<void> add(std::string_view text);
+  // Call once, after all of the file or its start. A new table gets the types that change none of
+  // the values so far. Fails if these can be read in two ways. An empty file has no columns.
+  Result<CsvPlan> plan();
+
+ private:
+  Result<void> begin(bool is_whole);
+  Result<void> add_records(std::string_view text, bool is_last);
+  std::optional<char> mark_of_file() const;
+
+  CsvOptions options_;
+  CsvTarget target_;
+  // The text so far, until it has decided the layout.
+  std::string start_;
+  CsvLayout layout_;
+  std::optional<CsvRecords> records_;
+  FormulaEscapes escapes_;
+  // One of each for every column of the layout, and the indexes of the columns that they look at.
+  std::vector<ColumnSurvey> columns_;
+  std::vector<BlobSurvey> blobs_;
+  std::vector<ColumnGuard> guards_;
+  std::vector<std::size_t> numeric_columns_;
+  std::vector<std::size_t> blob_columns_;
+};
+
+}  // namespace quorate

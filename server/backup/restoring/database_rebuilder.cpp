@@ -1,0 +1,205 @@
+#include "server/backup/restoring/database_rebuilder.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <ranges>
+#include <utility>
+
+#include "core/catalog/database_meta.hpp"
+#include "core/storage/file.hpp"
+#include "core/storage/snapshot_files.hpp"
+#include "engines/registry.hpp"
+#include "server/backup/format/backup_point.hpp"
+#include "server/backup/restoring/database_replay.hpp"
+#include "server/cluster/database_files.hpp"
+#include "server/cluster/node_databases.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr const char* kRebuiltEngine = "sqlite";
+
+// Returns the snapshots of `main` from which the log leads to this index, the latest first.
+std::vector<BackupSnapshot> main_snapshots_for(const BackupCatalog& files, Index index) {
+  std::vector<BackupSnapshot> usable;
+  for (const BackupSnapshot& each : std::views::reverse(files.snapshots)) {
+    if (each.index <= index && files.reach_from(each.index) >= index) usable.push_back(each);
+  }
+  return usable;
+}
+
+}  // namespace
+
+DatabaseRebuilder::DatabaseRebuilder(BackupReader& reader, Index index, NodeConfig node,
+                                     bool keeps_files)
+    : reader_(reader),
+      index_(index),
+      node_(std::move(node)),
+      keeps_files_(keeps_files),
+      store_(open_node_databases(kRebuiltEngine, node_)) {}
+
+// Each pass goes back one snapshot, for the databases that are still lacking.
+Result<void> DatabaseRebuilder::rebuild(const std::vector<DatabaseRecord>& databases,
+                                        const OnRebuilt& on_rebuilt) {
+  std::map<DatabaseId, DatabaseRecord> lacking;
+  for (const DatabaseRecord& record : databases) lacking.emplace(record.info.id, record);
+  const std::vector<BackupSnapshot> mains = main_snapshots_for(reader_.files(), index_);
+  const std::vector<BackupManifest> manifests = manifests_for(reader_.files(), index_);
+  std::map<DatabaseId, std::string> failures;
+  for (std::size_t pass = 0; pass < std::max(mains.size(), manifests.size()); ++pass) {
+    Starts starts;
+    if (pass < manifests.size()) {
+      if (auto added = add_starts(manifests[pass], lacking, starts); !added) return added;
+    }
+    if (pass < mains.size() && lacking.contains(kMainDatabase)) {
+      starts[kMainDatabase] = {.record = lacking.at(kMainDatabase),
+                               .snapshot = mains[pass],
+                               .log_after = mains[pass].index};
+    }
+    EntrySpool spool(directory_of(node_.database));
+    if (auto spooled = spool_log(starts, spool); !spooled) return spooled;
+    for (const auto& [id, start] : starts) {
+      Result<void> rebuilt = rebuild(start, spool, on_rebuilt);
+      if (!rebuilt && !is_lost(rebuilt.error())) return rebuilt;
+      if (rebuilt) lacking.erase(id);
+      if (!rebuilt) failures.emplace(id, rebuilt.error().message);
+      if (!rebuilt && damage_.empty()) damage_ = rebuilt.error().message;
+      if (rebuilt && keeps_files_) continue;
+      if (auto removed = remove(id); !removed) return removed;
+    }
+    if (lacking.empty()) return {};
+  }
+  const auto& [id, record] = *lacking.begin();
+  const std::string start = "The database " + record.info.name + " cannot be restored. ";
+  if (!failures.contains(id))
+    return fail(ErrorCode::not_found, start + "The backup has no snapshot from before that point.");
+  return fail(ErrorCode::corrupt,
+              start + failures.at(id) + " No older snapshot can take its place.");
+}
+
+Result<void> DatabaseRebuilder::add_starts(const BackupManifest& manifest,
+                                           const std::map<DatabaseId, DatabaseRecord>& lacking,
+                                           Starts& starts) {
+  if (lacking.size() == lacking.count(kMainDatabase)) return {};
+  const Result<ManifestContent> content = reader_.read(manifest);
+  if (!content && !is_lost(content.error())) return fail(content);
+  if (!content) {
+    if (damage_.empty()) damage_ = content.error().message;
+    return {};
+  }
+  for (const auto& [id, record] : lacking) {
+    if (id == kMainDatabase) continue;
+    Start start{.record = record, .log_after = std::max(manifest.log_after, record.created.index)};
+    if (const auto found = content->snapshots.find(id); found != content->snapshots.end()) {
+      if (lost_.contains(name_of_part(found->second, 1))) continue;
+      start.snapshot = found->second;
+    }
+    starts.emplace(id, std::move(start));
+  }
+  return {};
+}
+
+Result<void> DatabaseRebuilder::spool_log(const Starts& starts, EntrySpool& spool) {
+  Index last = index_;
+  for (const auto& [id, start] : starts) {
+    last = std::min(last, start.log_after);
+    reader_.expect(start.snapshot ? start.snapshot->parts : 0);
+  }
+  if (last == index_) return {};
+  std::vector<BackupLog> logs = reader_.files().logs_after(last);
+  std::erase_if(logs, [this](const BackupLog& log) { return log.first > index_; });
+  reader_.expect(logs.size());
+  const auto take = [&](const Entry& entry) -> Result<bool> {
+    last = entry.index;
+    const auto start = starts.find(entry.database);
+    if (start != starts.end() && entry.index > start->second.log_after) {
+      if (auto added = spool.add(entry); !added) return fail(added);
+    }
+    return entry.index < index_;
+  };
+  Result<void> read = reader_.read(logs, last, take);
+  if (read && last != index_) read = fail(ErrorCode::corrupt, "The backup's log has a gap.");
+  if (!read && is_lost(read.error()))
+    read.error().message += " Its log can be read up to index " + std::to_string(last) + ".";
+  return read;
+}
+
+Result<void> DatabaseRebuilder::rebuild(const Start& start, EntrySpool& spool,
+                                        const OnRebuilt& on_rebuilt) {
+  const DatabaseId id = start.record.info.id;
+  Result<OpenedDatabase> database = open(id);
+  if (!database) return fail(database);
+  ReplicatedEngine& engine = *database->engine;
+  // A snapshot replaces all but the node's name and role.
+  const std::string& timeline = reader_.files().cluster_id;
+  const ClusterMeta own =
+      id == kMainDatabase
+          ? ClusterMeta{.cluster_id = timeline, .node_id = node_.id, .role = "master"}
+          : first_meta(timeline, node_.id, start.record);
+  if (auto written = engine.write_meta(own); !written) return written;
+  if (start.snapshot) {
+    Result<void> put = put_snapshot(*start.snapshot, engine);
+    if (!put && is_lost(put.error())) lost_.insert(name_of_part(*start.snapshot, 1));
+    if (!put) return put;
+  }
+  {
+    DatabaseReplay replay(*database, id);
+    const auto take = [&](std::span<const Entry> entries) -> Result<void> {
+      // The pages are in the WAL first, and a restored file is copied.
+      if (auto room = check_room_to_restore(directory_of(node_.database), 2 * bytes_of(entries));
+          !room)
+        return room;
+      if (auto wanted = reader_.check_wanted(); !wanted) return wanted;
+      for (const Entry& entry : entries) {
+        if (auto added = replay.add(entry); !added) return added;
+      }
+      return {};
+    };
+    if (auto drained = spool.drain(id, take); !drained) return drained;
+  }
+  return on_rebuilt(id, engine);
+}
+
+Result<void> DatabaseRebuilder::put_snapshot(const BackupSnapshot& snapshot,
+                                             ReplicatedEngine& engine) {
+  const std::filesystem::path path = node_.database + ".download";
+  // The last download may have become a database's own file.
+  std::error_code ignored;
+  std::filesystem::remove(path, ignored);
+  {
+    auto file = system_disk().open(path, Disk::Access::start_over);
+    if (!file) return fail(file);
+    std::uint64_t size = 0;
+    for (std::uint64_t part = 1; part <= snapshot.parts; ++part) {
+      const Result<std::string> bytes = reader_.read(name_of_part(snapshot, part));
+      if (!bytes) return fail(bytes);
+      if (auto room = check_room_to_restore(directory_of(path), bytes->size()); !room) return room;
+      if (auto written = (*file)->write(size, *bytes); !written) return written;
+      size += bytes->size();
+    }
+    if (auto synced = (*file)->sync(); !synced) return synced;
+  }
+  Result<void> restored = engine.restore(path);
+  std::filesystem::remove(path, ignored);
+  if (!restored || engine.get_digest() == snapshot.digest) return restored;
+  return fail(ErrorCode::corrupt,
+              "The file " + name_of_part(snapshot, 1) + " belongs to another snapshot.");
+}
+
+Result<OpenedDatabase> DatabaseRebuilder::open(DatabaseId id) {
+  if (id != kMainDatabase) return store_->open(id);
+  auto engine = open_engine(kRebuiltEngine, {.uri = node_.database});
+  if (!engine) return fail(engine);
+  return OpenedDatabase{.engine = std::move(*engine),
+                        .snapshots = open_snapshot_files(node_.database)};
+}
+
+Result<void> DatabaseRebuilder::remove(DatabaseId id) {
+  if (id != kMainDatabase) return store_->remove(id);
+  for (const char* suffix : kDatabaseSuffixes) {
+    if (auto removed = system_disk().remove(node_.database + suffix); !removed) return removed;
+  }
+  return {};
+}
+
+}  // namespace quorate

@@ -1,0 +1,87 @@
+#include "server/backup/writing/backup_health.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "core/storage/backed_up.hpp"
+#include "core/util/unix_time.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::seconds kLongestQuiet{3'600};
+// A backup is late once it lacks so many rounds, and at least so much time.
+constexpr int kRoundsUntilLate = 10;
+constexpr std::chrono::milliseconds kTimeUntilLate{5'000};
+
+}  // namespace
+
+BackupHealth::BackupHealth(std::chrono::milliseconds every)
+    : patience_(std::max(kRoundsUntilLate * every, kTimeUntilLate)) {}
+
+void BackupHealth::begin() {
+  if (report_.due_ms != 0) return;
+  report_.due_ms = unix_ms() + patience_.count();
+  publish();
+}
+
+void BackupHealth::withdraw() {
+  report_ = {};
+  logged_.reset();
+  backup_report().store(nullptr);
+}
+
+void BackupHealth::note_success() {
+  if (logged_) spdlog::info("the backup is up to date again");
+  logged_.reset();
+  report_.failure.clear();
+  publish();
+}
+
+void BackupHealth::note_failure(const Error& error) {
+  report_.failure = error.message;
+  publish();
+  ++failures;
+  Logged& logged = logged_ ? *logged_ : logged_.emplace(Logged{});
+  const auto now = std::chrono::steady_clock::now();
+  const bool is_news = error.message != logged.message && now >= logged.quiet_until &&
+                       error.code != ErrorCode::shutting_down;
+  spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
+              "the backup is not up to date: {}", error.message);
+  if (!is_news) return;
+  logged = {.message = error.message,
+            .quiet_until = now + logged.pause,
+            .pause = std::min(2 * logged.pause, kLongestQuiet)};
+}
+
+void BackupHealth::note_complete(std::int64_t time_ms) {
+  report_.complete_ms = time_ms;
+  report_.due_ms = time_ms + patience_.count();
+  // A failure is over only when the whole attempt has succeeded.
+  if (report_.failure.empty()) publish();
+}
+
+void BackupHealth::note_check(const BackupCheck& passed) {
+  report_.checked_ms = passed.time_ms;
+  report_.checked_index = passed.index;
+  report_.check_failure.clear();
+  publish();
+}
+
+void BackupHealth::note_failed_check(const Error& error) {
+  spdlog::error("backup: the restore check failed: {}", error.message);
+  report_.check_failure = error.message;
+  publish();
+}
+
+bool BackupHealth::is_failing() {
+  const auto report = backup_report().load();
+  return report && !report->failure.empty();
+}
+
+void BackupHealth::publish() const {
+  backup_report() = std::make_shared<const BackupReport>(report_);
+}
+
+}  // namespace quorate

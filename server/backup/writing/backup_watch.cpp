@@ -1,0 +1,57 @@
+#include "server/backup/writing/backup_watch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace quorate {
+namespace {
+
+// Ten minutes with the usual settings.
+constexpr std::uint64_t kLooksPerListing = 60;
+// A look ends after this much. Each file counts as at least kFileBytes.
+constexpr std::size_t kLookBytes = 32UL * 1024 * 1024;
+constexpr std::size_t kFileBytes = 1024UL * 1024;
+
+}  // namespace
+
+Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, Index end) {
+  const BackupSnapshot& latest = known.snapshots.back();
+  if (std::exchange(snapshot_, name_of(latest)) != name_of(latest)) {
+    unread_.clear();
+    for (const BackupLog& log : known.logs_after(latest)) unread_.push_back(name_of(log));
+    for (std::uint64_t part = 1; part <= latest.parts; ++part)
+      unread_.push_back(name_of_part(latest, part));
+  }
+  for (std::size_t bytes = 0; bytes < kLookBytes && !unread_.empty(); unread_.pop_back()) {
+    const auto file = read_file(store, known, unread_.back());
+    if (!file) return fail(file);
+    bytes += std::max(file->size(), kFileBytes);
+  }
+  if (++looks_ % kLooksPerListing != 0) return {};
+  const auto listed = read_catalogs(store);
+  if (!listed) return fail(listed);
+  on_listed_(*listed);
+  const auto found = std::ranges::find(*listed, known.cluster_id, &BackupCatalog::cluster_id);
+  const auto reaches_end = [&](const BackupSnapshot& snapshot) {
+    const std::vector<BackupLog> logs = found->logs_after(snapshot);
+    return snapshot.has_all_parts && (logs.empty() ? snapshot.index : logs.back().last) >= end;
+  };
+  const auto has_manifest = [&] {
+    // One that is older than the snapshot is about to get a successor.
+    if (known.manifests.empty() || known.manifests.back().time_ms < latest.time_ms) return true;
+    return !found->manifests.empty() &&
+           found->manifests.back().time_ms >= known.manifests.back().time_ms &&
+           found->reach_from(found->manifests.back().log_after) >= end;
+  };
+  if (found != listed->end() && !found->snapshots.empty() && reaches_end(found->snapshots.back()) &&
+      has_manifest())
+    return {};
+  return fail(ErrorCode::not_found, "Files of the backup are missing.");
+}
+
+void BackupWatch::note_written(const BackupSnapshot& snapshot) {
+  snapshot_ = name_of(snapshot);
+  unread_.clear();
+}
+
+}  // namespace quorate
