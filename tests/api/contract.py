@@ -7,9 +7,12 @@ import re
 
 import jsonschema
 import yaml
+from quick_schema import surely_fits
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DOCUMENT = yaml.load((ROOT / "openapi.yaml").read_text(), yaml.CSafeLoader)
+PATHS = [(re.compile(re.sub(r"\\\{\w+\\\}", "[^/]+", re.escape(template))), item)
+         for template, item in DOCUMENT["paths"].items()]
 METHODS = {"get", "put", "post", "delete", "options", "head", "patch", "trace"}
 # Statuses that the response `default` stands for: those that its description names.
 ANYWHERE = set(map(int, re.findall(r"\b[45]\d\d\b", DOCUMENT["components"]["responses"]["HttpError"]["description"])))
@@ -81,8 +84,11 @@ link_schemas()
 
 def check(value, schema, where="value"):
     """The value fits the schema, which may refer to those of the document."""
+    schema = linked(as_json_schema(schema))
+    if surely_fits(value, schema):
+        return
     errors = [f"{'/'.join(map(str, error.absolute_path))}: {error.message}"
-              for error in jsonschema.Draft4Validator(linked(as_json_schema(schema))).iter_errors(value)]
+              for error in jsonschema.Draft4Validator(schema).iter_errors(value)]
     assert not errors, f"{where}: {errors[:3]}"
 
 
@@ -90,8 +96,8 @@ def find_operation(method, path):
     """The responses documented for a request, or None for one to a path or with a method that is not documented."""
     method = "get" if method == "HEAD" else method.lower()
     path = re.sub(r"^/db/[^/]*/?", "/", path)
-    for template, item in DOCUMENT["paths"].items():
-        if re.fullmatch(re.sub(r"\\\{\w+\\\}", "[^/]+", re.escape(template)), path) and method in item:
+    for pattern, item in PATHS:
+        if method in item and pattern.fullmatch(path):
             return item[method]["responses"]
     return None
 
