@@ -7,8 +7,8 @@
 #include <list>
 
 #include "clients/cpp/member_book.hpp"
-#include "clients/cpp/repetition.hpp"
 #include "common/http/watched_fetch.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include <map>
 #include <memory>
 
-#include "clients/cpp/repetition.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <span>
-#include <thread>
 #include <utility>
 
 #include "clients/fuse/keeper_messages.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate::child {
 namespace {
@@ -107,8 +107,7 @@ bool SignalRelay::suspend(int signal, bool with_group) {
   ::kill(with_group ? 0 : ::getpid(), signal);
   // Another thread may get the SIGCONT, a little later.
   const auto deadline = std::chrono::steady_clock::now() + kMaxHandlerDelay;
-  while (!was_continued_ && std::chrono::steady_clock::now() < deadline)
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  poll_until(deadline, std::chrono::milliseconds(1), [this] { return was_continued_.load(); });
   catch_signal(signal);
   return was_continued_;
 }

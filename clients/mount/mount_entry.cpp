@@ -2,10 +2,10 @@
 
 #include <spdlog/spdlog.h>
 
-#include <thread>
 #include <utility>
 
 #include "core/util/error_reason.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate::mount {
 
@@ -66,13 +66,14 @@ Result<std::shared_ptr<MountedDatabase>> MountEntry::open() {
   const std::lock_guard lock(fetching_);
   if (auto opened = database()) return opened;
   context_.bare_directory.block(client_.name());
-  for (const auto deadline = Clock::now() + kPatience; context_.mode == MountMode::exclusive;) {
-    const Result<void> owned = try_to_own();
-    if (owned) break;
-    const bool may_change =
-        may_pass(owned.error()) || owned.error().reason == ErrorReason::database_owned;
-    if (!may_change || Clock::now() > deadline) return fail(owned);
-    std::this_thread::sleep_for(kOwnerPause);
+  if (context_.mode == MountMode::exclusive) {
+    const auto attempt = [this] { return try_to_own(); };
+    const auto may_change = [](const Error& error) {
+      return may_pass(error) || error.reason == ErrorReason::database_owned;
+    };
+    const Result<void> owned =
+        retry_until(Clock::now() + kPatience, kOwnerPause, attempt, may_change);
+    if (!owned) return fail(owned);
   }
   if (auto fetched = refresh(); !fetched || !file_) return fail(fetched);
   Result<std::shared_ptr<MountedDatabase>> opened =

@@ -5,6 +5,7 @@
 
 #include "clients/cpp/api_client.hpp"
 #include "core/cluster/database_info.hpp"
+#include "core/util/backoff.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
@@ -12,16 +13,11 @@ namespace {
 
 // A first attempt is short, so that a node that hangs costs little. Later ones allow for a slow
 // cluster.
-constexpr Millis kFirstAttemptTime{2'000};
-constexpr Millis kLongestAttemptTime{8'000};
+constexpr Backoff<> kAttemptTimes{.first = Millis(2'000), .longest = Millis(8'000)};
 // The node's own response to a timeout should arrive first.
 constexpr Millis kTravelTime{500};
 // Every node writes a commit several times.
 constexpr std::size_t kSlowestBytesPerMs = 4'000;
-
-Millis longer(Millis time) {
-  return std::min(2 * time, kLongestAttemptTime);
-}
 
 }  // namespace
 
@@ -46,13 +42,13 @@ NodeRequest PageClient::request_with(std::string_view route, std::string body, M
 }
 
 Result<PageReply> PageClient::query(const PageQuery& query, Clock::time_point deadline) const {
-  Millis time = kFirstAttemptTime;
+  Millis time = kAttemptTimes.first;
   const auto attempt = [&] {
     return link_.try_for_body(request_with("/v1/pages/query", encode(query), time));
   };
   const Result<std::string> reply =
       retry_until(deadline, kRetryPause, attempt, [&time](const Error& error) {
-        time = longer(time);
+        time = kAttemptTimes.after(time);
         return error.code == ErrorCode::statement_timeout || may_pass(error);
       });
   return reply ? decode_page_reply(*reply) : fail(reply);
@@ -68,13 +64,13 @@ Result<void> PageClient::commit(const PageStepHead& head, const CommitPages& pag
   const Millis for_size(pages.count * pages.page_bytes / kSlowestBytesPerMs);
   const Clock::time_point deadline = Clock::now() + kPatience + 2 * for_size;
   bool is_in_doubt = false;
-  Millis time = kFirstAttemptTime;
+  Millis time = kAttemptTimes.first;
   const auto attempt = [&] {
     Result<void> done = try_commit(head, pages, time, time + for_size);
     if (done) return done;
     is_in_doubt |= done.error().outcome != Outcome::not_applied;
     if (is_in_doubt) done.error().outcome = Outcome::unknown;
-    time = longer(time);
+    time = kAttemptTimes.after(time);
     return done;
   };
   return retry_until(deadline, kRetryPause, attempt, may_pass);

@@ -4,6 +4,7 @@
 
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/runtime/task_end.hpp"
+#include "core/util/backoff.hpp"
 
 namespace quorate {
 namespace {
@@ -12,9 +13,8 @@ namespace {
 constexpr std::size_t kReadsAtOnce = 8;
 // How long they may take together.
 constexpr std::chrono::milliseconds kPatience{100};
-// Doubled after each attempt.
-constexpr std::chrono::milliseconds kReadPause{2};
-constexpr std::chrono::milliseconds kLongestReadPause{200};
+constexpr Backoff<> kSharedReadBackoff{.first = std::chrono::milliseconds(2),
+                                       .longest = std::chrono::milliseconds(200)};
 
 Result<QueryResult> read_with(Reader& reader, const Query& query, std::uint64_t seen) {
   if (query.kind == QueryKind::statement) return reader.query(query);
@@ -107,7 +107,7 @@ Result<QueryResponse> SharedDatabase::Impl::respond(const PendingRead& read, std
 
 void SharedDatabase::Impl::read_alone(const std::shared_ptr<PendingRead>& pending) {
   PendingRead& read = *pending;
-  std::chrono::milliseconds pause = kReadPause;
+  std::chrono::milliseconds pause = kSharedReadBackoff.first;
   std::optional<Error> problem;
   while (true) {
     const std::uint64_t seen = index;
@@ -129,7 +129,7 @@ void SharedDatabase::Impl::read_alone(const std::shared_ptr<PendingRead>& pendin
     // Others may have written more than is known here.
     if (!is_lost) look_at_servers();
     std::this_thread::sleep_for(pause);
-    pause = std::min(2 * pause, kLongestReadPause);
+    pause = kSharedReadBackoff.after(pause);
   }
 }
 

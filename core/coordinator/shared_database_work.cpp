@@ -4,13 +4,14 @@
 
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/runtime/task_end.hpp"
+#include "core/util/backoff.hpp"
 
 namespace quorate {
 namespace {
 
 // Grows with each attempt, so that transactions that change the same rows drift apart.
-constexpr std::chrono::milliseconds kPause{2};
-constexpr std::chrono::milliseconds kLongestPause{200};
+constexpr Backoff<> kSharedWriteBackoff{.first = std::chrono::milliseconds(2),
+                                        .longest = std::chrono::milliseconds(200)};
 constexpr std::chrono::milliseconds kSweepTime{50};
 constexpr std::chrono::seconds kLookTime{2};
 // A pooler without a server does not refuse a query, but lets it wait for minutes.
@@ -132,7 +133,7 @@ void SharedDatabase::Impl::answer(Pending& pending, Result<WriteReceipt> receipt
 // temporary tables and deferred constraints last until its end, and would reach other clients.
 void SharedDatabase::Impl::run(Pending pending) {
   if (is_step(pending.transaction)) return run_step(std::move(pending));
-  std::chrono::milliseconds pause = kPause;
+  std::chrono::milliseconds pause = kSharedWriteBackoff.first;
   // Most keys are new, and the commit fails if one is not.
   bool looks_up_key = has_many_rows(pending.transaction);
   while (true) {
@@ -151,7 +152,7 @@ void SharedDatabase::Impl::run(Pending pending) {
     if (!may_run_again) return answer(pending, std::move(receipt));
     if (must_task_end()) return run_later(std::move(pending));
     std::this_thread::sleep_for(pause);
-    pause = std::min(2 * pause, kLongestPause);
+    pause = kSharedWriteBackoff.after(pause);
   }
 }
 

@@ -4,14 +4,16 @@
 #include <thread>
 #include <utility>
 
+#include "core/util/backoff.hpp"
+
 namespace quorate {
 namespace {
 
 // How far a standby may fall behind before writes are refused for its sake.
 constexpr std::chrono::seconds kMostStandbyLag{1};
-// Between two looks at the standbys. Doubled each time.
-constexpr std::chrono::microseconds kStandbyPause{250};
-constexpr std::chrono::microseconds kLongestStandbyPause{50'000};
+// Between two looks at the standbys.
+constexpr Backoff<std::chrono::microseconds> kStandbyBackoff{
+    .first = std::chrono::microseconds(250), .longest = std::chrono::microseconds(50'000)};
 constexpr std::chrono::milliseconds kPromptPause{20};
 // Standbys report most commits by themselves, within this time.
 constexpr std::chrono::milliseconds kReportTime{5};
@@ -42,13 +44,13 @@ class StandbyWait {
   bool pause() {
     if (SharedMode::Clock::now() + pause_ >= latest_) return false;
     std::this_thread::sleep_for(pause_);
-    pause_ = std::min(2 * pause_, kLongestStandbyPause);
+    pause_ = kStandbyBackoff.after(pause_);
     return true;
   }
 
  private:
   const SharedMode::Clock::time_point latest_;
-  std::chrono::microseconds pause_ = kStandbyPause;
+  std::chrono::microseconds pause_ = kStandbyBackoff.first;
 };
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/util/backoff.hpp"
+
 namespace quorate {
 
 void LaneSlot::drop_backlog() {
@@ -42,10 +44,11 @@ void LaneSlot::note_down(NodeState state, const Error& why, const LaneHost& host
   // Only damage that is new is repaired at once.
   const bool is_repeated = std::exchange(failure, why.message) == why.message;
   const Timing& timing = host.node.timing();
+  const Backoff<std::chrono::microseconds> backoff{.first = timing.restart_delay,
+                                                   .longest = timing.max_restart_delay};
   delay_us = state == NodeState::quarantined && !is_repeated
                  ? 0
-                 : std::min(std::max(2 * delay_us, to_us(timing.restart_delay)),
-                            to_us(timing.max_restart_delay));
+                 : to_us(backoff.after(std::chrono::microseconds(delay_us)));
 }
 
 }  // namespace quorate

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/util/backoff.hpp"
+
 namespace quorate {
 namespace {
 
@@ -11,9 +13,10 @@ constexpr std::int64_t kSwitchComparisonUs = 10'000'000;
 constexpr int kMostComparisons = 5;
 // If other copies are missing from so many comparisons, the switch goes on without them.
 constexpr int kPatientComparisons = 3;
-// Before the next comparison, and after a failure. It doubles with each failure.
+// Before the next comparison.
 constexpr std::int64_t kPauseUs = 1'000'000;
-constexpr int kMostDoublings = 6;
+constexpr Backoff<std::chrono::seconds> kSwitchBackoff{.first = std::chrono::seconds(1),
+                                                       .longest = std::chrono::seconds(64)};
 
 bool is_old_release(const AppliedReport& report) {
   return report.version.starts_with("0.2.");
@@ -165,7 +168,7 @@ void FormatSwitch::take_comparison(const Result<VerifyReport>& report) {
 
 void FormatSwitch::take_failure(const Error& error) {
   attempt_.not_before_us =
-      node_.now_us() + (kPauseUs << std::min(attempt_.failures++, kMostDoublings));
+      node_.now_us() + to_us(kSwitchBackoff.after_failures(++attempt_.failures));
   say("has failed and changed nothing, so writes wait: " + error.message +
       (error.code == ErrorCode::disk_full
            ? " It needs room for three more copies of the database, and continues once there is."

@@ -6,11 +6,11 @@
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
-#include <thread>
 
 #include "core/storage/directory_lock.hpp"
 #include "core/storage/disk.hpp"
 #include "core/storage/file.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -134,14 +134,13 @@ class SystemDisk final : public Disk {
 
   Result<std::shared_ptr<void>> lock_directory(const fs::path& directory) override {
     const auto deadline = std::chrono::steady_clock::now() + kLastOwnerLeaves;
-    while (true) {
-      auto lock = DirectoryLock::try_take(directory, "process " + std::to_string(::getpid()));
-      if (!lock) return fail(lock);
-      if (*lock != nullptr) return std::shared_ptr<void>(std::move(*lock));
-      if (std::chrono::steady_clock::now() > deadline)
-        return fail(ErrorCode::io_error, "another process uses " + directory.string());
-      std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    }
+    Result<std::shared_ptr<void>> lock;
+    const auto is_decided = [&] {
+      lock = DirectoryLock::try_take(directory, "process " + std::to_string(::getpid()));
+      return !lock || *lock != nullptr;
+    };
+    if (poll_until(deadline, std::chrono::milliseconds(10), is_decided)) return lock;
+    return fail(ErrorCode::io_error, "another process uses " + directory.string());
   }
 
  private:

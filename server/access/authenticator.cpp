@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "common/json/base64.hpp"
 #include "common/secrets/secrets.hpp"
@@ -14,6 +11,7 @@
 #include "core/util/unix_time.hpp"
 #include "server/access/database_roles.hpp"
 #include "server/access/jwt_verifier.hpp"
+#include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/client_network.hpp"
 #include "server/http/problem.hpp"
@@ -168,11 +166,9 @@ Authenticator::KnownAccounts Authenticator::certain_accounts() {
 
 asio::awaitable<Authenticator::KnownAccounts> Authenticator::accounts() {
   KnownAccounts known;
-  asio::steady_timer pause(co_await asio::this_coro::executor);
   const TimePoint latest = std::chrono::steady_clock::now() + kPatience;
   while (!known && std::chrono::steady_clock::now() < latest) {
-    pause.expires_after(kLookTime);
-    co_await pause.async_wait(asio::use_awaitable);
+    co_await async_sleep(kLookTime);
     known = certain_accounts();
   }
   co_return known;
@@ -239,10 +235,8 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
   const TimePoint until = std::chrono::steady_clock::now() + kPatience;
   const auto ask = [this](auto done) { cluster_.latest_accounts(std::move(done)); };
   auto latest = co_await await_result<KnownAccounts>(until, ask);
-  asio::steady_timer pause(co_await asio::this_coro::executor);
   while (!latest && is_of_admins(needed) && std::chrono::steady_clock::now() < until) {
-    pause.expires_after(kLookTime);
-    co_await pause.async_wait(asio::use_awaitable);
+    co_await async_sleep(kLookTime);
     latest = co_await await_result<KnownAccounts>(until, ask);
   }
   if (!latest && is_of_admins(needed)) co_return std::unexpected(unknown_users(request));
@@ -369,8 +363,7 @@ asio::awaitable<Authenticator::Found> Authenticator::check_password(KnownAccount
   std::optional<bool> is_right;
   if (may_try()) {
     // Whoever guesses the password must not lock the user out, so everybody waits and then may try.
-    asio::steady_timer pause(co_await asio::this_coro::executor, throttle_.wait_time(user, now()));
-    co_await pause.async_wait(asio::use_awaitable);
+    co_await async_sleep(throttle_.wait_time(user, now()));
     is_right = co_await passwords_.check(
         {.user = given.name,
          .password = given.password,

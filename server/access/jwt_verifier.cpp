@@ -1,12 +1,9 @@
 #include "server/access/jwt_verifier.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "common/secrets/secrets.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/access/key_source.hpp"
+#include "server/http/async_waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -60,14 +57,10 @@ bool JwtVerifier::lacks_key_of(std::string_view token) const {
 }
 
 boost::asio::awaitable<void> JwtVerifier::renew_keys() {
-  const auto now = [] { return std::chrono::steady_clock::now(); };
-  const auto until = now() + KeySource::kLongestPause + KeySource::kFetchTime;
+  const auto until = SteadyTime::clock::now() + KeySource::kLongestPause + KeySource::kFetchTime;
   const std::uint64_t read = source_->ask_for_read();
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (!source_->has_read(read) && now() < until) {
-    pause.expires_after(kRenewalLookTime);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
+  const auto has_read = [this, read] { return source_->has_read(read); };
+  co_await async_poll_until(until, kRenewalLookTime, has_read);
 }
 
 }  // namespace quorate

@@ -7,6 +7,8 @@
 
 #include "common/http/http_fetch.hpp"
 #include "core/text/text_file.hpp"
+#include "core/util/backoff.hpp"
+#include "core/util/waiting.hpp"
 #include "server/http/url_text.hpp"
 
 namespace quorate {
@@ -16,7 +18,8 @@ constexpr std::chrono::seconds kKeysFetchEvery{45};
 // How often to look whether the file has changed.
 constexpr std::chrono::seconds kKeysLookEvery{1};
 // Between two requests to the provider. It doubles with each that was asked for.
-constexpr std::chrono::milliseconds kShortestKeysPause{250};
+constexpr Backoff<> kKeysBackoff{.first = std::chrono::milliseconds(250),
+                                 .longest = KeySource::kLongestPause};
 constexpr std::size_t kMaxKeysBytes = 16UL * 1024 * 1024;
 
 // Changes with the file, also if its time and size stay the same.
@@ -93,7 +96,7 @@ Result<void> KeySource::load() {
 
 void KeySource::run(const std::stop_token& stop) {
   const std::stop_callback cancel(stop, [this] { is_stopping_ = true; });
-  std::chrono::milliseconds pause = kShortestKeysPause;
+  std::chrono::milliseconds pause = kKeysBackoff.first;
   std::unique_lock lock(mutex_);
   while (true) {
     const bool is_asked = wake_.wait_for(lock, stop, is_url_ ? kKeysFetchEvery : kKeysLookEvery,
@@ -107,9 +110,10 @@ void KeySource::run(const std::stop_token& stop) {
     lock.lock();
     if (!is_url_) continue;
     if (!loaded) wanted_ = begun_ + 1;
-    pause = is_asked ? std::min<std::chrono::milliseconds>(pause * 2, kLongestPause)
-                     : kShortestKeysPause;
-    wake_.wait_for(lock, stop, pause, [] { return false; });
+    pause = is_asked ? kKeysBackoff.after(pause) : kKeysBackoff.first;
+    lock.unlock();
+    sleep_unless_stopped(stop, pause);
+    lock.lock();
   }
 }
 

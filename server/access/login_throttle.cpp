@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/util/backoff.hpp"
+
 namespace quorate {
 namespace {
 
@@ -33,8 +35,8 @@ void LoginThrottle::note_failure(const std::string& name, std::chrono::seconds l
   record.last = now;
   ++record.failures;
   if (record.failures <= kFreeFailures) return;
-  const unsigned doublings = std::min(record.failures - kFreeFailures - 1, 10U);
-  record.blocked_until = now + std::min(longest, std::chrono::seconds(1U << doublings));
+  const Backoff<std::chrono::seconds> backoff{.first = std::chrono::seconds(1), .longest = longest};
+  record.blocked_until = now + backoff.after_failures(record.failures - kFreeFailures);
 }
 
 bool LoginThrottle::has_failed(const std::string& name, TimePoint now) {

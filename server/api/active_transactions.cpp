@@ -1,6 +1,6 @@
 #include "server/api/active_transactions.hpp"
 
-#include <thread>
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 
@@ -25,15 +25,13 @@ void ActiveTransactions::wait_for_present(Deadline deadline) {
   constexpr std::chrono::milliseconds kPause{5};
   std::unique_lock lock(mutex_);
   auto awaited = silent_at_;
-  for (Deadline now = std::chrono::steady_clock::now(); now < deadline;
-       now = std::chrono::steady_clock::now()) {
-    forget_silent(now);
+  lock.unlock();
+  poll_until(deadline, kPause, [&] {
+    const std::lock_guard checking(mutex_);
+    forget_silent(std::chrono::steady_clock::now());
     std::erase_if(awaited, [this](const auto& each) { return !silent_at_.contains(each.first); });
-    if (awaited.empty()) return;
-    lock.unlock();
-    std::this_thread::sleep_for(kPause);
-    lock.lock();
-  }
+    return awaited.empty();
+  });
 }
 
 }  // namespace quorate

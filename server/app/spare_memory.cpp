@@ -3,11 +3,11 @@
 #include <sys/mman.h>
 
 #include <chrono>
-#include <condition_variable>
 #include <cstddef>
 #include <cstdlib>
-#include <mutex>
 #include <stop_token>
+
+#include "core/util/waiting.hpp"
 
 // tcmalloc's own interface. Builds with sanitizers have another allocator.
 extern "C" {
@@ -34,10 +34,7 @@ void prepare_huge_pages() {
 }
 
 void watch(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any wake;
-  while (!wake.wait_for(lock, stop, kInterval, [] { return false; }) && !stop.stop_requested()) {
+  while (sleep_unless_stopped(stop, kInterval)) {
     std::size_t spare = 0;
     MallocExtension_GetNumericProperty("tcmalloc.pageheap_free_bytes", &spare);
     if (spare > kKeptBytes) MallocExtension_ReleaseFreeMemory();

@@ -7,8 +7,8 @@
 #include <functional>
 #include <future>
 #include <stdexcept>
-#include <thread>
 
+#include "core/util/waiting.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 
 namespace quorate {
@@ -130,10 +130,8 @@ class Demo {
   void initialise() {
     title("A cluster is initialised");
     open();
-    const Deadline deadline = in_seconds(10);
-    while (!cluster_->coordinator().check_ready() && std::chrono::steady_clock::now() < deadline) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    }
+    poll_until(in_seconds(10), std::chrono::milliseconds(10),
+               [this] { return cluster_->coordinator().check_ready().has_value(); });
     const ClusterStatus status = cluster_->coordinator().known_status();
     expect(!status.leader.empty(), "a leader is elected");
     say("Three nodes, each a SQLite file with its own log: " + (directory_ / "n1.db").string() +

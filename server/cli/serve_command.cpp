@@ -6,19 +6,18 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <functional>
 #include <iostream>
-#include <mutex>
 #include <stop_token>
 #include <thread>
 
 #include "common/csv/csv_compat.hpp"
 #include "common/process/logging.hpp"
 #include "core/util/memory_budget.hpp"
+#include "core/util/waiting.hpp"
 #include "server/access/first_admin.hpp"
 #include "server/app/access_options.hpp"
 #include "server/app/api.hpp"
@@ -136,11 +135,7 @@ class ShutdownWatchdog {
  public:
   explicit ShutdownWatchdog(std::chrono::milliseconds time)
       : thread_([time](const std::stop_token& stopped) {
-          std::mutex mutex;
-          std::unique_lock lock(mutex);
-          std::condition_variable_any wake;
-          if (wake.wait_for(lock, stopped, time, [] { return false; }) || stopped.stop_requested())
-            return;
+          if (!sleep_unless_stopped(stopped, time)) return;
           spdlog::warn(
               "a statement or a disk does not come to an end: exiting without waiting for it");
           std::_Exit(EXIT_SUCCESS);

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "config/setting_values.hpp"
+#include "core/util/waiting.hpp"
 #include "server/cluster/cluster_member_impl.hpp"
 #include "server/peer/peer_probe.hpp"
 
@@ -76,7 +77,7 @@ void ClusterMember::Impl::watch_for_move(const std::stop_token& stop, const Memb
         return branch.note_moved();
       }
     }
-    std::this_thread::sleep_for(kMoveLookPause);
+    sleep_unless_stopped(stop, kMoveLookPause);
   }
 }
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <thread>
 
+#include "core/util/waiting.hpp"
 #include "server/cluster/local_nodes_impl.hpp"
 #include "server/cluster/node_databases.hpp"
 
@@ -224,11 +224,11 @@ void LocalNodes::Impl::wait_until_applied() {
   const auto is_behind = [commit](const auto& each) {
     return each.second.node && !each.second.node->has_applied_all(commit);
   };
-  while (std::ranges::any_of(runtimes, is_behind) && std::chrono::steady_clock::now() < deadline) {
-    lock.unlock();
-    std::this_thread::sleep_for(kApplyPause);
-    lock.lock();
-  }
+  lock.unlock();
+  poll_until(deadline, kApplyPause, [&] {
+    const std::lock_guard checking(mutex);
+    return std::ranges::none_of(runtimes, is_behind);
+  });
 }
 
 // Stops all nodes at once, so that none is elected leader in the meantime and appends entries that

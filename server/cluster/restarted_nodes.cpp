@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/util/backoff.hpp"
 #include "server/cluster/local_nodes_impl.hpp"
 
 namespace quorate {
@@ -94,8 +95,9 @@ void LocalNodes::Impl::try_again(const std::string& id, std::chrono::millisecond
     if (opened.error().code == ErrorCode::not_found && has_whole_cluster()) return join_once(id);
     spdlog::warn("node {} stays down: {}", id, opened.error().message);
     coordinator->detach(id, state_of(opened.error().code), opened.error().message);
-    const auto longer = std::max(2 * delay, config.timing.restart_delay);
-    try_again(id, std::min(longer, config.timing.max_restart_delay));
+    const Backoff<> backoff{.first = config.timing.restart_delay,
+                            .longest = config.timing.max_restart_delay};
+    try_again(id, backoff.after(delay));
   });
 }
 

@@ -4,13 +4,12 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <chrono>
-#include <condition_variable>
 #include <exception>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "core/util/waiting.hpp"
 #include "server/health/health.hpp"
 
 namespace quorate {
@@ -47,9 +46,6 @@ void HealthNotifier::stop() {
 void HealthNotifier::run(const std::stop_token& stop) {
   const auto ready_by = std::chrono::steady_clock::now() + kLongestWaitForReads;
   bool is_ready = false;
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any wake;
   while (!stop.stop_requested()) {
     std::optional<Health> health;
     boost::asio::co_spawn(context_, judge_health(services_, {}),
@@ -65,8 +61,7 @@ void HealthNotifier::run(const std::stop_token& stop) {
     } else {
       manager_.report_status(status);
     }
-    wake.wait_for(lock, stop, is_ready || is_due ? kPauseBetweenReports : kPauseUntilReady,
-                  [] { return false; });
+    sleep_unless_stopped(stop, is_ready || is_due ? kPauseBetweenReports : kPauseUntilReady);
   }
 }
 

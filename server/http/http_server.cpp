@@ -9,14 +9,12 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <thread>
 #include <vector>
 
 #include "config/setting_values.hpp"
+#include "core/util/waiting.hpp"
 #include "server/http/connection_registry.hpp"
 #include "server/http/session.hpp"
 
@@ -93,14 +91,11 @@ struct HttpServer::Impl {
 // Short reads run on the threads that serve connections. If a disk hangs, they may all be blocked,
 // although most requests do not need that disk.
 void HttpServer::Impl::supervise(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any wake;
-  std::unique_lock lock(mutex);
   while (!stop.stop_requested()) {
     const auto responding = std::make_shared<std::vector<std::atomic<bool>>>(loops.size());
     for (std::size_t i = 0; i < loops.size(); ++i)
       asio::post(loops[i].io, [responding, i] { (*responding)[i] = true; });
-    wake.wait_for(lock, stop, kBlockedTime, [] { return false; });
+    sleep_unless_stopped(stop, kBlockedTime);
     for (std::size_t i = 0; i < loops.size() && !stop.stop_requested(); ++i) {
       const bool may_add = threads.size() < options.io_threads + kMaxExtraThreads;
       if ((*responding)[i] || !may_add) continue;

@@ -2,6 +2,8 @@
 
 #include <chrono>
 
+#include "core/util/waiting.hpp"
+
 namespace quorate {
 namespace {
 
@@ -33,8 +35,8 @@ void OverdueResults::unlink(Entry& entry) {
 }
 
 void OverdueResults::watch(const std::stop_token& stop) {
-  std::unique_lock lock(mutex_);
-  while (!wake_.wait_for(lock, stop, kInterval, [] { return false; }) && !stop.stop_requested()) {
+  while (sleep_unless_stopped(stop, kInterval)) {
+    const std::lock_guard lock(mutex_);
     const Deadline now = std::chrono::steady_clock::now();
     for (Entry* entry = first_; entry != nullptr;) {
       Entry* const next = entry->next_;

@@ -1,7 +1,6 @@
 // Ends the wait for results that do not arrive, for example because a disk hangs. Thread-safe.
 #pragma once
 
-#include <condition_variable>
 #include <mutex>
 #include <thread>
 
@@ -42,7 +41,6 @@ class OverdueResults {
   void watch(const std::stop_token& stop);
 
   std::mutex mutex_;
-  std::condition_variable_any wake_;
   // Guarded by mutex_.
   Entry* first_ = nullptr;
   std::jthread thread_;

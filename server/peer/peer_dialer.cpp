@@ -7,10 +7,10 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/connect.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
 #include "config/setting_values.hpp"
+#include "core/util/backoff.hpp"
 
 namespace quorate {
 
@@ -139,7 +139,8 @@ asio::awaitable<void> PeerDialer::settled(NodeId node) {
 // --- dialing ---
 
 asio::awaitable<void> PeerDialer::run(TargetPtr target) {
-  auto retry = times_.min_retry;
+  const Backoff<> backoff{.first = times_.min_retry, .longest = times_.max_retry};
+  auto retry = backoff.first;
   while (target->is_wanted) {
     if (!is_connected(*target)) co_await call(target);
     if (!target->is_wanted) co_return;
@@ -157,11 +158,11 @@ asio::awaitable<void> PeerDialer::run(TargetPtr target) {
     }
     const bool held = connected && std::chrono::steady_clock::now() - since >= times_.max_retry;
     if (held || std::exchange(target->is_changed, false)) {
-      retry = times_.min_retry;
+      retry = backoff.first;
     } else if (!is_connected(*target)) {
       target->wake.expires_after(retry);
       co_await target->wake.async_wait(kNoThrow);
-      retry = std::min(2 * retry, times_.max_retry);
+      retry = backoff.after(retry);
     }
   }
 }

@@ -6,8 +6,10 @@
 #include <iterator>
 #include <utility>
 
+#include "core/util/backoff.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/version.hpp"
+#include "core/util/waiting.hpp"
 #include "server/http/url_text.hpp"
 #include "server/telemetry/otlp_client.hpp"
 #include "server/telemetry/otlp_json.hpp"
@@ -22,8 +24,7 @@ constexpr std::size_t kMostWaiting = 20'000;
 // They make a request of less than 1 MB.
 constexpr std::size_t kBatchSpans = 2'000;
 constexpr milliseconds kPause{1'000};
-constexpr milliseconds kFirstBackoff{250};
-constexpr milliseconds kLongestBackoff{30'000};
+constexpr Backoff<> kExportBackoff{.first = milliseconds(250), .longest = milliseconds(30'000)};
 // For one batch.
 constexpr std::chrono::seconds kTimeToRetry{300};
 constexpr milliseconds kTimeToEnd{1'000};
@@ -90,7 +91,7 @@ std::string TraceExporter::take_batch() {
 
 bool TraceExporter::deliver(const std::string& batch, const std::stop_token& stop) {
   const Clock::time_point until = Clock::now() + kTimeToRetry;
-  for (milliseconds backoff = kFirstBackoff;; backoff = std::min(backoff * 2, kLongestBackoff)) {
+  for (milliseconds backoff = kExportBackoff.first;; backoff = kExportBackoff.after(backoff)) {
     const ExportOutcome outcome = post_traces(options_, batch, options_.timeout, &is_stopping_);
     if (!outcome.is_transient) {
       report(outcome.problem, "not retrying");
@@ -102,9 +103,7 @@ bool TraceExporter::deliver(const std::string& batch, const std::stop_token& sto
     const bool gives_up = Clock::now() + pause > until;
     report(outcome.problem, gives_up ? "dropping the spans" : "retrying");
     // The collector needs the pause, whichever batch comes next.
-    std::unique_lock lock(mutex_);
-    wake_.wait_for(lock, stop, pause, [] { return false; });
-    if (gives_up || stop.stop_requested()) return gives_up;
+    if (!sleep_unless_stopped(stop, pause) || gives_up) return gives_up;
   }
 }
 

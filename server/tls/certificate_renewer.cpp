@@ -3,11 +3,10 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <ctime>
-#include <mutex>
 
 #include "common/secrets/small_files.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -23,11 +22,7 @@ CertificateRenewer::CertificateRenewer(const CertificateAuthority& authority,
                                        std::set<std::string> files, std::vector<std::string> hosts)
     : authority_(&authority), files_(std::move(files)), hosts_(std::move(hosts)) {
   thread_ = std::jthread([this, pause = renew_all()](const std::stop_token& stop) mutable {
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    std::condition_variable_any wake;
-    while (!wake.wait_for(lock, stop, pause, [&stop] { return stop.stop_requested(); }))
-      pause = renew_all();
+    while (sleep_unless_stopped(stop, pause)) pause = renew_all();
   });
 }
 

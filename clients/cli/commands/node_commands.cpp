@@ -5,13 +5,13 @@
 #include <chrono>
 #include <cstdlib>
 #include <iostream>
-#include <thread>
 
 #include "clients/cli/status/cluster_table.hpp"
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/duration_option.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -121,20 +121,19 @@ std::string what_is_awaited(const JsonTree& cluster, const NodeFlags& flags) {
 int wait_for_nodes(NodeFlags& flags) {
   flags.server.options.time = kNodeStatusTime;
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(flags.timeout_s);
-  while (true) {
+  bool is_refused = false;
+  std::string why;
+  const bool is_over = poll_until(deadline, kNodeWaitPause, [&] {
     const Result<JsonTree> cluster = flags.server.learn_nodes();
-    const bool is_refused = !cluster && (cluster.error().code == ErrorCode::not_permitted ||
-                                         cluster.error().code == ErrorCode::malformed_request ||
-                                         cluster.error().code == ErrorCode::identity_mismatch);
-    if (is_refused) return report_failure(cluster.error().message);
-    const std::string why = cluster ? what_is_awaited(*cluster, flags) : cluster.error().message;
-    if (why.empty()) return EXIT_SUCCESS;
-    if (std::chrono::steady_clock::now() >= deadline) {
-      return report_failure("Timed out after " + std::to_string(flags.timeout_s) + " s. " +
-                            on_one_line(why));
-    }
-    std::this_thread::sleep_for(kNodeWaitPause);
-  }
+    is_refused = !cluster && (cluster.error().code == ErrorCode::not_permitted ||
+                              cluster.error().code == ErrorCode::malformed_request ||
+                              cluster.error().code == ErrorCode::identity_mismatch);
+    why = cluster ? what_is_awaited(*cluster, flags) : cluster.error().message;
+    return is_refused || why.empty();
+  });
+  if (is_over) return is_refused ? report_failure(why) : EXIT_SUCCESS;
+  return report_failure("Timed out after " + std::to_string(flags.timeout_s) + " s. " +
+                        on_one_line(why));
 }
 
 }  // namespace

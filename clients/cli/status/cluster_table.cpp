@@ -13,6 +13,7 @@
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "common/process/escaped_output.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -136,14 +137,13 @@ bool lacks_given_node(ApiClient& server) {
 // Returns the last status, or why there was none.
 Result<JsonTree> wait_for_all_nodes(Flags& flags) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(flags.wait_s);
-  while (true) {
-    Result<JsonTree> cluster = ask_given_node_first(flags.server);
-    const bool is_over = cluster
-                             ? serves_with_all_nodes(*cluster) && !lacks_given_node(flags.server)
-                             : cluster.error().code == ErrorCode::not_permitted;
-    if (is_over || std::chrono::steady_clock::now() >= deadline) return cluster;
-    std::this_thread::sleep_for(kWaitPause);
-  }
+  Result<JsonTree> cluster;
+  poll_until(deadline, kWaitPause, [&] {
+    cluster = ask_given_node_first(flags.server);
+    return cluster ? serves_with_all_nodes(*cluster) && !lacks_given_node(flags.server)
+                   : cluster.error().code == ErrorCode::not_permitted;
+  });
+  return cluster;
 }
 
 int show_status(Flags& flags) {

@@ -2,9 +2,9 @@
 
 #include <sqlite3.h>
 
-#include <thread>
 #include <utility>
 
+#include "core/util/waiting.hpp"
 #include "engines/common/statement_reach.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
@@ -29,14 +29,14 @@ bool PastReader::is_obsolete() const {
 // The state database takes each entry just after the database does.
 Result<HistoryPage> PastReader::read_until(std::uint64_t index, const HistoryQuery& query,
                                            Deadline deadline) {
-  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(1))) {
-    if (file_->closing) return fail(ErrorCode::shutting_down, "The node has stopped.");
-    if (std::chrono::steady_clock::now() > deadline) {
-      return fail(ErrorCode::statement_timeout,
-                  "The changes since that index could not be read in time. Ask for a later one.");
-    }
-    if (file_->stored_index >= index) return reader_.read_history(query);
+  const bool is_over = poll_until(deadline, std::chrono::milliseconds(1),
+                                  [&] { return file_->closing || file_->stored_index >= index; });
+  if (file_->closing) return fail(ErrorCode::shutting_down, "The node has stopped.");
+  if (!is_over || std::chrono::steady_clock::now() > deadline) {
+    return fail(ErrorCode::statement_timeout,
+                "The changes since that index could not be read in time. Ask for a later one.");
   }
+  return reader_.read_history(query);
 }
 
 Result<void> PastReader::catch_up(Deadline deadline) {

@@ -1,9 +1,7 @@
 #include "server/api/admin/account_changes.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-
 #include "server/api/handler_tools.hpp"
+#include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
 
 namespace quorate {
@@ -21,15 +19,6 @@ Result<void> check_admin_remains(const Accounts& before, const Accounts& after) 
               "Create the first user as an admin with a password.");
 }
 
-template <typename Condition>
-boost::asio::awaitable<void> wait_until(Condition is_met, Deadline deadline) {
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (!is_met() && std::chrono::steady_clock::now() < deadline) {
-    pause.expires_after(kLookTime);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-}
-
 }  // namespace
 
 std::unexpected<Error> no_user(const std::string& name) {
@@ -40,7 +29,7 @@ boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Cluster& clu
                                                               const CoreLimits& limits) {
   SharedAccounts known;
   const auto look = [&] { return (known = cluster.known_accounts()) != nullptr; };
-  co_await wait_until(look, deadline_after(limits.default_timeout));
+  co_await async_poll_until(deadline_after(limits.default_timeout), kLookTime, look);
   if (known) co_return known;
   co_return fail(ErrorCode::node_unavailable,
                  "This process has not heard from a leader yet, so it does not know the users.");
@@ -90,7 +79,7 @@ boost::asio::awaitable<Result<std::uint64_t>> change_accounts(ServerProcess& pro
       const SharedAccounts now = process.cluster.known_accounts();
       return now && now->version() > (*known)->version();
     };
-    co_await wait_until(has_followed, deadline);
+    co_await async_poll_until(deadline, kLookTime, has_followed);
     if (!is_outdated || std::chrono::steady_clock::now() >= deadline) co_return index;
   }
 }

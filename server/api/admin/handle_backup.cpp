@@ -1,8 +1,5 @@
 // GET /v1/backup, POST /v1/restore
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -13,6 +10,7 @@
 #include "server/api/admin/pending_base.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
+#include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
 
 namespace quorate {
@@ -81,12 +79,10 @@ boost::asio::awaitable<std::set<std::string>> nodes_at(Cluster& cluster, std::ui
 boost::asio::awaitable<void> wait_for_nodes(Cluster& cluster, const std::set<std::string>& ids,
                                             std::uint64_t index) {
   const Deadline deadline = deadline_after(kFollowTime);
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   while (std::chrono::steady_clock::now() < deadline) {
     const std::set<std::string> ready = co_await nodes_at(cluster, index);
     if (std::ranges::includes(ready, ids)) break;
-    pause.expires_after(kFollowPause);
-    co_await pause.async_wait(boost::asio::use_awaitable);
+    co_await async_sleep(kFollowPause);
   }
 }
 

@@ -1,14 +1,12 @@
 #include "server/api/admin/pending_base.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/running_digest.hpp"
+#include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
 
 namespace quorate {
@@ -82,14 +80,12 @@ Result<PendingBase> PendingBase::for_restore(ServerProcess& process, const HttpR
 awaitable<Result<PendingBase>> PendingBase::for_creation(ServerProcess& process,
                                                          const HttpRequest& request, Target target,
                                                          Deadline deadline) {
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   while (std::chrono::steady_clock::now() < deadline && !process.stopping) {
     for (std::size_t number = kFirstCreationSlot; number < process.bases.size(); ++number) {
       RequestSlot slot(process.bases.at(number).taken, 1);
       if (slot.is_acquired()) co_return begin(process, request, target, number, std::move(slot));
     }
-    pause.expires_after(kInstallPause);
-    co_await pause.async_wait(boost::asio::use_awaitable);
+    co_await async_sleep(kInstallPause);
   }
   co_return fail(ErrorCode::overloaded,
                  "Too many databases are being forked or imported. Retry shortly.");
@@ -194,11 +190,9 @@ awaitable<Result<void>> catch_up_locally(const DatabaseAccess& access) {
 
 awaitable<void> wait_for_content(const DatabaseAccess& access, std::uint64_t index) {
   const Deadline deadline = deadline_after(kInstallTime);
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   bool is_over = false;
   while (!is_over && std::chrono::steady_clock::now() < deadline) {
-    pause.expires_after(kInstallPause);
-    co_await pause.async_wait(boost::asio::use_awaitable);
+    co_await async_sleep(kInstallPause);
     const Deadline soon = std::min(deadline, deadline_after(access.limits.default_timeout));
     const Result<std::uint64_t> seen =
         co_await read_index(access.database, ReadConsistency::linearizable, index, soon);

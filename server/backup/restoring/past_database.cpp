@@ -1,15 +1,14 @@
 #include "server/backup/restoring/past_database.hpp"
 
 #include <algorithm>
-#include <condition_variable>
 #include <future>
-#include <mutex>
 #include <thread>
 #include <utility>
 
 #include "core/cluster/database_info.hpp"
 #include "core/storage/backed_up.hpp"
 #include "core/util/unix_time.hpp"
+#include "core/util/waiting.hpp"
 #include "server/backup/restoring/database_restore.hpp"
 
 namespace quorate {
@@ -148,11 +147,7 @@ Result<void> copy_past_database(Cluster& cluster, const BackupOptions& options,
   if (!opened) return fail(ErrorCode::io_error, opened.error().message);
   BackupStore& store = **opened;
   const std::jthread watch([&](const std::stop_token& stop) {
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    std::condition_variable_any never;
-    while (!stop.stop_requested() && !never.wait_for(lock, stop, kPastLookTime, is_cancelled)) {
-    }
+    while (!stop.stop_requested() && !is_cancelled()) sleep_unless_stopped(stop, kPastLookTime);
     store.is_cancelled = true;
   });
   return PastCopy(cluster, store, wanted).run(options.every, target);

@@ -18,6 +18,7 @@
 
 #include "core/util/digest.hpp"
 #include "core/util/unix_time.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -147,7 +148,7 @@ std::jthread run_as_restore_check(const fs::path& directory) {
   };
   end_if_full();
   return std::jthread([end_if_full](const std::stop_token& stop) {
-    for (; !stop.stop_requested(); std::this_thread::sleep_for(kSpaceLookTime)) end_if_full();
+    for (; !stop.stop_requested(); sleep_unless_stopped(stop, kSpaceLookTime)) end_if_full();
   });
 }
 

@@ -4,11 +4,12 @@
 #include <boost/url/pct_string_view.hpp>
 #include <charconv>
 #include <set>
-#include <thread>
 
 #include "common/json/base64.hpp"
+#include "core/util/backoff.hpp"
 #include "core/util/hex.hpp"
 #include "core/util/random_number.hpp"
+#include "core/util/waiting.hpp"
 #include "server/backup/stores/aws/aws_signature.hpp"
 #include "server/backup/stores/aws/s3_errors.hpp"
 #include "server/backup/stores/aws/xml_texts.hpp"
@@ -22,8 +23,8 @@ constexpr std::chrono::seconds kFirstSilence{10};
 // No attempt begins later than this after the first.
 constexpr std::chrono::seconds kAttemptsTime{120};
 constexpr std::chrono::seconds kFirstAttemptsTime{15};
-constexpr std::chrono::milliseconds kFirstPause{100};
-constexpr std::chrono::milliseconds kLongestPause{20'000};
+constexpr Backoff<> kS3Backoff{.first = std::chrono::milliseconds(100),
+                               .longest = std::chrono::milliseconds(20'000)};
 constexpr std::chrono::milliseconds kCancelTime{10};
 constexpr int kUsualAttempts = 8;
 constexpr int kMostAttempts = 30;
@@ -139,12 +140,10 @@ Result<std::string> S3Store::send_once(FetchRequest& request, const std::string&
 }
 
 bool S3Store::pause_after(int attempt) const {
-  const auto longest = std::min(kFirstPause * (1L << (attempt - 1)), kLongestPause);
+  const auto longest = kS3Backoff.after_failures(attempt);
   const auto share = static_cast<long>(random_number() % 501);
   const auto until = std::chrono::steady_clock::now() + longest * (500 + share) / 1'000;
-  while (!is_cancelled && std::chrono::steady_clock::now() < until)
-    std::this_thread::sleep_for(kCancelTime);
-  return !is_cancelled;
+  return !poll_until(until, kCancelTime, [this] { return is_cancelled.load(); });
 }
 
 Result<void> S3Store::put(const std::string& name, std::string_view bytes) {

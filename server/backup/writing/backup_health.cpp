@@ -5,12 +5,14 @@
 #include <algorithm>
 
 #include "core/storage/backed_up.hpp"
+#include "core/util/backoff.hpp"
 #include "core/util/unix_time.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::chrono::seconds kLongestQuiet{3'600};
+constexpr Backoff<std::chrono::seconds> kQuietBackoff{.first = std::chrono::seconds(1),
+                                                      .longest = std::chrono::seconds(3'600)};
 // A backup is late once it lacks so many rounds, and at least so much time.
 constexpr int kRoundsUntilLate = 10;
 constexpr std::chrono::milliseconds kTimeUntilLate{5'000};
@@ -50,9 +52,8 @@ void BackupHealth::note_failure(const Error& error) {
   spdlog::log(is_news ? spdlog::level::err : spdlog::level::debug,
               "the backup is not up to date: {}", error.message);
   if (!is_news) return;
-  logged = {.message = error.message,
-            .quiet_until = now + logged.pause,
-            .pause = std::min(2 * logged.pause, kLongestQuiet)};
+  const std::chrono::seconds pause = kQuietBackoff.after(logged.pause);
+  logged = {.message = error.message, .quiet_until = now + pause, .pause = pause};
 }
 
 void BackupHealth::note_complete(std::int64_t time_ms) {

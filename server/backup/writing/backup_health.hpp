@@ -53,7 +53,7 @@ class BackupHealth {
     // Another message is not logged before that. The pause doubles each time, because a message may
     // name another file at each attempt.
     std::chrono::steady_clock::time_point quiet_until;
-    std::chrono::seconds pause{1};
+    std::chrono::seconds pause{0};
   };
   std::optional<Logged> logged_;
 };

@@ -1,10 +1,9 @@
 #include "server/backup/writing/roster_keeper.hpp"
 
-#include <condition_variable>
 #include <future>
-#include <mutex>
 
 #include "core/history/history_query.hpp"
+#include "core/util/waiting.hpp"
 #include "server/backup/writing/backup_roster.hpp"
 
 namespace quorate {
@@ -58,12 +57,9 @@ std::jthread keep_backup_roster(RunningCluster& running, bool has_setting) {
   const ClusterConfig& config = running.config();
   if (config.member.id.empty() || config.nodes.empty() || config.nodes.front().witness) return {};
   return std::jthread([&running, has_setting](const std::stop_token& stop) {
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    std::condition_variable_any wake;
     std::chrono::milliseconds pause = kFirstRosterPause;
     std::uint64_t settled_index = 0;
-    while (!wake.wait_for(lock, stop, pause, [&stop] { return stop.stop_requested(); })) {
+    while (sleep_unless_stopped(stop, pause)) {
       const std::uint64_t index = running.database().applied_index();
       if (index == settled_index || !running.cluster().check_ready()) continue;
       if (update_roster(running, has_setting, stop)) settled_index = index;

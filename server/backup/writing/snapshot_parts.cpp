@@ -7,6 +7,7 @@
 #include "core/coordinator/coordinator.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
+#include "core/util/backoff.hpp"
 #include "core/util/unix_time.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "server/backup/format/log_cutter.hpp"
@@ -95,7 +96,8 @@ std::unique_ptr<SnapshotParts> stream_snapshot_parts(DatabaseDirectory& database
 
 FailedSnapshot FailedSnapshot::after(const std::optional<FailedSnapshot>& former, Error error,
                                      std::chrono::milliseconds every) {
-  const auto pause = std::min(2 * (former ? former->pause : every), kLongestSnapshotPause);
+  const Backoff<> backoff{.first = 2 * every, .longest = kLongestSnapshotPause};
+  const auto pause = backoff.after(former ? former->pause : std::chrono::milliseconds(0));
   return {.error = std::move(error), .pause = pause, .next_ms = unix_ms() + pause.count()};
 }
 

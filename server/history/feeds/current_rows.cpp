@@ -10,6 +10,7 @@
 #include "server/api/query/result_body.hpp"
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/feeds/subscription.hpp"
+#include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
 #include "server/rows/row_page.hpp"
 
@@ -36,7 +37,7 @@ RowAnswer<SharedSlots::Slot> wait_for_slot(const ServerProcess& process, const H
     if (deadline_after(2 * kStreamRetryPause) >= deadline || process.stopping ||
         has_client_left(request))
       co_return fail(ErrorCode::overloaded, "Too many results are being streamed. Retry shortly.");
-    co_await pause_subscriber(kStreamRetryPause);
+    co_await async_sleep(kStreamRetryPause);
   }
 }
 

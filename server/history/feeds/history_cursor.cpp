@@ -4,6 +4,7 @@
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/feeds/feed_start.hpp"
 #include "server/history/history_access.hpp"
+#include "server/http/async_waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -66,7 +67,7 @@ awaitable<OrProblem<CursorStep>> HistoryCursor::read_for_client(Deadline wait_un
 
 awaitable<Result<CursorStep>> HistoryCursor::read(Deadline wait_until) {
   if (must_wait_) co_await options_.subscription->wait(wait_until);
-  if (std::exchange(must_pause_, false)) co_await pause_subscriber(kCursorPause);
+  if (std::exchange(must_pause_, false)) co_await async_sleep(kCursorPause);
   if (std::exchange(must_yield_, false)) co_await boost::asio::post(boost::asio::use_awaitable);
   Result<Step> step = co_await try_read();
   head_.reset();

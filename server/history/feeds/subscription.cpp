@@ -38,11 +38,6 @@ bool has_client_left(const HttpRequest& request) {
   return request.context.is_abandoned && *request.context.is_abandoned;
 }
 
-boost::asio::awaitable<void> pause_subscriber(std::chrono::milliseconds time) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, time);
-  co_await timer.async_wait(boost::asio::use_awaitable);
-}
-
 std::unexpected<HttpResponse> problem_of(const Error& error, const HttpRequest& request) {
   return std::unexpected(problem_response(error, request.context.id));
 }

@@ -44,7 +44,6 @@ class Subscription {
 // A long poll looks this often whether its client is still there.
 inline constexpr std::chrono::seconds kPollLookEvery{1};
 bool has_client_left(const HttpRequest& request);
-boost::asio::awaitable<void> pause_subscriber(std::chrono::milliseconds time);
 
 // The problem may be one that no Error stands for, such as a position that has expired.
 template <typename T>

@@ -6,6 +6,7 @@
 #include <exception>
 #include <utility>
 
+#include "core/util/backoff.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
@@ -14,6 +15,7 @@
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/position_stamp.hpp"
 #include "server/history/webhooks/webhook_signature.hpp"
+#include "server/http/async_waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -35,14 +37,13 @@ constexpr std::uint64_t kAmpleHistoryBytes = 64UL * 1024 * 1024;
 // The position is saved early once this share of the history's size has been passed.
 constexpr std::uint64_t kUnsavedShare = 4;
 constexpr std::chrono::milliseconds kFirstRetryPause{500};
-constexpr std::uint64_t kMostDoublings = 30;
 constexpr long kGone = 410;
 constexpr long kContentTooLarge = 413;
 
 std::chrono::milliseconds retry_pause(std::uint64_t attempts, std::chrono::seconds retry_after,
                                       std::chrono::milliseconds longest) {
-  const std::int64_t factor = std::int64_t{1} << std::min(attempts - 1, kMostDoublings);
-  const std::chrono::milliseconds full = std::min(kFirstRetryPause * factor, longest);
+  const Backoff<> backoff{.first = kFirstRetryPause, .longest = longest};
+  const std::chrono::milliseconds full = backoff.after_failures(attempts);
   const std::chrono::milliseconds jitter(random_number() % (full.count() / 2 + 1));
   const auto asked = std::min(retry_after, std::chrono::ceil<std::chrono::seconds>(longest));
   return std::clamp<std::chrono::milliseconds>(asked, full - jitter, longest);
@@ -152,7 +153,7 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
     if (step != Step::caught_up) continue;
     note_success(std::nullopt);
     if (!std::exchange(has_delivered, false) && keep_bytes_ >= kAmpleHistoryBytes)
-      co_await pause_subscriber(kUninterestedPause);
+      co_await async_sleep(kUninterestedPause);
   }
 }
 

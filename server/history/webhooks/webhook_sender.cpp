@@ -13,6 +13,7 @@
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/database_marks.hpp"
+#include "server/http/async_waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -33,7 +34,7 @@ boost::asio::awaitable<Result<T>> await_until_stop(const std::atomic<bool>& is_s
     if (is_stopping) deadline = std::min(deadline, deadline_after(kLastSaveTime));
     if (std::chrono::steady_clock::now() >= deadline)
       co_return fail(ErrorCode::deadline_exceeded, "The database did not respond in time.");
-    co_await pause_subscriber(std::chrono::milliseconds(5));
+    co_await async_sleep(std::chrono::milliseconds(5));
   }
   co_return result.get();
 }
