@@ -11,6 +11,7 @@
 #include "server/api/served_databases.hpp"
 #include "server/backup/writing/backup_keeper.hpp"
 #include "server/cluster/running_cluster.hpp"
+#include "server/health/judged_process.hpp"
 
 namespace quorate {
 
@@ -18,6 +19,14 @@ class CertificateAuthority;
 class NodeGate;
 
 struct ClusterServices {
+  JudgedProcess judged() const {
+    return {.running = running,
+            .cluster = process.cluster,
+            .main = main.access.database,
+            .is_shared = main.access.dialect == SqlDialect::postgres,
+            .draining = process.draining};
+  }
+
   RunningCluster& running;
   ServerProcess& process;
   const ApiLimits& limits;

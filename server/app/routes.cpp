@@ -7,6 +7,7 @@
 #include "server/api/query/query_handlers.hpp"
 #include "server/api/router.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
+#include "server/app/metrics_handler.hpp"
 #include "server/history/feeds/change_handlers.hpp"
 #include "server/history/history_handlers.hpp"
 #include "server/history/shapes/shape_handlers.hpp"

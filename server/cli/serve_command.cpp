@@ -23,6 +23,7 @@
 #include "server/app/api.hpp"
 #include "server/app/history_services.hpp"
 #include "server/app/node_credentials.hpp"
+#include "server/app/planned_stop.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restoring/restore_upload.hpp"
 #include "server/backup/writing/roster_keeper.hpp"
@@ -32,7 +33,6 @@
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
 #include "server/health/health_notifier.hpp"
-#include "server/health/planned_stop.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
 #include "server/legacy/sql_log_upgrade.hpp"
@@ -301,7 +301,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
     });
   }
   std::jthread roster = keep_backup_roster(**cluster, !config.backup.to.empty());
-  HealthNotifier notifier(manager, services);
+  HealthNotifier notifier(manager, services.judged());
   wait_for_ending_signal([&] {
     manager.report_reloading();
     reload(read_config, loaded.given, settings, activities);

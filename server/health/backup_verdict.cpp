@@ -32,15 +32,15 @@ void note_lacking_nodes(ClusterStatus& status, const std::vector<std::string>& l
 
 }  // namespace
 
-boost::asio::awaitable<std::optional<std::size_t>> judge_backup_settings(
-    const ClusterServices& services, Health& health) {
+boost::asio::awaitable<std::optional<std::size_t>> judge_backup_settings(JudgedProcess process,
+                                                                         Health& health) {
   // The nodes of one process share its settings.
-  if (services.running.config().member.id.empty()) co_return 0;
+  if (process.running.config().member.id.empty()) co_return 0;
   if (!health.can_read.is_ok()) co_return std::nullopt;
   const Deadline deadline = std::chrono::steady_clock::now() + kRosterReadTime;
-  auto start = [&services, deadline](Database::Callback<QueryResponse> done) {
-    services.main.access.database.query(to_query(HistoryQuery{.wants_notes = true}),
-                                        {.deadline = deadline}, std::move(done));
+  auto start = [&process, deadline](Database::Callback<QueryResponse> done) {
+    process.main.query(to_query(HistoryQuery{.wants_notes = true}), {.deadline = deadline},
+                       std::move(done));
   };
   Result<QueryResponse> read = co_await await_result<QueryResponse>(deadline, std::move(start));
   if (!read) co_return std::nullopt;

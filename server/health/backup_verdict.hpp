@@ -11,7 +11,7 @@ namespace quorate {
 
 // Marks the backup in `health` as failing if so, and tells why in the details of those nodes.
 // Returns their number, or nullopt if this process cannot read. Takes at most a second.
-boost::asio::awaitable<std::optional<std::size_t>> judge_backup_settings(
-    const ClusterServices& services, Health& health);
+boost::asio::awaitable<std::optional<std::size_t>> judge_backup_settings(JudgedProcess process,
+                                                                         Health& health);
 
 }  // namespace quorate

@@ -22,17 +22,16 @@ HealthReason reason_of_unreadiness(ErrorCode code) {
 }
 
 // The read describes a table, because a statement would count in the metrics as a client's.
-boost::asio::awaitable<Verdict> judge_reads_until(const ServerProcess& process, Database& database,
-                                                  Deadline deadline) {
+boost::asio::awaitable<Verdict> judge_reads_until(JudgedProcess process, Deadline deadline) {
   if (process.draining)
     co_return Verdict{.reason = HealthReason::stopping, .detail = "This server is shutting down."};
   if (const Result<void> ready = process.cluster.check_ready(); !ready) {
     co_return Verdict{.reason = reason_of_unreadiness(ready.error().code),
                       .detail = ready.error().message};
   }
-  auto start = [&database, deadline](Database::Callback<QueryResponse> done) {
-    database.query({.kind = QueryKind::schema, .sql = "_cluster_meta", .deadline = deadline},
-                   {.deadline = deadline}, std::move(done));
+  auto start = [&process, deadline](Database::Callback<QueryResponse> done) {
+    process.main.query({.kind = QueryKind::schema, .sql = "_cluster_meta", .deadline = deadline},
+                       {.deadline = deadline}, std::move(done));
   };
   const Result<QueryResponse> read =
       co_await await_result<QueryResponse>(deadline, std::move(start));
@@ -48,24 +47,21 @@ boost::asio::awaitable<Verdict> judge_reads_until(const ServerProcess& process, 
 
 }  // namespace
 
-boost::asio::awaitable<Verdict> judge_reads(const ServerProcess& process, Database& database) {
-  return judge_reads_until(process, database, std::chrono::steady_clock::now() + kHealthTime);
+boost::asio::awaitable<Verdict> judge_reads(JudgedProcess process) {
+  return judge_reads_until(process, std::chrono::steady_clock::now() + kHealthTime);
 }
 
-boost::asio::awaitable<Health> judge_health(const ClusterServices& services,
-                                            RequestContext context) {
+boost::asio::awaitable<Health> judge_health(JudgedProcess process, RequestContext context) {
   const Deadline deadline = std::chrono::steady_clock::now() + kHealthTime;
-  auto start = [&services, &context, deadline](Cluster::Callback<ClusterStatus> done) {
-    services.process.cluster.status({.deadline = deadline, .context = context}, std::move(done));
+  auto start = [&process, &context, deadline](Cluster::Callback<ClusterStatus> done) {
+    process.cluster.status({.deadline = deadline, .context = context}, std::move(done));
   };
   Result<ClusterStatus> status = co_await await_result<ClusterStatus>(deadline, std::move(start));
-  Health health{.cluster = status ? std::move(*status) : services.process.cluster.known_status()};
-  health.can_read =
-      co_await judge_reads_until(services.process, services.main.access.database, deadline);
+  Health health{.cluster = status ? std::move(*status) : process.cluster.known_status()};
+  health.can_read = co_await judge_reads_until(process, deadline);
 
-  const ClusterConfig& config = services.running.config();
-  const CommitRules rules{.is_shared = services.main.access.dialect == SqlDialect::postgres,
-                          .degrades = config.dual_write_degrade};
+  const ClusterConfig& config = process.running.config();
+  const CommitRules rules{.is_shared = process.is_shared, .degrades = config.dual_write_degrade};
   std::set<std::string> own;
   for (const NodeConfig& node : config.nodes) own.insert(node.id);
   health.can_commit = can_commit(health.cluster, rules);

@@ -8,7 +8,7 @@
 
 #include "core/data/answers.hpp"
 #include "core/data/request_context.hpp"
-#include "server/api/cluster_services.hpp"
+#include "server/health/judged_process.hpp"
 #include "server/health/verdict.hpp"
 
 namespace quorate {
@@ -26,10 +26,9 @@ struct Health {
 
 // Judges whether this process can serve reads, by making a linearizable one. Takes at most a
 // second.
-boost::asio::awaitable<Verdict> judge_reads(const ServerProcess& process, Database& database);
+boost::asio::awaitable<Verdict> judge_reads(JudgedProcess process);
 
 // Takes at most a second, too.
-boost::asio::awaitable<Health> judge_health(const ClusterServices& services,
-                                            RequestContext context);
+boost::asio::awaitable<Health> judge_health(JudgedProcess process, RequestContext context);
 
 }  // namespace quorate

@@ -32,8 +32,8 @@ std::string summary_of(const Health& health) {
 
 }  // namespace
 
-HealthNotifier::HealthNotifier(const ServiceManager& manager, const ClusterServices& services)
-    : manager_(manager), services_(services) {
+HealthNotifier::HealthNotifier(const ServiceManager& manager, JudgedProcess process)
+    : manager_(manager), process_(process) {
   if (manager.is_present())
     thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
 }
@@ -48,7 +48,7 @@ void HealthNotifier::run(const std::stop_token& stop) {
   bool is_ready = false;
   while (!stop.stop_requested()) {
     std::optional<Health> health;
-    boost::asio::co_spawn(context_, judge_health(services_, {}),
+    boost::asio::co_spawn(context_, judge_health(process_, {}),
                           [&health](const std::exception_ptr& failure, Health judged) {
                             if (!failure) health = std::move(judged);
                           });

@@ -11,16 +11,16 @@
 #include <thread>
 
 #include "common/process/service_manager.hpp"
-#include "server/api/cluster_services.hpp"
+#include "server/health/judged_process.hpp"
 
 namespace quorate {
 
 // Create it once the server listens. It must outlive the cluster, whose late responses it receives.
 class HealthNotifier {
  public:
-  HealthNotifier(const ServiceManager& manager, const ClusterServices& services);
+  HealthNotifier(const ServiceManager& manager, JudgedProcess process);
 
-  // Reports that the process is stopping, and no longer uses the services. Waits for a judgement
+  // Reports that the process is stopping, and no longer judges it. Waits for a judgement
   // that is under way.
   void stop();
 
@@ -28,7 +28,7 @@ class HealthNotifier {
   void run(const std::stop_token& stop);
 
   const ServiceManager& manager_;
-  const ClusterServices& services_;
+  const JudgedProcess process_;
   boost::asio::io_context context_;
   std::jthread thread_;
 };

@@ -5,13 +5,14 @@
 #include <utility>
 #include <vector>
 
+#include "core/history/history_time.hpp"
 #include "core/history/table_lineage.hpp"
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/database_marks.hpp"
 #include "server/history/feed_position.hpp"
-#include "server/history/history_access.hpp"
 
 namespace quorate {
 namespace {

@@ -3,9 +3,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
-#include <string_view>
 
 #include "common/json/json_writer.hpp"
 #include "core/history/history_block.hpp"
@@ -30,10 +28,5 @@ void append_change(std::string& out, const HistoryTable& table, const RowImage& 
 // if nobody had to log in.
 void append_transaction_members(std::string& out, const HistoryTransaction& transaction,
                                 std::uint64_t index, std::int64_t time_us);
-
-// Formats Unix time as in 2026-01-31T09:30:00.123456Z.
-std::string history_time_text(std::int64_t time_us);
-// Reads a time of RFC 3339, with Z or an offset. Returns nullopt if it is not one.
-std::optional<std::int64_t> parse_history_time(std::string_view text);
 
 }  // namespace quorate

@@ -5,9 +5,9 @@
 
 #include "core/util/ascii.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/api/served_database.hpp"
 #include "server/history/backward_scan.hpp"
-#include "server/history/history_access.hpp"
 #include "server/history/history_handlers.hpp"
 
 namespace quorate {

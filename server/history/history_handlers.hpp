@@ -1,4 +1,4 @@
-// The routes for the settings of the history and its timeline.
+// The routes for the settings of the history, its timeline, and the versions of a row.
 #pragma once
 
 #include "server/api/router.hpp"
@@ -8,5 +8,6 @@ namespace quorate {
 HandlerResult get_history(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult put_history(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult get_timeline(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_row_versions(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "server/history/history_access.hpp"
+#include "server/api/history_access.hpp"
 
 namespace quorate {
 

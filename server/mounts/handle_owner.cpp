@@ -2,11 +2,11 @@
 #include <utility>
 
 #include "core/pages/mount_rules.hpp"
+#include "core/pages/owner_query.hpp"
 #include "core/pages/page_step.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/write_lock_client.hpp"
-#include "server/history/history_access.hpp"
 #include "server/http/await_result.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/mounts/mount_handlers.hpp"
@@ -25,13 +25,12 @@ class OwnerChange {
         deadline_(deadline_after(served.limits.core.default_timeout)) {}
 
   awaitable<Result<PageOwner>> read() {
-    const Result<HistoryPage> page = co_await read_notes(served_.access, request_, deadline_);
-    if (!page) co_return fail(page);
-    const auto note = page->notes.find(std::string(kOwnerNote));
-    if (note == page->notes.end()) co_return PageOwner();
-    std::optional<PageOwner> owner = decode_page_owner(note->second);
-    if (!owner) co_return fail(ErrorCode::corrupt, "The database's owner cannot be read.");
-    co_return std::move(*owner);
+    const ReadOptions options{.deadline = deadline_, .context = request_.context};
+    Query query = page_owner_query();
+    Result<QueryResponse> response =
+        co_await query_database(served_.access, std::move(query), options);
+    if (!response) co_return fail(response);
+    co_return page_owner_in(std::move(response->result));
   }
 
   // A mount stops for good before its lease ends.

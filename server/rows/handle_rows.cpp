@@ -3,7 +3,7 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
-#include "server/history/past_rows.hpp"
+#include "server/rows/past_rows.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
 #include "server/rows/row_handlers.hpp"

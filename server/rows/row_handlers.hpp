@@ -16,7 +16,6 @@ HandlerResult post_row(const ServedDatabase& served, const HttpRequest& request)
 HandlerResult post_row_batch(const ServedDatabase& served, const HttpRequest& request);
 
 // handle_row_changes.cpp
-HandlerResult get_row_versions(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult put_row(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult patch_row(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult delete_row(const ServedDatabase& served, const HttpRequest& request);

@@ -1,4 +1,4 @@
-// The handlers for accounts, databases, the cluster, backups, health and metrics.
+// The handlers for accounts, databases, the cluster, backups and health.
 #pragma once
 
 #include "server/api/router.hpp"
@@ -51,8 +51,5 @@ HandlerResult post_vacuum(const ServedDatabase& served, const HttpRequest& reque
 // handle_health.cpp
 HandlerResult get_healthz(const HttpRequest& request);
 HandlerResult get_readyz(const ClusterServices& services, const HttpRequest& request);
-
-// handle_metrics.cpp
-HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& request);
 
 }  // namespace quorate

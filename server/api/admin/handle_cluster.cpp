@@ -94,8 +94,9 @@ HttpResponse changed(std::uint64_t index, const JsonTree& body) {
 HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  Health health = co_await judge_health(services, request.context);
-  co_await judge_backup_settings(services, health);
+  const JudgedProcess judged = services.judged();
+  Health health = co_await judge_health(judged, request.context);
+  co_await judge_backup_settings(judged, health);
   if (request.is_of_tenant) health = health_for_tenant(std::move(health));
   co_return HttpResponse{.body = to_text(to_json(health, services.legacy_roles))};
 }

@@ -4,13 +4,13 @@
 #include <limits>
 
 #include "common/json/json_tree.hpp"
+#include "core/history/history_time.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/database_creation.hpp"
 #include "server/api/admin/database_viewer.hpp"
 #include "server/api/admin/grant_cleanup.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/backup/format/backup_catalog.hpp"
-#include "server/history/change_json.hpp"
 #include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/request_fields.hpp"

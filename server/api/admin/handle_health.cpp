@@ -10,7 +10,8 @@ HandlerResult get_healthz(const HttpRequest&) {
 }
 
 HandlerResult get_readyz(const ClusterServices& services, const HttpRequest&) {
-  const Verdict verdict = co_await judge_reads(services.process, services.main.access.database);
+  const JudgedProcess judged = services.judged();
+  const Verdict verdict = co_await judge_reads(judged);
   if (!verdict.is_ok()) {
     const ErrorCode code = verdict.reason == HealthReason::stopping ? ErrorCode::shutting_down
                            : verdict.reason == HealthReason::no_leader

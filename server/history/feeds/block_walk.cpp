@@ -1,12 +1,13 @@
 // Takes a cursor through the records of one block: it applies the cursor's tables, permissions and
 // filters, and numbers the events. Blocks, so it runs in a lane unless the block is tiny.
+#include "core/history/history_time.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/feeds/feed_services.hpp"
 #include "server/history/feeds/history_cursor.hpp"
-#include "server/history/history_access.hpp"
 
 namespace quorate {
 

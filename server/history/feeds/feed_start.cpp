@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
-#include "server/history/history_access.hpp"
+#include "server/api/history_access.hpp"
 #include "server/history/position_stamp.hpp"
 #include "server/rows/row_page.hpp"
 

@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/api/served_database.hpp"
 #include "server/history/feeds/change_handlers.hpp"
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/feeds/feed_services.hpp"
 #include "server/history/feeds/feed_start.hpp"
-#include "server/history/history_access.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/problem.hpp"
 

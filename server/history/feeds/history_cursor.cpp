@@ -1,9 +1,9 @@
 #include "server/history/feeds/history_cursor.hpp"
 
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/feeds/feed_start.hpp"
-#include "server/history/history_access.hpp"
 #include "server/http/async_waiting.hpp"
 
 namespace quorate {

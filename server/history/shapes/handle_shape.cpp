@@ -4,11 +4,11 @@
 #include "core/util/error_reason.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/api/served_database.hpp"
 #include "server/history/database_marks.hpp"
 #include "server/history/feeds/current_rows.hpp"
 #include "server/history/feeds/feed_services.hpp"
-#include "server/history/history_access.hpp"
 #include "server/history/shapes/shape_follower.hpp"
 #include "server/history/shapes/shape_handlers.hpp"
 

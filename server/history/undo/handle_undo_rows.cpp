@@ -3,9 +3,9 @@
 
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/served_database.hpp"
-#include "server/history/history_access.hpp"
 #include "server/history/undo/staged_undo.hpp"
 #include "server/history/undo/undo_handlers.hpp"
 #include "server/history/undo/undo_response.hpp"

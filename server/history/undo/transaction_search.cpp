@@ -5,7 +5,7 @@
 
 #include "core/history/history_block.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/history/history_access.hpp"
+#include "server/api/history_access.hpp"
 
 namespace quorate {
 namespace {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/history/history_time.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/history/change_json.hpp"

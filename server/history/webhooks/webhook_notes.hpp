@@ -12,8 +12,8 @@
 
 #include "common/json/json_writer.hpp"
 #include "core/history/history_query.hpp"
+#include "server/api/history_access.hpp"
 #include "server/history/feed_position.hpp"
-#include "server/history/history_access.hpp"
 
 namespace quorate {
 

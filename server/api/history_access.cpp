@@ -1,4 +1,4 @@
-#include "server/history/history_access.hpp"
+#include "server/api/history_access.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -15,10 +15,10 @@
 #include "core/telemetry/histogram.hpp"
 #include "core/telemetry/statement_times.hpp"
 #include "core/util/version.hpp"
-#include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/metric_label.hpp"
 #include "server/api/admin/mount_metrics.hpp"
 #include "server/api/cluster_services.hpp"
+#include "server/app/metrics_handler.hpp"
 #include "server/health/backup_verdict.hpp"
 #include "server/health/health.hpp"
 #include "server/history/feeds/feed_services.hpp"
@@ -286,8 +286,9 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
                    "The metrics are about the whole cluster, and this login of user " +
                        request.context.user + " is limited to some databases.");
   }
-  Health health = co_await judge_health(services, request.context);
-  const std::optional<std::size_t> lacking = co_await judge_backup_settings(services, health);
+  const JudgedProcess judged = services.judged();
+  Health health = co_await judge_health(judged, request.context);
+  const std::optional<std::size_t> lacking = co_await judge_backup_settings(judged, health);
   HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
   std::string& out = response.body;
   append_process(out, std::chrono::steady_clock::now() - services.began);

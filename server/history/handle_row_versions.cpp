@@ -6,12 +6,12 @@
 
 #include "engines/sqlite/values/key_equality.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/history_access.hpp"
 #include "server/api/served_database.hpp"
 #include "server/history/backward_scan.hpp"
 #include "server/history/change_json.hpp"
-#include "server/history/history_access.hpp"
+#include "server/history/history_handlers.hpp"
 #include "server/rows/row_access.hpp"
-#include "server/rows/row_handlers.hpp"
 #include "server/rows/row_id.hpp"
 
 namespace quorate {

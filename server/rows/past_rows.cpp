@@ -1,12 +1,12 @@
-#include "server/history/past_rows.hpp"
+#include "server/rows/past_rows.hpp"
 
 #include <algorithm>
 #include <utility>
 
+#include "core/history/history_time.hpp"
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/history/change_json.hpp"
-#include "server/history/history_access.hpp"
+#include "server/api/history_access.hpp"
 
 namespace quorate {
 namespace {

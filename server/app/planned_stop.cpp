@@ -1,4 +1,4 @@
-#include "server/health/planned_stop.hpp"
+#include "server/app/planned_stop.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -1,0 +1,15 @@
+// Asks which mount owns a database. Callers need not know how the owner is stored and sent.
+#pragma once
+
+#include "core/data/query.hpp"
+#include "core/pages/page_step.hpp"
+#include "core/util/error.hpp"
+
+namespace quorate {
+
+Query page_owner_query();
+
+// Returns an owner whose mount is 0 if there is none. Fails if the result is damaged.
+Result<PageOwner> page_owner_in(QueryResult result);
+
+}  // namespace quorate
