@@ -21,6 +21,13 @@ LAYERS = {
 }
 # The one program has the commands of the server and of the clients.
 COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")
+# Rooms, each with those that it must not include. Here, a directory stands for its subdirectories too.
+CLOSED_ROOMS = {
+    "server/api/": ("server/history/",),
+    "server/rows/": ("server/history/",),
+    "server/health/": ("server/api/", "server/history/"),
+    "server/mounts/": ("server/history/", "core/history/"),
+}
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*[<"]([^">\n]+)[">]', re.MULTILINE)
 
 
@@ -54,6 +61,14 @@ def check_layers(includes: list[Include]) -> Iterator[str]:
             yield f"{include}: only server/ may include Asio or Beast"
 
 
+def check_rooms(includes: list[Include]) -> Iterator[str]:
+    for room, others in CLOSED_ROOMS.items():
+        for include in includes:
+            for other in others:
+                if str(include.file).startswith(room) and str(include.header).startswith(other):
+                    yield f"{include}: {room} must not include {other}"
+
+
 def check_cycles(includes: list[Include]) -> Iterator[str]:
     """Describes one cycle, if there is any. A directory is distinct from its subdirectories."""
     edges: dict[PurePosixPath, dict[PurePosixPath, Include]] = {}
@@ -71,7 +86,7 @@ def check_cycles(includes: list[Include]) -> Iterator[str]:
 
 def main() -> int:
     includes = list(read_includes())
-    findings = [*check_layers(includes), *check_cycles(includes)]
+    findings = [*check_layers(includes), *check_rooms(includes), *check_cycles(includes)]
     for finding in findings:
         print(finding)
     return 1 if findings else 0

@@ -17,6 +17,8 @@ GOOD = {
     "config/settings.hpp": ['"core/util/error.hpp"'],
     "server/main.cpp": ['"config/settings.hpp"', '"engines/registry.hpp"', "<boost/asio.hpp>"],
     "server/cli/cli.cpp": ['"clients/cli/sql.hpp"', '"common/csv/reader.hpp"'],
+    "server/history/versions.cpp": ['"server/rows/row.hpp"', '"server/api/router.hpp"'],
+    "server/api/services.hpp": ['"server/health/health.hpp"', '"core/history/query.hpp"'],
     "tests/unit/api_test.cpp": ['"server/api.hpp"', '"tests/support.hpp"', "<boost/beast.hpp>"],
 }
 
@@ -58,6 +60,11 @@ def test_a_directory_and_its_subdirectory_can_form_a_cycle(tmp_path):
     ("server/api/new.cpp", '"clients/cpp/client.hpp"', "server/ must not include clients/"),
     ("clients/cpp/new.cpp", '"server/api.hpp"', "clients/ must not include server/"),
     ("common/csv/new.cpp", '"clients/cpp/client.hpp"', "common/ must not include clients/"),
+    ("server/api/admin/new.cpp", '"server/history/feeds/hub.hpp"', "server/api/ must not include server/history/"),
+    ("server/rows/new.cpp", '"server/history/scan.hpp"', "server/rows/ must not include server/history/"),
+    ("server/health/new.hpp", '"server/api/router.hpp"', "server/health/ must not include server/api/"),
+    ("server/mounts/new.cpp", '"server/history/scan.hpp"', "server/mounts/ must not include server/history/"),
+    ("server/mounts/new.cpp", '"core/history/query.hpp"', "server/mounts/ must not include core/history/"),
     ("server/new.cpp", '"tests/support.hpp"', "server/ must not include tests/"),
     ("core/new.cpp", "<boost/asio/post.hpp>", "only server/ may include Asio or Beast"),
     ("engines/new.cpp", '"boost/beast.hpp"', "only server/ may include Asio or Beast"),
