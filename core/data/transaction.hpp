@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,9 @@
 
 namespace quorate {
 
+// See core/commands/command.hpp.
+struct Command;
+
 struct Statement {
   // Exactly one SQL statement, in UTF-8.
   std::string sql;
@@ -34,6 +38,9 @@ struct Statement {
   // With another answer, the transaction fails with version_conflict. The result of a statement
   // that was answered before has no rows and no columns.
   std::optional<Repetition> repetition = {};
+  // If set, it runs instead of SQL. `sql` is then empty, so an engine that knows no commands fails
+  // the statement with sql_error. Copies share it, because it may be large.
+  std::shared_ptr<const Command> command = {};
 };
 
 // Makes a transaction happen only once, however often it is sent. Its outcome is stored under the
@@ -52,6 +59,7 @@ struct IdempotencyKey {
 struct Transaction {
   // Unique; assigned by the coordinator.
   std::string id;
+  // Either all are SQL, or all are commands.
   std::vector<Statement> statements;
   // Foreign keys neither refuse nor change anything while it runs, which is needed to rebuild a
   // table. Every reference in the database is checked at its end.
@@ -59,7 +67,7 @@ struct Transaction {
   // References that were not enforced are not checked at its end, either. For a dump, which must
   // load with the orphans that its database has.
   bool keeps_orphans = false;
-  // It is a step of a script that a server runs from a file. See holds_writer().
+  // It is a step of a mount, or of a script or undo that runs from a file. See holds_writer().
   bool is_load = false;
   // Strengthens the cluster's mode for this transaction.
   std::optional<ConsistencyMode> mode = {};
@@ -74,13 +82,14 @@ struct Transaction {
   LockStep lock = {};
   // Who has sent it, for the history; set by the coordinator. Empty if nobody has to log in.
   std::string user = {};
-  // Its statements are not SQL: see core/history/history_commands.hpp and
-  // core/pages/page_step.hpp.
-  bool is_command = false;
   // It has one statement, and each of its parameter rows is a transaction of its own, whose id is
   // this one's, a dot and a number. See core/data/series.hpp.
   bool is_series = false;
 };
+
+inline bool has_commands(const Transaction& transaction) {
+  return !transaction.statements.empty() && transaction.statements.front().command != nullptr;
+}
 
 inline bool is_step(const Transaction& transaction) {
   return transaction.lock.id != 0;

@@ -36,4 +36,12 @@ inline std::size_t size_of(const Value& value) {
   return sizeof(Value);
 }
 
+// The same for all values and their names.
+inline std::size_t parameter_bytes(const Parameters& parameters) {
+  std::size_t bytes = 0;
+  for (const Value& value : parameters.positional) bytes += size_of(value);
+  for (const auto& [name, value] : parameters.named) bytes += name.size() + size_of(value);
+  return bytes;
+}
+
 }  // namespace quorate

@@ -85,7 +85,7 @@ struct HistoryPage {
   // An index as of which the recorded tables were as at HistoryQuery::time_us. It is below `oldest`
   // or a table's HistorySettings::since() if the history does not reach that far.
   std::uint64_t index_at_time = 0;
-  // See note_command().
+  // See NoteCommand.
   std::map<std::string, std::string> notes = {};
 };
 

@@ -1,5 +1,6 @@
 #include "core/history/undo_commands.hpp"
 
+#include <string_view>
 #include <utility>
 
 #include "core/data/bytes.hpp"
@@ -12,66 +13,11 @@ constexpr std::string_view kReportColumn = "undo_report";
 constexpr std::string_view kStaleTable = "stale_table";
 constexpr std::string_view kUnverifiedTable = "unverified_table";
 
-Statement statement_with_bytes(std::string_view name, std::string bytes) {
-  Statement statement{.sql = std::string(name), .parameters = {}};
-  statement.parameters.positional.emplace_back(Blob{std::move(bytes)});
-  return statement;
-}
-
 const Blob* only_blob_of(const std::vector<Value>& values) {
   return values.size() == 1 ? std::get_if<Blob>(&values.front()) : nullptr;
 }
 
 }  // namespace
-
-Statement undo_statement(const UndoCommand& command) {
-  Encoder out;
-  out.put(command.options.is_dry_run);
-  out.put(command.options.skips_conflicts);
-  if (const std::optional<UndoTarget>& target = command.target) {
-    out.put(std::string_view(target->transaction_id));
-    out.put(target->place.index);
-    out.put(target->place.part);
-    out.put(target->searched_through);
-    out.put(target->is_before_restore);
-    for (const auto& [name, table] : target->definitions.tables) {
-      out.put(std::string_view(name));
-      out.put(table.count);
-      out.put(table.was_gone);
-    }
-  }
-  Statement statement = statement_with_bytes(kUndoCommand, out.take());
-  // A leader of release 0.3 refuses a second argument, and runs every undo without one.
-  if (command.options.trusts_keys) statement.parameters.positional.emplace_back(std::int64_t{1});
-  return statement;
-}
-
-std::optional<UndoCommand> undo_command_in(const Statement& statement) {
-  const std::vector<Value>& arguments = statement.parameters.positional;
-  if (arguments.empty() || arguments.size() > 2) return std::nullopt;
-  const Blob* const argument = std::get_if<Blob>(&arguments.front());
-  if (argument == nullptr) return std::nullopt;
-  Decoder in(argument->bytes);
-  UndoCommand command{.options = {.is_dry_run = in.get_bool(),
-                                  .skips_conflicts = in.get_bool(),
-                                  .trusts_keys = arguments.size() == 2}};
-  if (!in.at_end()) {
-    command.target = {.transaction_id = in.get_string(),
-                      .place = {.index = in.get<std::uint64_t>(), .part = in.get<std::uint32_t>()},
-                      .searched_through = in.get<std::uint64_t>(),
-                      .is_before_restore = in.get_bool()};
-    while (!in.at_end() && !in.failed()) {
-      LaterDefinitions::Table& table = command.target->definitions.tables[in.get_string()];
-      table = {.count = in.get<std::uint64_t>(), .was_gone = in.get_bool()};
-    }
-  }
-  if (in.failed() || !in.at_end()) return std::nullopt;
-  return command;
-}
-
-Statement stage_undo_statement(std::string block) {
-  return statement_with_bytes(kStageUndoCommand, std::move(block));
-}
 
 std::uint64_t UndoReport::changes_total() const {
   std::uint64_t total = 0;

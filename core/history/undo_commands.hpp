@@ -1,4 +1,4 @@
-// The commands that reverse changes to rows, as one new transaction (see history_commands.hpp).
+// The commands that reverse changes to rows, as one new transaction (core/commands/command.hpp).
 // The changes are those of a transaction in the history, or blocks that a client has uploaded.
 //
 // Errors of their transactions:
@@ -13,17 +13,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "core/data/maintenance.hpp"
 #include "core/data/transaction.hpp"
 #include "core/history/history_query.hpp"
 #include "core/history/later_definitions.hpp"
 
 namespace quorate {
-
-inline constexpr std::string_view kStageUndoCommand = "stage_undo";
 
 struct UndoOptions {
   // The transaction must then be one that is only tried: see is_only_tried().
@@ -45,19 +41,17 @@ struct UndoTarget {
   LaterDefinitions definitions = {};
 };
 
+// Its result is an UndoReport.
 struct UndoCommand {
   UndoOptions options = {};
   // nullopt: it reverses what earlier steps of its turn have staged.
   std::optional<UndoTarget> target = {};
 };
 
-// Its result is an UndoReport.
-Statement undo_statement(const UndoCommand& command);
-// Returns nullopt for a statement that undo_statement() does not make.
-std::optional<UndoCommand> undo_command_in(const Statement& statement);
-
 // Adds the rows of a block to what the turn will reverse. It writes nothing.
-Statement stage_undo_statement(std::string block);
+struct StageUndoCommand {
+  std::string block = {};
+};
 
 struct UndoReport {
   // Each of the two lists ends at so many rows, or before it exceeds so many bytes.

@@ -17,4 +17,10 @@ std::vector<NumberedPage> get_pages(Decoder& in) {
   return pages;
 }
 
+std::size_t page_list_bytes(const std::vector<NumberedPage>& pages) {
+  std::size_t bytes = sizeof(std::uint32_t);
+  for (const NumberedPage& page : pages) bytes += 2 * sizeof(std::uint32_t) + page.bytes.size();
+  return bytes;
+}
+
 }  // namespace quorate

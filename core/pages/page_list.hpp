@@ -21,5 +21,7 @@ struct NumberedPage {
 
 void put_pages(Encoder& out, const std::vector<NumberedPage>& pages);
 std::vector<NumberedPage> get_pages(Decoder& in);
+// Returns how many bytes put_pages() writes.
+std::size_t page_list_bytes(const std::vector<NumberedPage>& pages);
 
 }  // namespace quorate

@@ -5,8 +5,6 @@
 namespace quorate {
 namespace {
 
-constexpr std::string_view kPagesCommand = "write_pages";
-
 void put_owner(Encoder& out, const PageOwner& owner) {
   out.put(owner.mount);
   out.put(owner.lease_ms);
@@ -19,6 +17,25 @@ PageOwner get_owner(Decoder& in) {
 
 Digest get_progress(Decoder& in) {
   return {.high = in.get<std::uint64_t>(), .low = in.get<std::uint64_t>()};
+}
+
+void put_step_head(Encoder& out, const PageStepHead& head) {
+  out.put(static_cast<std::uint8_t>(head.action));
+  out.put(head.epoch);
+  out.put(head.mount);
+  out.put(head.is_owner);
+  out.put(head.sequence);
+  out.put(head.lock);
+  out.put(head.has_held_lock);
+  out.put(head.keeps_lock);
+  out.put(head.progress.has_value());
+  if (head.progress) {
+    out.put(head.progress->high);
+    out.put(head.progress->low);
+  }
+  out.put(head.digest_before);
+  out.put(head.digest_after);
+  if (head.action == PageAction::own) put_owner(out, head.new_owner);
 }
 
 PageStepHead get_step_head(Decoder& in) {
@@ -43,11 +60,6 @@ std::string_view first_blob_in(const std::vector<Value>& values) {
   return blob == nullptr ? std::string_view() : blob->bytes;
 }
 
-std::string_view step_bytes_in(const Transaction& transaction) {
-  if (!is_page_command(transaction)) return {};
-  return first_blob_in(transaction.statements.front().parameters.positional);
-}
-
 }  // namespace
 
 std::string encode(const PageOwner& owner) {
@@ -62,27 +74,26 @@ std::optional<PageOwner> decode_page_owner(std::string_view bytes) {
   return in.failed() ? std::nullopt : std::optional(std::move(owner));
 }
 
-std::string encode(const PageStep& step) {
-  const PageStepHead& head = step.head;
-  Encoder out;
-  out.put(static_cast<std::uint8_t>(head.action));
-  out.put(head.epoch);
-  out.put(head.mount);
-  out.put(head.is_owner);
-  out.put(head.sequence);
-  out.put(head.lock);
-  out.put(head.has_held_lock);
-  out.put(head.keeps_lock);
-  out.put(head.progress.has_value());
-  if (head.progress) {
-    out.put(head.progress->high);
-    out.put(head.progress->low);
-  }
-  out.put(head.digest_before);
-  out.put(head.digest_after);
-  if (head.action == PageAction::own) put_owner(out, head.new_owner);
+void put_page_step(Encoder& out, const PageStep& step) {
+  put_step_head(out, step.head);
   put_pages(out, step.pages);
+}
+
+std::size_t page_step_bytes(const PageStep& step) {
+  Encoder head;
+  put_step_head(head, step.head);
+  return head.take().size() + page_list_bytes(step.pages);
+}
+
+std::string encode(const PageStep& step) {
+  Encoder out;
+  put_page_step(out, step);
   return out.take();
+}
+
+Error malformed_page_step() {
+  return {.code = ErrorCode::malformed_request,
+          .message = "The body is not a step of a commit of pages."};
 }
 
 Result<PageStep> decode_page_step(std::string_view bytes) {
@@ -92,7 +103,7 @@ Result<PageStep> decode_page_step(std::string_view bytes) {
   const bool has_pages = head.action == PageAction::part || head.action == PageAction::commit;
   const bool is_sound = has_pages || (step.pages.empty() && !head.progress && !head.keeps_lock);
   if (in.failed() || !in.at_end() || head.lock == 0 || !is_sound)
-    return fail(ErrorCode::malformed_request, "The body is not a step of a commit of pages.");
+    return fail(malformed_page_step());
   return step;
 }
 
@@ -115,35 +126,6 @@ Result<PageOutcome> decode_page_outcome(std::string_view bytes) {
   if (in.failed() || !in.at_end())
     return fail(ErrorCode::io_error, "The response is no outcome of a commit.", Outcome::unknown);
   return outcome;
-}
-
-Transaction page_command(std::string step) {
-  Transaction command;
-  command.is_load = true;
-  command.is_command = true;
-  Statement& statement = command.statements.emplace_back();
-  statement.sql = kPagesCommand;
-  statement.parameters.positional.emplace_back(Blob{std::move(step)});
-  return command;
-}
-
-bool is_page_command(const Transaction& transaction) {
-  return transaction.is_command && transaction.statements.size() == 1 &&
-         transaction.statements.front().sql == kPagesCommand;
-}
-
-Result<PageStep> page_step_in(const Transaction& command) {
-  return decode_page_step(step_bytes_in(command));
-}
-
-bool has_held_lock(const Transaction& transaction) {
-  Decoder in(step_bytes_in(transaction));
-  return get_step_head(in).has_held_lock;
-}
-
-bool keeps_lock(const Transaction& transaction) {
-  Decoder in(step_bytes_in(transaction));
-  return get_step_head(in).keeps_lock;
 }
 
 StatementResult to_result(const PageOutcome& outcome) {

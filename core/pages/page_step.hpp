@@ -1,10 +1,11 @@
-// What a mount sends to write. Each PageStep travels as a step of a command (turn_step.hpp), so it
-// shares the write lock, the keys and the forwarding with SQL. It requires an admin of the
-// database. docs/internals/formats.md has the encoding.
+// What a mount sends to write. Each PageStep is a command (core/commands/page_command.hpp), and
+// travels as a step of a transaction (turn_step.hpp). It requires an admin of the database.
+// docs/internals/formats.md has the encoding.
 //
 // The lock only decides who waits. What commits is decided by the epoch, the owner and the digest.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -95,14 +96,12 @@ Result<PageStep> decode_page_step(std::string_view bytes);
 // Error: io_error.
 Result<PageOutcome> decode_page_outcome(std::string_view bytes);
 
-// Returns the command for an encoded step, without its lock and key.
-Transaction page_command(std::string step);
-bool is_page_command(const Transaction& transaction);
-// Error: malformed_request.
-Result<PageStep> page_step_in(const Transaction& command);
-// These two return the fields of its head, and false for any other transaction.
-bool has_held_lock(const Transaction& transaction);
-bool keeps_lock(const Transaction& transaction);
+// Appends what encode() returns.
+void put_page_step(Encoder& out, const PageStep& step);
+// Returns the size of that, without copying the pages.
+std::size_t page_step_bytes(const PageStep& step);
+// The error of decode_page_step().
+Error malformed_page_step();
 
 StatementResult to_result(const PageOutcome& outcome);
 // Error: io_error.

@@ -1,8 +1,10 @@
 #include "core/wire/transaction_codec.hpp"
 
 #include <string_view>
+#include <utility>
 
 #include "core/util/error_reason.hpp"
+#include "core/wire/command_codec.hpp"
 
 namespace quorate {
 namespace {
@@ -47,8 +49,12 @@ ParameterRows get_parameter_rows(Decoder& in) {
 }
 
 void put(Encoder& out, const Statement& statement) {
-  out.put(std::string_view(statement.sql));
-  put(out, statement.parameters);
+  if (statement.command) {
+    put_command(out, *statement.command);
+  } else {
+    out.put(std::string_view(statement.sql));
+    put(out, statement.parameters);
+  }
   out.put(static_cast<std::uint8_t>(statement.expect_rows.has_value()));
   out.put(statement.expect_rows.value_or(0));
   const bool has_rows = !statement.rows.empty();
@@ -150,6 +156,13 @@ void decode_marks(Transaction& transaction) {
     return;
   }
   statements.erase(statements.begin());
+}
+
+void decode_commands(Transaction& transaction) {
+  for (Statement& statement : transaction.statements) {
+    statement.command =
+        decode_command(std::exchange(statement.sql, {}), std::exchange(statement.parameters, {}));
+  }
 }
 
 void decode_step_error(const Transaction& sent, Error& error) {

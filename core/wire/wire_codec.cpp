@@ -56,8 +56,12 @@ void fields(auto& visit, Like<Transaction> auto& m) {
   visit.statements(m);
   visit(m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights, m.login);
   if (visit.version() >= 17) visit(m.lock.id, m.keeps_orphans, m.is_load);
-  if (visit.version() >= 19) visit(m.user, m.is_command);
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) decode_marks(m);
+  bool are_commands = has_commands(m);
+  if (visit.version() >= 19) visit(m.user, are_commands);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
+    decode_marks(m);
+    if (are_commands) decode_commands(m);
+  }
 }
 void fields(auto& visit, Like<Repetition> auto& m) {
   visit(m.clock_ms, m.seed);

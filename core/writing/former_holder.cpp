@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "core/commands/page_command.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/pages/page_step.hpp"
 
 namespace quorate {
 namespace {

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "core/data/transaction.hpp"
+#include "core/wire/command_codec.hpp"
 
 namespace quorate {
 
@@ -44,8 +45,11 @@ class SlowTransactions {
   // The size matters because the same SQL text often inserts one row or thousands.
   static std::size_t place_of(const Transaction& transaction, std::size_t bytes) {
     auto hash = static_cast<std::size_t>(std::bit_width(bytes));
-    for (const Statement& statement : transaction.statements)
-      hash = 31 * hash + std::hash<std::string_view>{}(statement.sql);
+    for (const Statement& statement : transaction.statements) {
+      const std::string_view text =
+          statement.command ? command_name(*statement.command) : std::string_view(statement.sql);
+      hash = 31 * hash + std::hash<std::string_view>{}(text);
+    }
     return hash % kSlots;
   }
 

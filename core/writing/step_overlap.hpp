@@ -3,15 +3,15 @@
 #pragma once
 
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/maintenance.hpp"
 #include "core/data/transaction.hpp"
+#include "core/writing/maintenance.hpp"
 
 namespace quorate {
 
 // Loads, commands and schema changes may take long, and would delay responses that are due.
 inline bool may_overlap(const Transaction& step, ConsistencyMode cluster_mode,
                         const CoreLimits& limits) {
-  return limits.early_lock_release && is_step(step) && !step.is_load && !step.is_command &&
+  return limits.early_lock_release && is_step(step) && !step.is_load && !has_commands(step) &&
          stronger(cluster_mode, step.mode.value_or(cluster_mode)) == ConsistencyMode::quorum &&
          !changes_schema(step) && !is_maintenance(step);
 }

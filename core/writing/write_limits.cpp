@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/data/maintenance.hpp"
 #include "core/data/turn_step.hpp"
+#include "core/writing/maintenance.hpp"
 
 namespace quorate {
 namespace {

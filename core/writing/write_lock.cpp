@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
-#include "core/data/maintenance.hpp"
-#include "core/pages/page_step.hpp"
+#include "core/commands/page_command.hpp"
+#include "core/writing/maintenance.hpp"
 
 namespace quorate {
 namespace {

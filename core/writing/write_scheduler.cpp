@@ -5,7 +5,7 @@
 #include <ranges>
 #include <utility>
 
-#include "core/data/maintenance.hpp"
+#include "core/writing/maintenance.hpp"
 #include "core/writing/step_overlap.hpp"
 
 namespace quorate {

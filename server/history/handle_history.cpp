@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/json/json_tree.hpp"
-#include "core/history/history_commands.hpp"
+#include "core/commands/command.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"
 #include "server/api/served_database.hpp"
@@ -112,8 +112,9 @@ HandlerResult put_history(const ServedDatabase& served, const HttpRequest& reque
                       .context = request.context};
   const Result<HistoryPage> before = co_await read_history(served.access, {}, options);
   if (!before) co_return fail(before);
-  Transaction command = settings_command(with_change(before->settings, *change));
-  command.statements.push_back(note_command(kStampsNote, "yes").statements.front());
+  Transaction command =
+      command_transaction(SettingsCommand{with_change(before->settings, *change)});
+  command.statements.push_back(command_statement(NoteCommand{.key = kStampsNote, .value = "yes"}));
   const Result<WriteReceipt> receipt =
       co_await write_transaction(served.access.database, std::move(command),
                                  {.deadline = options.deadline, .context = request.context});

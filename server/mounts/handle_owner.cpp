@@ -1,9 +1,9 @@
 // PUT and DELETE /v1/owner
 #include <utility>
 
+#include "core/commands/page_command.hpp"
 #include "core/pages/mount_rules.hpp"
 #include "core/pages/owner_query.hpp"
-#include "core/pages/page_step.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/write_lock_client.hpp"
@@ -54,8 +54,7 @@ class OwnerChange {
                                  .lock = random_number() | 1U,
                                  .new_owner = wanted}};
     lock.request(step.head.lock);
-    const Result<WriteReceipt> receipt =
-        co_await lock.commit(page_command(encode(step)), deadline_);
+    const Result<WriteReceipt> receipt = co_await lock.commit(page_command(step), deadline_);
     if (!receipt) co_return fail(receipt);
     const Result<PageOutcome> outcome = page_outcome_in(receipt->result);
     if (!outcome) co_return fail(outcome);

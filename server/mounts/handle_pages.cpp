@@ -2,11 +2,11 @@
 #include <chrono>
 #include <utility>
 
+#include "core/commands/page_command.hpp"
 #include "core/data/commit_key.hpp"
 #include "core/data/turn_step.hpp"
 #include "core/pages/mount_rules.hpp"
 #include "core/pages/page_query.hpp"
-#include "core/pages/page_step.hpp"
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/write_lock_client.hpp"
@@ -65,9 +65,9 @@ HandlerResult post_pages_query(const ServedDatabase& served, const HttpRequest& 
 HandlerResult post_pages(const ServedDatabase& served, const HttpRequest& request) {
   const Result<Deadline> deadline = deadline_of_pages(served, request, kLongestPageStep);
   if (!deadline) co_return fail(deadline);
-  const Result<PageStep> step = decode_page_step(request.body);
+  Result<PageStep> step = decode_page_step(request.body);
   if (!step) co_return fail(step);
-  const PageStepHead& head = step->head;
+  const PageStepHead head = step->head;
   if (head.action == PageAction::own)
     co_return fail(ErrorCode::malformed_request, "Use PUT /v1/owner to own a database.");
   WriteLockClient lock(served.access.database, served.access.limits, request.context);
@@ -76,7 +76,7 @@ HandlerResult post_pages(const ServedDatabase& served, const HttpRequest& reques
     lock.release();
     co_return response_with_bytes(encode(PageOutcome{}));
   }
-  Transaction command = page_command(request.body);
+  Transaction command = page_command(std::move(*step));
   const bool commits = head.action == PageAction::commit || head.action == PageAction::settle;
   const bool is_first_part = head.action == PageAction::part && !head.progress;
   if ((commits || is_first_part) && obeys(MountRule::commit_once)) command.key = key_of_pages(head);

@@ -14,6 +14,10 @@ set(codec
   ${PROJECT_SOURCE_DIR}/core/data/parameter_rows.cpp
   ${PROJECT_SOURCE_DIR}/core/data/value_bytes.cpp
   ${PROJECT_SOURCE_DIR}/core/consensus/message_bounds.cpp
+  ${PROJECT_SOURCE_DIR}/core/history/history_settings.cpp
+  ${PROJECT_SOURCE_DIR}/core/pages/page_list.cpp
+  ${PROJECT_SOURCE_DIR}/core/pages/page_step.cpp
+  ${PROJECT_SOURCE_DIR}/core/wire/command_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/transaction_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/chunk_compression.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/wire_codec.cpp

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/commands/command.hpp"
 #include "core/consensus/message_bounds.hpp"
 #include "core/wire/transport.hpp"
 
@@ -46,6 +47,46 @@ inline Transaction sample_transaction() {
           .mode = ConsistencyMode::dual_write,
           .forwarded = true,
           .key = IdempotencyKey{.key = "k", .request = {.high = 1, .low = 2}, .keep_us = 3}};
+}
+
+inline PageStep sample_page_step() {
+  return {.head = {.action = PageAction::commit,
+                   .epoch = 1,
+                   .mount = 2,
+                   .is_owner = true,
+                   .sequence = 3,
+                   .lock = 4,
+                   .keeps_lock = true,
+                   .progress = Digest{5, 6},
+                   .digest_before = 7,
+                   .digest_after = 8},
+          .pages = {{1, "one"}, {9, "nine"}}};
+}
+
+inline SettingsCommand sample_settings_command() {
+  return {.wanted = {.tables = {{"a", 1}},
+                     .all_since = 2,
+                     .keep_seconds = 3,
+                     .keep_bytes = 4,
+                     .gone = {{"b", 5}}}};
+}
+
+inline UndoCommand sample_undo_command() {
+  return {.options = {.skips_conflicts = true, .trusts_keys = true},
+          .target = UndoTarget{.transaction_id = "t",
+                               .place = {1, 2},
+                               .searched_through = 3,
+                               .is_before_restore = true,
+                               .definitions = {.tables = {{"a", {4, true}}}}}};
+}
+
+inline Transaction sample_commands() {
+  return {.id = "t-2",
+          .statements = {
+              command_statement(sample_settings_command()),
+              command_statement(NoteCommand{"k", "v"}), command_statement(StageUndoCommand{"rows"}),
+              command_statement(sample_undo_command()), command_statement(sample_page_step()),
+              command_statement(UnreadableCommand{.name = "later"})}};
 }
 
 inline Error sample_error() {
@@ -170,7 +211,8 @@ inline std::vector<MessageBody> sample_calls() {
                         .clock_ms = 9}},
            DatabasesCall{
                {.name = "a", .after = "b", .limit = 3, .ids = std::vector<DatabaseId>{7, 8}}},
-           MountsCall{.report = MountReport{.id = 1, .host = "h", .locks = {"shop"}}, .id = 2}}) {
+           MountsCall{.report = MountReport{.id = 1, .host = "h", .locks = {"shop"}}, .id = 2},
+           WriteCall{.transaction = sample_commands()}}) {
     bodies.push_back(Call{.id = 1,
                           .term = 2,
                           .timeout_us = -3,

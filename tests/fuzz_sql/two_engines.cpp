@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/history/history_commands.hpp"
+#include "core/commands/command.hpp"
 #include "core/storage/prepared_batch.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/registry.hpp"
@@ -54,7 +54,8 @@ class TwoEngines {
       meta.role = "master";
       take(engines_[place]->write_meta(meta), "write_meta");
     }
-    run({settings_command({.all_since = 0, .keep_bytes = kHistoryBytes})}, {json()}, 1);
+    run({command_transaction(SettingsCommand{{.all_since = 0, .keep_bytes = kHistoryBytes}})},
+        {json()}, 1);
   }
 
   // Runs a batch. `outcomes` has an error for each transaction that was not decoded, and null for

@@ -1,24 +1,17 @@
 #include "engines/sqlite/write/command_runner.hpp"
 
 #include <map>
+#include <string>
 #include <utility>
+#include <variant>
 
-#include "core/history/history_commands.hpp"
+#include "core/commands/command.hpp"
+#include "core/wire/command_codec.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
 #include "engines/sqlite/undo/undo_runner.hpp"
 
 namespace quorate {
 namespace {
-
-template <typename Type>
-const Type* argument_at(const Statement& command, std::size_t place) {
-  const std::vector<Value>& arguments = command.parameters.positional;
-  return place < arguments.size() ? std::get_if<Type>(&arguments[place]) : nullptr;
-}
-
-std::unexpected<Error> malformed_command(const Statement& command) {
-  return fail(ErrorCode::malformed_request, "The command " + command.sql + " is not known here.");
-}
 
 using TablesByName = std::map<std::string, ListedTable, TableNameOrder>;
 
@@ -55,34 +48,35 @@ void announce_new_tables(const HistorySettings& wanted, const CommandContext& co
   }
 }
 
-Result<StatementResult> set_history(const Statement& command, const CommandContext& context) {
-  const auto* const bytes = argument_at<Blob>(command, 0);
-  auto wanted = bytes == nullptr ? std::nullopt : decode_history_settings(bytes->bytes);
-  if (!wanted) return malformed_command(command);
-  if (context.is_applications && wanted->is_on()) {
+Result<StatementResult> handle_command(const SettingsCommand& command,
+                                       const CommandContext& context) {
+  HistorySettings wanted = command.wanted;
+  wanted.lineage.reset();
+  if (context.is_applications && wanted.is_on()) {
     return fail(ErrorCode::precondition_failed,
                 "A mount writes to this database, and a history of rows would miss its writes.");
   }
   const TablesByName tables = tables_by_name(context.connection);
-  for (const auto& [name, since] : std::exchange(wanted->tables, {})) {
+  for (const auto& [name, since] : std::exchange(wanted.tables, {})) {
     // A table that is listed already may be gone for now, in the middle of a migration.
     const bool is_listed = context.batch.settings().tables.contains(name);
     const Result<std::string> spelled = name_for_history(tables, name);
     if (!spelled && !is_listed) return fail(spelled);
-    wanted->tables[spelled.value_or(name)] = since;
+    wanted.tables[spelled.value_or(name)] = since;
   }
-  if (context.batch.settings().is_on()) announce_new_tables(*wanted, context);
-  context.batch.set_settings(std::move(*wanted));
+  if (context.batch.settings().is_on()) announce_new_tables(wanted, context);
+  context.batch.set_settings(std::move(wanted));
   return StatementResult{};
 }
 
-Result<StatementResult> set_note(const Statement& command, const CommandContext& context) {
-  const auto* const key = argument_at<std::string>(command, 0);
-  if (key == nullptr) return malformed_command(command);
-  const auto* const value = argument_at<Blob>(command, 1);
-  context.batch.set_note(
-      *key, value == nullptr ? std::nullopt : std::optional<std::string_view>(value->bytes));
+Result<StatementResult> handle_command(const NoteCommand& command, const CommandContext& context) {
+  context.batch.set_note(command.key, command.value);
   return StatementResult{};
+}
+
+std::unexpected<Error> cannot_undo_in_mounted() {
+  return fail(ErrorCode::precondition_failed,
+              "A mount writes to this database, so nothing can be undone in it.");
 }
 
 UndoContext undo_context(const CommandContext& context) {
@@ -93,35 +87,40 @@ UndoContext undo_context(const CommandContext& context) {
           .staged = context.staged};
 }
 
-Result<StatementResult> stage(const Statement& command, const CommandContext& context) {
-  const auto* const block = argument_at<Blob>(command, 0);
-  if (block == nullptr) return malformed_command(command);
-  if (auto staged = stage_undo(block->bytes, undo_context(context)); !staged) return fail(staged);
+Result<StatementResult> handle_command(const StageUndoCommand& command,
+                                       const CommandContext& context) {
+  if (context.is_applications) return cannot_undo_in_mounted();
+  if (auto staged = stage_undo(command.block, undo_context(context)); !staged) return fail(staged);
   return StatementResult{};
 }
 
-Result<StatementResult> undo(const Statement& command, const CommandContext& context) {
-  const std::optional<UndoCommand> wanted = undo_command_in(command);
-  if (!wanted) return malformed_command(command);
-  const Result<UndoReport> report = run_undo(*wanted, undo_context(context));
+Result<StatementResult> handle_command(const UndoCommand& command, const CommandContext& context) {
+  if (context.is_applications) return cannot_undo_in_mounted();
+  const Result<UndoReport> report = run_undo(command, undo_context(context));
   if (!report) return fail(report);
   StatementResult result = to_result(*report);
   if (auto added = context.budget.add(result.rows.front()); !added) return fail(added);
   return result;
 }
 
+Result<StatementResult> handle_command(const UnreadableCommand& command,
+                                       const CommandContext& context) {
+  if (context.is_applications && command.topic != UnreadableCommand::Topic::history)
+    return cannot_undo_in_mounted();
+  return fail(ErrorCode::malformed_request, "The command " + command.name + " is not known here.");
+}
+
+// Pages get here only without the write lock, or beside other commands.
+Result<StatementResult> handle_command(const PageStep& /*step*/, const CommandContext& context) {
+  return handle_command(UnreadableCommand{.name = std::string(command_name({PageStep{}}))},
+                        context);
+}
+
 }  // namespace
 
-Result<StatementResult> run_command(const Statement& command, const CommandContext& context) {
-  if (command.sql == kSetHistoryCommand) return set_history(command, context);
-  if (command.sql == kNoteCommand) return set_note(command, context);
-  if (context.is_applications) {
-    return fail(ErrorCode::precondition_failed,
-                "A mount writes to this database, so nothing can be undone in it.");
-  }
-  if (command.sql == kStageUndoCommand) return stage(command, context);
-  if (command.sql == kUndoCommand) return undo(command, context);
-  return malformed_command(command);
+Result<StatementResult> run_command(const Command& command, const CommandContext& context) {
+  return std::visit([&context](const auto& body) { return handle_command(body, context); },
+                    command.body);
 }
 
 }  // namespace quorate

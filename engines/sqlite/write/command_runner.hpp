@@ -1,4 +1,4 @@
-// Runs the commands of core/history/history_commands.hpp and undo_commands.hpp in a draft.
+// Runs commands (core/commands/command.hpp) in a draft's SQL session. MountWrites runs a PageStep.
 #pragma once
 
 #include <memory>
@@ -28,6 +28,6 @@ struct CommandContext {
 };
 
 // Throws SQLite::Exception and ThrownError. After a failure, the caller rolls back.
-Result<StatementResult> run_command(const Statement& command, const CommandContext& context);
+Result<StatementResult> run_command(const Command& command, const CommandContext& context);
 
 }  // namespace quorate

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/commands/page_command.hpp"
 #include "core/data/turn_step.hpp"
 #include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
@@ -28,7 +29,7 @@ MountWrites::MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history)
 
 Result<void> MountWrites::admit(const Transaction& transaction) const {
   // Commands only change notes, because a database with an owner has no history.
-  if (owner_.mount == 0 || transaction.is_command || transaction.statements.empty()) return {};
+  if (owner_.mount == 0 || has_commands(transaction) || transaction.statements.empty()) return {};
   return owned_by(owner_);
 }
 
@@ -38,8 +39,8 @@ Result<TransactionResult> MountWrites::run(const Transaction& command,
     return fail(ErrorCode::not_supported, "The database main cannot be mounted.");
   if (command.rights)
     return fail(ErrorCode::not_permitted, "Only an admin of the database may write its pages.");
-  Result<PageStep> step = page_step_in(command);
-  if (!step) return fail(step);
+  const PageStep* const step = page_step_in(command);
+  if (step == nullptr) return fail(malformed_page_step());
   if (is_continuation(command) != open_.has_value()) return fail(transaction_not_open());
   Open& open = open_ ? *open_ : open_.emplace(PageIntake(draft_));
   const PageStepHead& head = step->head;
@@ -84,13 +85,14 @@ Result<void> MountWrites::check_sender(const PageStepHead& head) const {
   return check_no_history();
 }
 
-Result<void> MountWrites::take_pages(Open& open, PageStep& step, const PrepareLimits& limits) {
+Result<void> MountWrites::take_pages(Open& open, const PageStep& step,
+                                     const PrepareLimits& limits) {
   if (step.head.digest_before != draft_.digest() && obeys(MountRule::check_base)) {
     return fail(ErrorCode::precondition_failed, ErrorReason::pages_stale,
                 "The database has changed since the transaction has read it.");
   }
   open.marks = true;
-  if (auto added = open.pages.add(std::move(step.pages), limits); !added) return added;
+  if (auto added = open.pages.add(step.pages, limits); !added) return added;
   if (step.head.action == PageAction::part) return {};
   return open.pages.finish(step.head.digest_after);
 }

@@ -36,7 +36,7 @@ class MountWrites {
   };
 
   Result<void> check_sender(const PageStepHead& head) const;
-  Result<void> take_pages(Open& open, PageStep& step, const PrepareLimits& limits);
+  Result<void> take_pages(Open& open, const PageStep& step, const PrepareLimits& limits);
   Result<void> change_owner(Open& open, const PageStepHead& head, const Transaction& command);
   Result<void> check_no_history() const;
 

@@ -17,9 +17,11 @@ std::unexpected<Error> malformed_pages(const std::string& why) {
 
 }  // namespace
 
-Result<void> PageIntake::add(std::vector<NumberedPage> pages, const PrepareLimits& limits) {
+Result<void> PageIntake::add(const std::vector<NumberedPage>& pages, const PrepareLimits& limits) {
   const PageLayout& layout = draft_.layout();
-  for (NumberedPage& page : pages) {
+  // Only this page is copied, because its header is rewritten.
+  std::string first_page;
+  for (const NumberedPage& page : pages) {
     const auto named = [&page] { return "page " + std::to_string(page.number); };
     if (page.number <= last_page_) return malformed_pages(named() + " is out of order");
     if (page.bytes.size() != layout.page_bytes) {
@@ -27,16 +29,17 @@ Result<void> PageIntake::add(std::vector<NumberedPage> pages, const PrepareLimit
                              std::to_string(layout.page_bytes) + " bytes");
     }
     if (page.number == 1) {
-      if (auto taken = take_first_page(page.bytes, limits); !taken) return taken;
+      first_page = page.bytes;
+      if (auto taken = take_first_page(first_page, limits); !taken) return taken;
     }
+    const std::string& bytes = page.number == 1 ? first_page : page.bytes;
     if (page.number > page_count_) return malformed_pages(named() + " is beyond the database");
-    if (page.number == layout.lock_page() &&
-        page.bytes.find_first_not_of('\0') != std::string::npos)
+    if (page.number == layout.lock_page() && bytes.find_first_not_of('\0') != std::string::npos)
       return malformed_pages(named() + " is reserved for locks");
     last_page_ = page.number;
     if (page.number > layout.pages) ++new_pages_;
-    digest_ += checksum_of(page.number, page.bytes) - draft_.sealed_checksum(page.number);
-    draft_.write(page.number, page.bytes);
+    digest_ += checksum_of(page.number, bytes) - draft_.sealed_checksum(page.number);
+    draft_.write(page.number, bytes);
   }
   if (draft_.open_pages() * layout.page_bytes <= limits.write_bytes) return {};
   return fail(ErrorCode::disk_full, "The transaction changes more pages than there is room for.");

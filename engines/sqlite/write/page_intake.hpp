@@ -21,7 +21,7 @@ class PageIntake {
       : draft_(draft), digest_(draft.digest()), page_count_(draft.layout().pages) {}
 
   // Errors: malformed_request, disk_full.
-  Result<void> add(std::vector<NumberedPage> pages, const PrepareLimits& limits);
+  Result<void> add(const std::vector<NumberedPage>& pages, const PrepareLimits& limits);
   // Errors: malformed_request; forbidden_sql, for a name that is reserved.
   Result<void> finish(std::uint64_t digest_after);
 

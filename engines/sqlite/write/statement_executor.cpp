@@ -91,14 +91,14 @@ Result<StatementResult> StatementExecutor::run_recorded(const Statement& stateme
   const std::uint64_t before = recorder_.begin_statement();
   const std::uint64_t definitions_before = definitions_;
   Result<StatementResult> result =
-      transaction.is_command
-          ? run_command(statement, {.connection = connection_,
-                                    .batch = recorder_.history(),
-                                    .stored = copy_.history().store(),
-                                    .rights = transaction.rights,
-                                    .budget = budget,
-                                    .staged = staged_,
-                                    .is_applications = application_indexes_.has_value()})
+      statement.command
+          ? run_command(*statement.command, {.connection = connection_,
+                                             .batch = recorder_.history(),
+                                             .stored = copy_.history().store(),
+                                             .rights = transaction.rights,
+                                             .budget = budget,
+                                             .staged = staged_,
+                                             .is_applications = application_indexes_.has_value()})
           : run_statement(statement, transaction.rights, limits, budget);
   if (result) {
     recorder_.end_statement(statement.sql, definitions_ != definitions_before);

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "core/commands/page_command.hpp"
 #include "core/data/turn_step.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/indexes.hpp"

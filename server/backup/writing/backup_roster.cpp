@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "core/history/history_commands.hpp"
+#include "core/commands/command.hpp"
 
 namespace quorate {
 namespace {
@@ -48,20 +48,20 @@ std::optional<Transaction> BackupRoster::next_change(const std::string& node,
   if (!identities_.contains(node) || !(has_setting || wants_backups_)) return std::nullopt;
   const Record own = records_.contains(node) ? records_.at(node) : Record();
   const auto note_of = [this](const std::string& id, const char* value) {
-    return note_command(roster_key(id), identities_.contains(id)
-                                            ? std::optional(identities_.at(id) + value)
-                                            : std::nullopt);
+    return NoteCommand{.key = roster_key(id),
+                       .value = identities_.contains(id) ? std::optional(identities_.at(id) + value)
+                                                         : std::nullopt};
   };
   if (!has_setting) {
     // A predecessor's note may be the last that has the setting, and already counts against it.
     if (records_.contains(node) && !(own.is_current && own.has_setting)) return std::nullopt;
-    return note_of(node, "no");
+    return command_transaction(note_of(node, "no"));
   }
   // This node's note takes the place of those that former members have left.
-  Transaction change = note_of(node, "yes");
+  Transaction change = command_transaction(note_of(node, "yes"));
   for (const auto& [other, record] : records_) {
     if (other != node && !record.is_current)
-      change.statements.push_back(note_of(other, "no").statements.front());
+      change.statements.push_back(command_statement(note_of(other, "no")));
   }
   if (own.is_current && own.has_setting && change.statements.size() == 1) return std::nullopt;
   return change;

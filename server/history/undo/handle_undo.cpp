@@ -2,6 +2,7 @@
 #include <limits>
 #include <utility>
 
+#include "core/commands/command.hpp"
 #include "core/util/random_number.hpp"
 #include "engines/sqlite/undo/undo_id.hpp"
 #include "server/api/handler_tools.hpp"
@@ -68,9 +69,8 @@ Result<UndoBody> decode_undo(const ApiLimits& limits, const HttpRequest& request
 Result<std::optional<IdempotencyKey>> key_of_undo(const CoreLimits& limits,
                                                   const HttpRequest& request,
                                                   const UndoRequest& undo) {
-  Transaction sent;
-  sent.statements.push_back(undo_statement(
-      {.options = undo.options, .target = UndoTarget{.transaction_id = undo.transaction_id}}));
+  Transaction sent = command_transaction(UndoCommand{
+      .options = undo.options, .target = UndoTarget{.transaction_id = undo.transaction_id}});
   if (auto taken = take_idempotency_key(request, limits, sent); !taken) return fail(taken);
   return std::move(sent.key);
 }
@@ -108,9 +108,9 @@ HandlerResult post_undo(const ServedDatabase& served, const HttpRequest& request
   if (!found->is_found() && !*key)
     co_return missing_transaction(*body, found->history, request.context.id);
   const UndoAttempt attempt = [&](UndoOptions options) {
-    Transaction command{.id = make_undo_id(body->undo.transaction_id, random_number()),
-                        .is_command = true};
-    command.statements.push_back(undo_statement({.options = options, .target = found->target}));
+    Transaction command =
+        command_transaction(UndoCommand{.options = options, .target = found->target});
+    command.id = make_undo_id(body->undo.transaction_id, random_number());
     if (options.is_dry_run) only_try(command);
     if (!options.is_dry_run) command.key = *key;
     const auto time = body->timeout.value_or(served.limits.core.max_timeout +

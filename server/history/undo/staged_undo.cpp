@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/commands/command.hpp"
 #include "core/util/random_number.hpp"
 #include "engines/sqlite/undo/undo_id.hpp"
 #include "server/api/handler_tools.hpp"
@@ -20,7 +21,7 @@ constexpr std::size_t kMaxStagedBlockBytes = 120UL * 1024 * 1024;
 constexpr std::chrono::hours kLongestReversal{6};
 
 Transaction undo_step(std::vector<Statement> statements) {
-  return {.statements = std::move(statements), .is_load = true, .is_command = true};
+  return {.statements = std::move(statements), .is_load = true};
 }
 
 }  // namespace
@@ -45,7 +46,7 @@ awaitable<Result<WriteReceipt>> StagedUndo::run(UndoOptions options) {
 
 awaitable<Result<WriteReceipt>> StagedUndo::run_steps(UndoOptions options) {
   const std::chrono::milliseconds step_time = access_.limits.max_timeout;
-  Transaction opening = undo_step({stage_undo_statement({})});
+  Transaction opening = undo_step({command_statement(StageUndoCommand{})});
   if (!options.is_dry_run) opening.key = key_;
   Result<WriteReceipt> receipt =
       co_await lock_.try_step(std::move(opening), deadline_after(step_time));
@@ -60,7 +61,7 @@ awaitable<Result<WriteReceipt>> StagedUndo::run_steps(UndoOptions options) {
     receipt.error().outcome = Outcome::not_applied;
     co_return receipt;
   }
-  Transaction last = undo_step({undo_statement({.options = options})});
+  Transaction last = undo_step({command_statement(UndoCommand{.options = options})});
   const Deadline deadline = deadline_after(kLongestReversal);
   if (options.is_dry_run) co_return co_await lock_.try_step(std::move(last), deadline);
   last.id = make_upload_undo_id(random_number());
@@ -83,7 +84,7 @@ Result<std::vector<Statement>> StagedUndo::read_step(std::uint64_t& offset) cons
     }
     Result<std::string> block = file_.read(offset + kFrameHeadBytes, bytes);
     if (!block) return fail(block);
-    blocks.push_back(stage_undo_statement(std::move(*block)));
+    blocks.push_back(command_statement(StageUndoCommand{std::move(*block)}));
     offset += kFrameHeadBytes + bytes;
   }
   return blocks;

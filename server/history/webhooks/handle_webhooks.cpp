@@ -4,7 +4,7 @@
 
 #include "common/json/json_tree.hpp"
 #include "common/secrets/secrets.hpp"
-#include "core/history/history_commands.hpp"
+#include "core/commands/command.hpp"
 #include "core/history/history_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
@@ -39,8 +39,10 @@ boost::asio::awaitable<Result<WriteReceipt>> write_definition(const DatabaseAcce
     const Result<void> announced = co_await webhooks.announce(options.deadline, request.context.id);
     if (!announced) co_return fail(announced);
   }
-  Result<WriteReceipt> receipt = co_await write_transaction(
-      access.database, note_command(definition_key(name), std::move(note)), options);
+  Transaction command =
+      command_transaction(NoteCommand{.key = definition_key(name), .value = std::move(note)});
+  Result<WriteReceipt> receipt =
+      co_await write_transaction(access.database, std::move(command), options);
   webhooks.wake();
   co_return receipt;
 }

@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "core/history/history_commands.hpp"
+#include "core/commands/command.hpp"
 #include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/database_marks.hpp"
@@ -155,11 +155,10 @@ void WebhookSender::follow_notes(const std::vector<Webhook>& webhooks) {
 // Compares with the notes, not with what it wrote last. That repeats a write that was lost, and
 // repairs a late one of an earlier leader.
 boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time) {
-  std::optional<Transaction> changes;
+  Transaction changes;
   const auto add = [&changes](const std::string& key, std::optional<std::string> value) {
-    Transaction command = note_command(key, std::move(value));
-    if (changes) return changes->statements.push_back(std::move(command.statements.front()));
-    changes = std::move(command);
+    changes.statements.push_back(
+        command_statement(NoteCommand{.key = key, .value = std::move(value)}));
   };
   std::set<std::string> used;
   for (const auto& [name, delivery] : deliveries_) {
@@ -171,11 +170,11 @@ boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time)
   for (const auto& [key, note] : notes_) {
     if (is_progress_key(key) && !used.contains(key)) add(key, std::nullopt);
   }
-  context_->has_progress = changes.has_value();
-  if (!changes) co_return;
+  context_->has_progress = has_commands(changes);
+  if (!has_commands(changes)) co_return;
   const WriteOptions options{.deadline = deadline_after(time)};
   const auto start = [&](Database::Callback<WriteReceipt> done) {
-    context_->feeds->access.database.write(std::move(*changes), options, std::move(done));
+    context_->feeds->access.database.write(std::move(changes), options, std::move(done));
   };
   const auto saved = co_await await_until_stop<WriteReceipt>(context_->shared.is_stopping,
                                                              options.deadline, start);

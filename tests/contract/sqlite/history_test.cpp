@@ -3,8 +3,8 @@
 
 #include <chrono>
 
+#include "core/commands/command.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/history/history_commands.hpp"
 #include "engines/registry.hpp"
 #include "tests/contract/sqlite/history_mirror.hpp"
 #include "tests/contract/support.hpp"
@@ -56,7 +56,7 @@ Lines recorded_by(TestEngine& engine, const Batch& batch, std::int64_t clock_us 
 
 void switch_history_on(TestEngine& engine, const HistorySettings& settings = {.all_since = 0}) {
   engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY, b UNIQUE)"});
-  engine.apply(Batch{settings_command(settings)});
+  engine.apply(Batch{command_transaction(SettingsCommand{settings})});
 }
 
 TEST_CASE("sqlite: the history has the rows of triggers, cascades and REPLACE") {
@@ -84,7 +84,8 @@ TEST_CASE("sqlite: the history has nothing that was rolled back") {
                 "ROLLBACK TO [b];", "INSERT INTO t VALUES (9, 9)", "RELEASE a"})};
   CHECK(recorded_by(engine, mixed) == Lines{"insert t 1", "insert t 6", "insert t 9"});
 
-  expect_value(prepare_batch(*engine, {settings_command({}), together({"DELETE FROM t"})}, {}));
+  expect_value(prepare_batch(
+      *engine, {command_transaction(SettingsCommand{}), together({"DELETE FROM t"})}, {}));
   CHECK(recorded_by(engine, batch({"DELETE FROM t WHERE a = 1"})) == Lines{"delete t 1"});
 }
 
@@ -111,7 +112,7 @@ TEST_CASE("sqlite: the history has no step of an open transaction that has faile
 TEST_CASE("sqlite: only listed tables have a history, and it belongs to their names") {
   TestEngine engine(either_sqlite());
   switch_history_on(engine, {.tables = {{"T", 0}}});
-  CHECK(engine.failure(settings_command({.tables = {{"nowhere", 0}}})).code ==
+  CHECK(engine.failure(command_transaction(SettingsCommand{{.tables = {{"nowhere", 0}}}})).code ==
         ErrorCode::not_found);
   const Transaction rebuild =
       together({"CREATE TABLE next (a, b, c)", "INSERT INTO next VALUES (1, 1, 1)", "DROP TABLE t",
@@ -137,7 +138,8 @@ TEST_CASE("sqlite: a large transaction is recorded whole, and the mirror notices
   mirror.check_present(*reader);
   CHECK(empty.check_past(*reader) == 1);
 
-  engine.apply(Batch{settings_command({}), together({"DELETE FROM t WHERE a = 5"})});
+  engine.apply(
+      Batch{command_transaction(SettingsCommand{}), together({"DELETE FROM t WHERE a = 5"})});
   mirror.follow(*reader);
   CHECK_THROWS_AS(mirror.check_present(*reader), std::runtime_error);
 }
@@ -189,7 +191,8 @@ TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore"
   const std::string kind = either_sqlite();
   TestEngine engine(kind);
   switch_history_on(engine);
-  engine.apply(Batch{note_command("key", "value"), together({"INSERT INTO t VALUES (1, 1)"})});
+  engine.apply(Batch{command_transaction(NoteCommand{"key", "value"}),
+                     together({"INSERT INTO t VALUES (1, 1)"})});
   const std::filesystem::path file = engine.directory() / "file";
   expect_value(engine->snapshot(file));
   TestEngine other(kind, "n2");

@@ -1,5 +1,5 @@
 // Tests what a copy derives from its history about tables that are renamed and dropped.
-#include "core/history/history_commands.hpp"
+#include "core/commands/command.hpp"
 #include "core/history/table_lineage.hpp"
 #include "tests/contract/support.hpp"
 
@@ -22,7 +22,7 @@ std::string present_name(const HistorySettings& settings, const char* name, std:
 TEST_CASE("sqlite: the lineage changes with moves only, and a snapshot leads to the same") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE a (v)", "CREATE TABLE b (v)"});
-  engine.apply(Batch{settings_command({.tables = {{"a", 0}, {"b", 0}}})});
+  engine.apply(Batch{command_transaction(SettingsCommand{{.tables = {{"a", 0}, {"b", 0}}}})});
   const std::uint64_t index = engine->get_version().index;
   engine.apply({"ALTER TABLE a RENAME TO unrecorded", "DROP TABLE b", "CREATE TABLE b (v)"});
   const HistorySettings before = settings_of_page(*engine);

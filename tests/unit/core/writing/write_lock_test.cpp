@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "core/pages/page_step.hpp"
+#include "core/commands/page_command.hpp"
 #include "core/writing/former_holder.hpp"
 
 namespace quorate {
@@ -33,7 +33,7 @@ Digest run_step_at(WriteLock& lock, const Transaction& step, Digest progress, st
 Transaction commit_of_pages(PageStepHead head) {
   head.action = PageAction::commit;
   head.lock = 7;
-  Transaction commit = page_command(encode(PageStep{.head = head}));
+  Transaction commit = page_command({.head = head});
   commit.lock = LockStep::opening(head.lock);
   return commit;
 }

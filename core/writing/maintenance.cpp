@@ -1,9 +1,10 @@
-#include "core/data/maintenance.hpp"
+#include "core/writing/maintenance.hpp"
 
 #include <algorithm>
 #include <string>
 #include <string_view>
 
+#include "core/commands/command.hpp"
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/ascii.hpp"
 
@@ -33,20 +34,19 @@ bool is_schema_change(const Statement& statement) {
 }  // namespace
 
 bool changes_schema(const Transaction& transaction) {
-  return !transaction.is_command && std::ranges::any_of(transaction.statements, is_schema_change) &&
+  return std::ranges::any_of(transaction.statements, is_schema_change) &&
          (!transaction.rights || transaction.rights->everywhere(Access::write));
 }
 
 bool is_undo(const Transaction& transaction) {
-  return transaction.is_command && !transaction.statements.empty() &&
-         transaction.statements.front().sql == kUndoCommand;
+  return first_command<UndoCommand>(transaction) != nullptr;
 }
 
 bool is_maintenance(const Transaction& transaction) {
   // Other statements have run before it.
   if (is_continuation(transaction)) return false;
   const std::vector<Statement>& statements = transaction.statements;
-  if (transaction.is_command) {
+  if (has_commands(transaction)) {
     return statements.size() == 1 && is_undo(transaction) &&
            (!transaction.rights || transaction.rights->everywhere(Access::write));
   }

@@ -2,14 +2,9 @@
 // only their deadline limits them, and other writes wait.
 #pragma once
 
-#include <string_view>
-
 #include "core/data/transaction.hpp"
 
 namespace quorate {
-
-// See core/history/undo_commands.hpp.
-inline constexpr std::string_view kUndoCommand = "undo";
 
 // Whether it begins with the command that undoes a transaction.
 bool is_undo(const Transaction& transaction);
