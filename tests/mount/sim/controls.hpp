@@ -1,6 +1,7 @@
 // The negative controls: for each MountRule, the kind of trial that soon notices if it is broken.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string_view>
 
@@ -12,6 +13,8 @@ namespace quorate::mount_sim {
 struct Control {
   MountRule rule;
   std::string_view name;
+  // Where the search begins. If `--controls` finds a seed only after others, store that one.
+  std::uint64_t first_seed;
   bool (*suits)(const Plan& plan);
 };
 

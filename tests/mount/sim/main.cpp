@@ -80,7 +80,7 @@ int run_controls(const std::string& only, std::uint64_t limit) {
   for (const Control& control : all_controls()) {
     if (!only.empty() && only != control.name) continue;
     fmt::print("{:26} ", control.name);
-    std::uint64_t seed = 0;
+    std::uint64_t seed = control.first_seed;
     std::uint64_t tried = 0;
     for (; tried < limit; ++tried, ++seed) {
       while (!control.suits(Plan(seed))) ++seed;
