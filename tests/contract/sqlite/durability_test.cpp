@@ -15,6 +15,20 @@
 #include "engines/sqlite/pages/write_ahead_log.hpp"
 #include "tests/contract/support.hpp"
 
+namespace {
+
+// The bytes of any file that this thread has asked the system to start writing to the disk.
+thread_local std::uint64_t writeback_started_bytes = 0;
+
+}  // namespace
+
+// Replaces the system's function.
+extern "C" int sync_file_range(int file, off64_t offset, off64_t count, unsigned flags) {
+  if ((flags & SYNC_FILE_RANGE_WRITE) != 0)
+    writeback_started_bytes += static_cast<std::uint64_t>(count);
+  return static_cast<int>(::syscall(SYS_sync_file_range, file, offset, count, flags));
+}
+
 namespace quorate::testing {
 namespace {
 
@@ -51,15 +65,17 @@ std::optional<std::uint64_t> unwritten_pages(const fs::path& path) {
 TEST_CASE("sqlite: what commits have written goes to the disk bit by bit, before a checkpoint") {
   TestEngine engine("sqlite");
   engine.apply({"CREATE TABLE t (a)"});
+  writeback_started_bytes = 0;
   for (int i = 0; i < 40; ++i) {
     engine.apply(Batch{transaction({statement("INSERT INTO t VALUES (randomblob(100000))")})});
   }
   const fs::path log = with_suffix(engine.file(), "-wal");
   // There was no checkpoint yet, because it would have restarted the log.
   REQUIRE(fs::file_size(log) >= 4'000'000);
-  const std::optional<std::uint64_t> pages = unwritten_pages(log);
-  if (!pages) return;
-  CHECK(*pages < 200);
+  constexpr std::uint64_t kMaxUnwrittenPages = 200;
+  // The engine and its follower each have such a log. This holds on every file system.
+  CHECK(writeback_started_bytes / 2 > fs::file_size(log) - (kMaxUnwrittenPages * 4'096));
+  if (const auto pages = unwritten_pages(log)) CHECK(*pages < kMaxUnwrittenPages);
 }
 
 TEST_CASE("sqlite: another program's write quarantines the node") {
