@@ -144,7 +144,11 @@ def test_the_editor_completes_tables_and_columns(shop):
         ("SELECT * FROM sale s WHERE s.pri", "price", "SELECT * FROM sale s WHERE s.price"),
         ("SELECT * FROM customer ORDER BY hom", "home town", 'SELECT * FROM customer ORDER BY "home town"'),
     ):
+        # CodeMirror stops parsing after 20 ms, and then misses the alias. A busy machine pauses for longer.
+        page.wait(EDITOR)
+        page.evaluate("{ const now = Date.now(); globalThis.clock = Date.now; Date.now = () => now }")
         page.type_sql(typed)
+        page.evaluate("Date.now = clock")
         page.wait(f"{EDITOR}.querySelector('[aria-selected] .cm-completionLabel').textContent === '{offered}'")
         page.evaluate(f"""{EDITOR}.querySelector('[aria-selected]').dispatchEvent(
             new MouseEvent('mousedown', {{ bubbles: true }}))""")
