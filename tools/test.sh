@@ -5,63 +5,82 @@ source tools/releases.sh
 
 readonly LAST_RELEASE=fde1d31b  # .ci/run names it too
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
-readonly USUAL_GROUPS=(unit contract sim tools api)
-readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster mount released chaos packages)
-readonly TEST_GROUPS=("${USUAL_GROUPS[@]}" "${LONG_GROUPS[@]}")
+readonly USUAL_PACKAGES=(
+  python3 python3-{jsonschema,prometheus-client,pytest,pytest-timeout,pytest-xdist,requests,yaml} fuse3
+)
+readonly USUAL_GROUPS=(unit contract sim api cluster mount)
+# `api` leaves little processor time, so it comes last, beside the groups that have no deadlines.
+readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster mount released chaos packages contract tools sim api)
+readonly TEST_GROUPS=(unit "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
 readonly PATIENT_GROUPS=(cluster mount api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
 # Each worker takes whole files; more of them would slow down the servers that they watch.
 declare -rA WORKERS=([api]=2 [cluster]=3 [mount]=2 [released]=3)
 readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
 readonly GROUP_TIMEOUT_S=2700
-readonly SANITIZER_SIM_SEEDS=200  # the sanitizers make each seed about ten times slower
+readonly SANITIZER_SIM_SEEDS=150  # for each test; the sanitizers make a seed about ten times slower
 
-has_cpp_tests() { [[ -f tests/$1/CMakeLists.txt ]]; }
+# Which part of each group runs: usual, long or all. tests/usual.toml divides the Python tests, and
+# CTest's label `long` those of `contract` and `sim`.
+suite=all
+
+# Otherwise Python's requests searches the environment for proxies twice in each request.
+export no_proxy=127.0.0.1,localhost,${no_proxy:-${NO_PROXY:-::1}}
+
+has_cpp_tests() { [[ -f tests/$1/CMakeLists.txt && ($suite != usual || $1 =~ ^(unit|contract|sim)$) ]]; }
+# Some groups only build programs for their Python tests.
+has_ctest_tests() { [[ $1 == mount_sim ]] || { has_cpp_tests "$1" && grep -q add_test "tests/$1/CMakeLists.txt"; }; }
 has_python_tests() { compgen -G "tests/$1/test_*.py" >/dev/null; }
+result_file() { log_file "$1-$suite-$2.result"; }
 
-# Sums up the output of `ctest -V` as "passed failed". A test that prints doctest's summary counts with its cases, and
-# as one more failure if it ended badly although all its cases passed; any other test counts as one.
-count_ctest() {
-  sed 's/\x1b\[[0-9;]*m//g' "$1" | awk '
-    /^[0-9]+: \[doctest\] test cases:/ { split($0, part, "|"); number = $1; cases[number] = 1
-      split(part[2], p, " "); split(part[3], f, " "); passed += p[1]; failed += f[1]; bad[number] += f[1] }
-    /^ *[0-9]+\/[0-9]+ Test +#[0-9]+:/ { match($0, /#[0-9]+:/); number = substr($0, RSTART + 1, RLENGTH - 1)
-      if ($0 ~ / Passed +[0-9.]+ sec/) { if (!cases[number]) passed++ }
-      else if ($0 ~ /\*\*\*/ && !bad[number]) failed++ }
-    END { print passed + 0, failed + 0 }'
+# run_ctest PRESET GROUP REPORT: the report keeps the end of each output, which has doctest's summary.
+run_ctest() {
+  local filter=()
+  case $suite-$2 in
+    usual-contract | usual-sim) filter=(--label-exclude long) ;;
+    long-contract | long-sim) filter=(--label-regex long) ;;
+    *-mount) filter=(--exclude-regex ^mount_sim) ;;
+    *-mount_sim) filter=(--tests-regex ^mount_sim) ;;
+  esac
+  ctest --test-dir "build/$1/tests/${2/mount_sim/mount}" -V -C with_postgres "${filter[@]}" \
+    --timeout "$GROUP_TIMEOUT_S" --output-junit "$PWD/$3" --test-output-truncation head
 }
 
-# Sums up pytest as "passed failed skipped": an error while collecting or setting up is a failure.
-count_pytest() {
-  tail -n 1 "$1" | awk '{ for (i = 2; i <= NF; i++) {
-      if ($i ~ /^passed/) passed += $(i - 1)
-      if ($i ~ /^(failed|error)/) failed += $(i - 1)
-      if ($i ~ /^(skipped|xfailed)/) skipped += $(i - 1) } }
-    END { print passed + 0, failed + 0, skipped + 0 }'
+# Chromium's engine without its windows takes half the processor time.
+use_headless_shell() {
+  mkdir -p build/headless
+  ln -sf /usr/bin/chromium-headless-shell build/headless/chromium
+  PATH=$PWD/build/headless:$PATH
+}
+
+# run_pytest GROUP REPORT
+run_pytest() {
+  local workers=()
+  if [[ -n ${WORKERS[$1]:-} && ($suite != usual || $1 == api) ]]; then workers=(-n "${WORKERS[$1]}" --dist loadfile); fi
+  timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider -p tests.suites --suite="$suite" \
+    -r fEsx --durations 20 --junitxml="$2" --timeout "$TEST_TIMEOUT_S" "${workers[@]}" "tests/$1"
 }
 
 # run_group PRESET GROUP: runs one built group and prints its line, below what failed or was skipped.
 run_group() {
-  local preset=$1 group=$2 passed=0 failed=0 skipped=0 p f status started=$SECONDS log workers=()
-  log=$(log_file "$preset-$group")
-  if has_cpp_tests "$group"; then
+  local preset=$1 group=$2 status started=$SECONDS log counts runs=()
+  log=$(log_file "$preset-$suite-$group")
+  rm -f "$log.xml" "$log.pytest.xml"
+  if has_ctest_tests "$group"; then
     status=0
-    ctest --test-dir "build/$preset/tests/$group" -V --timeout "$GROUP_TIMEOUT_S" --no-tests=ignore \
-      >"$log" 2>&1 || status=$?
-    read -r p f < <(count_ctest "$log")
-    ((passed += p, failed += f == 0 && status != 0 ? 1 : f)) || true
-    ((status == 0 && f == 0)) || show_failures "$log"
+    run_ctest "$preset" "$group" "$log.xml" >"$log" 2>&1 || status=$?
+    runs+=("$log.xml=$status")
+    ((status == 0)) || show_failures "$log"
   fi
   if [[ $preset == release ]] && has_python_tests "$group"; then
     status=0
-    [[ -z ${WORKERS[$group]:-} ]] || workers=(-n "${WORKERS[$group]}" --dist loadfile)
-    timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider -r fEsx --durations 20 \
-      --timeout "$TEST_TIMEOUT_S" "${workers[@]}" "tests/$group" >"$log.pytest" 2>&1 || status=$?
-    read -r p f skipped < <(count_pytest "$log.pytest")
-    ((passed += p, failed += f == 0 && status != 0 && status != 5 ? 1 : f)) || true
-    if ((status == 0 || status == 5)); then grep -E '^(SKIPPED|XFAIL)' "$log.pytest" || true; else tail -n 200 "$log.pytest"; fi
+    run_pytest "$group" "$log.pytest.xml" >"$log.pytest" 2>&1 || status=$?
+    runs+=("$log.pytest.xml=$status")
+    if ((status == 0)); then grep -E '^(SKIPPED|XFAIL)' "$log.pytest" || true; else tail -n 200 "$log.pytest"; fi
   fi
-  printf '%-9s %d passed, %d failed, %d skipped in %d s\n' "$group" "$passed" "$failed" "$skipped" $((SECONDS - started))
+  ((${#runs[@]})) || die "the group '$group' has no tests for the preset '$preset'"
+  counts=$(/usr/bin/python3 -m tools.junit "${runs[@]}")
+  printf '%-9s %s in %d s\n' "$group" "$counts" $((SECONDS - started))
 }
 
 # run_groups PRESET GROUP...: one after the other.
@@ -70,8 +89,8 @@ run_groups() {
   shift
   for group in "$@"; do
     # All at once, for another group may print at the same time.
-    run_group "$preset" "$group" >"$(log_file "$preset-$group.result")"
-    cat "$(log_file "$preset-$group.result")"
+    run_group "$preset" "$group" >"$(result_file "$preset" "$group")"
+    cat "$(result_file "$preset" "$group")"
   done
 }
 
@@ -112,10 +131,15 @@ prepare() {
     [[ " ${TEST_GROUPS[*]} image " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
     if [[ $preset == release && $group != image ]] && has_python_tests "$group"; then targets+=(quorate); fi
-    if [[ $group == mount ]]; then targets+=(sqlite_shared); fi
+    if [[ $group == mount && $suite != usual ]]; then targets+=(sqlite_shared); fi
     if [[ $group == packages ]]; then targets+=(package_files archive_launcher archive_isolation); fi
   done
-  if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"; fi
+  if [[ $suite == usual ]]; then
+    install_for_build "${USUAL_PACKAGES[@]}"
+    build "$preset" "${targets[@]}"
+    return
+  fi
+  if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}" python3; fi
   for group in "$@"; do install_for_group "$group"; done
   ((${#targets[@]} == 0)) || build "$preset" "${targets[@]}"
   if [[ $preset == release && " $* " == *" cluster "* ]]; then
@@ -125,26 +149,50 @@ prepare() {
 }
 
 # run_tests PRESET GROUP...: groups that compute run beside those that wait, and give way to them.
+# The usual groups must also finish on a busy machine, and `openapi` has deadlines, so these keep their priority.
 run_tests() {
-  local preset=$1 group patient=() computing=() results=() passed failed skipped
+  local preset=$1 group patient=() urgent=() computing=() results=()
   prepare "$@"
   shift
+  # The simulator of mounts computes, unlike the rest of its group.
+  if [[ " $* " == *" mount "* && $preset == release && $suite != usual ]]; then set -- "$@" mount_sim; fi
   for group in "$@"; do
-    if [[ " ${PATIENT_GROUPS[*]} " == *" $group "* ]]; then patient+=("$group"); else computing+=("$group"); fi
-    results+=("$(log_file "$preset-$group.result")")
+    if [[ " ${PATIENT_GROUPS[*]} " == *" $group "* ]]; then
+      patient+=("$group")
+    elif [[ $suite == usual || $group == openapi ]]; then
+      urgent+=("$group")
+    else
+      computing+=("$group")
+    fi
+    results+=("$(result_file "$preset" "$group")")
   done
   export QUORATE_BINARY="$PWD/build/$preset/quorate"
   rm -f "${results[@]}"
-  [[ " $* " != *" contract "* && " $* " != *" api "* ]] || start_postgres
+  if [[ $suite == usual ]]; then
+    unset QUORATE_TEST_POSTGRES
+  elif [[ " $* " == *" contract "* || " $* " == *" api "* ]]; then
+    start_postgres
+    use_headless_shell
+  fi
   (
+    run_groups "$preset" "${urgent[@]}"
     renice -n 19 "$BASHPID" >/dev/null
     run_groups "$preset" "${computing[@]}"
   ) &
   local beside=$!  # which any <(...) changes
   run_groups "$preset" "${patient[@]}"
   wait "$beside"
-  read -r passed failed skipped < <(awk '/ failed, [0-9]+ skipped in [0-9]+ s$/ { passed += $2; failed += $4; skipped += $6 }
-    END { print passed, failed, skipped }' "${results[@]}")
+  judge_results "${results[@]}"
+}
+
+# judge_results FILE...: adds up the lines of the groups.
+judge_results() {
+  local result line passed=0 failed=0 skipped=0
+  for result in "$@"; do
+    line=$(tail -n 1 "$result")
+    [[ $line =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped ]] || die "$result has no result"
+    ((passed += BASH_REMATCH[1], failed += BASH_REMATCH[2], skipped += BASH_REMATCH[3])) || true
+  done
   echo "$passed passed, $failed failed, $skipped skipped"
   [[ -z ${QUORATE_TEST_FAIL_SKIPS:-} ]] || ((skipped == 0)) || die "QUORATE_TEST_FAIL_SKIPS allows no skipped test"
   ((failed == 0 && passed > 0))
@@ -185,12 +233,34 @@ command_image() {
   [[ ${1:-} == --build-only ]] || run_tests release image
 }
 
+# Prints why nothing can be mounted here, if that is so.
+fuse_obstacle() {
+  local capabilities sys_admin=21
+  capabilities=0x$(sed -n 's/^CapBnd:\s*//p' /proc/self/status)
+  if [[ ! -c /dev/fuse ]] || ! (: <>/dev/fuse) 2>/dev/null; then
+    echo "/dev/fuse cannot be opened"
+  elif ((!(capabilities >> sys_admin & 1))); then
+    echo "this container lacks the capability SYS_ADMIN"
+  fi
+}
+
+run_usual_tests() {
+  local obstacle group groups=()
+  obstacle=$(fuse_obstacle)
+  [[ -z $obstacle || -z ${QUORATE_TEST_FAIL_SKIPS:-} ]] || die "QUORATE_TEST_FAIL_SKIPS needs FUSE, but $obstacle"
+  for group in "${USUAL_GROUPS[@]}"; do
+    [[ $group == mount && -n $obstacle ]] || groups+=("$group")
+  done
+  run_tests release "${groups[@]}"
+  [[ -z $obstacle ]] || echo "Left out: the test of a mount. It needs FUSE, but $obstacle."
+}
+
 command_test() {
   case $* in
-    "") set -- "${USUAL_GROUPS[@]}" ;;
-    long) set -- "${LONG_GROUPS[@]}" ;;
+    "") suite=usual; run_usual_tests ;;
+    long) suite=long; run_tests release "${LONG_GROUPS[@]}" ;;
+    *) run_tests release "$@" ;;
   esac
-  run_tests release "$@"
 }
 
 command_asan() { sanitize asan "$@"; }

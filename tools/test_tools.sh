@@ -211,7 +211,7 @@ install_for_group() {
       ;;
     api)
       install_postgres
-      install_packages chromium e2fsprogs
+      install_packages chromium chromium-headless-shell e2fsprogs
       install_migration_tools
       install_pgbouncer
       install_proxies

@@ -16,7 +16,7 @@ from row_client import Rows
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BINARY = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).absolute()
-# A PostgreSQL server, as a URI; `./dev test` starts one.
+# A PostgreSQL server, as a URI; `./dev test api` starts one.
 POSTGRES = os.environ.get("QUORATE_TEST_POSTGRES")
 START_TIMEOUT_S = 30
 STOP_TIMEOUT_S = 40

@@ -53,6 +53,13 @@ add_executable(contract_tests
   sqlite/statement_test.cpp
 )
 target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 engine_main)
-add_test(NAME contract COMMAND contract_tests)
+set(sqlite_cases *contract/sqlite/*)
+add_test(NAME contract COMMAND contract_tests --source-file-exclude=${sqlite_cases})
+set_tests_properties(contract PROPERTIES ENVIRONMENT QUORATE_TEST_POSTGRES=)
+add_test(NAME contract_sqlite COMMAND contract_tests --source-file=${sqlite_cases})
+# Only for `ctest -C with_postgres`, with a server in QUORATE_TEST_POSTGRES.
+add_test(NAME contract_postgres CONFIGURATIONS with_postgres
+  COMMAND contract_tests --source-file-exclude=${sqlite_cases} --subcase=postgres --subcase-filter-levels=1)
+set_tests_properties(contract_sqlite contract_postgres PROPERTIES LABELS long)
 target_compile_options(contract_tests PRIVATE ${QUICK_TO_COMPILE})
 compile_by_directory(contract_tests ALONE ticking_clock.cpp)

@@ -26,6 +26,9 @@ add_executable(quorate-sim
   world.cpp
 )
 target_link_libraries(quorate-sim PRIVATE quorate_core quorate_engines quorate_allocator CLI11::CLI11)
-add_test(NAME sim COMMAND quorate-sim --seeds 300)
-add_test(NAME sim_replay COMMAND quorate-sim --twice --seeds 40)
+add_test(NAME sim COMMAND quorate-sim --seeds 50)
+add_test(NAME sim_replay COMMAND quorate-sim --twice --seeds 5)
+add_test(NAME sim_more COMMAND quorate-sim --first 50 --seeds 250)
+add_test(NAME sim_replay_more COMMAND quorate-sim --twice --first 5 --seeds 35)
+set_tests_properties(sim_more sim_replay_more PROPERTIES LABELS long)
 compile_by_directory(quorate-sim)
