@@ -47,7 +47,7 @@ packages_of() {
 copy_documents() {
   local package
   tar -c --exclude=node_modules README.md LICENSE docs | tar -x -C "$DOCUMENTS"
-  install -D -m 644 -t "$DOCUMENTS/deploy" deploy/*.{yaml,cfg,conf}
+  install -D -m 644 -t "$DOCUMENTS/deploy" deploy/*.{yaml,cfg,conf,py}
   tools/components.sh "$BUILD" "$@" >"$DOCUMENTS/components.tsv"
   install -D -m 644 deploy/archive/NOTICE "$DOCUMENTS/licences/NOTICE"
   mv "$DOCUMENTS/copyright" "$DOCUMENTS/licences/quorate"

@@ -4,6 +4,7 @@ import csv
 import os
 import pathlib
 import platform
+import re
 import shutil
 import subprocess
 import sys
@@ -38,6 +39,12 @@ def test_every_file_has_a_checksum_and_its_components(dist, installed):
     assert (licences["glibc"], licences["preact"], licences["cli11"]) == ("LGPL-2.1-or-later", "MIT", "BSD-3-Clause")
     texts = installed.parents[1] / "share/doc/quorate/licences"
     assert "Lesser General Public" in (texts / "libc6").read_text() and (texts / "common-licenses/LGPL-2.1").exists()
+
+
+def test_the_archive_has_the_files_that_its_compose_files_mount(installed):
+    deploy = installed.parents[1] / "share/doc/quorate/deploy"
+    mounted = {name for file in deploy.glob("compose*.yaml") for name in re.findall(r"\./([\w.-]+):", file.read_text())}
+    assert mounted and mounted <= {file.name for file in deploy.iterdir()}
 
 
 def test_the_archive_runs_the_tour_in_an_empty_root(in_empty_root, tmp_path):
