@@ -50,7 +50,7 @@ jobs:
           read -ra parts <<<"$PARTS"
           ./dev release --tag "$GITHUB_REF_NAME" "${parts[@]}"
       - name: Test on this architecture
-        run: ./dev test unit contract packages && ./dev image
+        run: ./dev test unit contract mount packages && ./dev image
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}

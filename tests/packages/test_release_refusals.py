@@ -1,5 +1,6 @@
 """`./dev release` makes nothing of mixed versions, and the workflow that calls it is valid."""
 
+import re
 import shutil
 import subprocess
 
@@ -45,6 +46,11 @@ def test_a_library_whose_licence_is_not_known():
     done = subprocess.run([ROOT / "tools/components.sh", ROOT / "build/release", "bash"], capture_output=True,
                           text=True)
     assert done.returncode == 1 and "lacks the licence of bash" in done.stderr
+
+
+def test_the_workflow_tests_the_engines_the_mount_and_the_packages():
+    groups = re.search(r"\./dev test ([\w ]+)", (ROOT / ".github/workflows/release.yml").read_text())[1]
+    assert {"contract", "mount", "packages"} <= set(groups.split())
 
 
 def test_actionlint_accepts_the_workflow():
