@@ -79,9 +79,15 @@ def test_whoever_removes_prepared_statements_disturbs_nobody(two):  # noqa: F811
 def test_locks_end_with_their_request(two):  # noqa: F811
     one, _ = two
     locks = f"SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = 77"
-    for lock in ("SELECT pg_advisory_lock(77)", "SELECT pg_advisory_lock(77), 1 / 0"):
+    assert_problem(one.query("SELECT pg_advisory_lock(77)"), 422, "forbidden_sql")
+    one.must_write("CREATE FUNCTION take_lock() RETURNS int LANGUAGE plpgsql AS "
+                   "$$ BEGIN PERFORM pg_advisory_lock(77); RETURN 0; END $$")
+    for send, lock, status in ((one.query, "SELECT take_lock()", 200), (one.write, "SELECT take_lock()", 200),
+                               (one.write, "SELECT 1 / take_lock()", 422)):
         for _ in range(5):
-            one.query(lock)
-            one.write(lock)
+            response = send(lock)
+            assert response.status_code == status, response.text
+        deadline = time.monotonic() + 30
         while psql(locks) != "0\n":
+            assert time.monotonic() < deadline, f"a session still holds the lock of: {lock}"
             time.sleep(0.05)
