@@ -6,7 +6,7 @@ readonly CHAOS_PACKAGES=(python3 iproute2 iptables)
 readonly PATRONI_PACKAGES=(patroni python3-etcd python3-psycopg2)
 readonly LINT_PACKAGES=(clang-format-19 clang-tidy-22 python3 git shellcheck)
 
-# What does not come from Debian, each in one version; it is kept in build/tools.
+# What does not come from Debian, each in one version.
 readonly GENERATOR=7.14.0
 readonly GENERATOR_SHA256=e03186835022ca02da4aa95e3967b6a3b6d44c2e5f7606e6d5c22466f519c757
 readonly MAVEN_COPY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
@@ -21,20 +21,39 @@ readonly APSW=3.55.0.0 BETTER_SQLITE3=13.2.0 NODE_FOR_BETTER_SQLITE3=22
 readonly HATCHLING=1.27.0 ACTIONLINT=1.7.12
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
-# install_tool NAME VERSION FUNCTION: calls the function to fill build/tools/NAME, unless this version is there.
+readonly TOOL_CACHE=${XDG_CACHE_HOME:-~/.cache}/quorate/tools
+readonly UNUSED_TOOL_DAYS=14
+
+# fill_tool NAME VERSION FUNCTION FOLDER: also removes the tool's versions that no checkout has used for long.
+fill_tool() {
+  echo "dev: installing $1 $2"
+  find "$TOOL_CACHE/$1" -mindepth 1 -maxdepth 1 -mtime "+$UNUSED_TOOL_DAYS" -exec rm -rf {} +
+  rm -rf "$4"
+  mkdir "$4"
+  "$3" "$4" >"$(log_file "$1")" 2>&1 || { tail -n 40 "$(log_file "$1")" >&2; die "cannot install $1 $2"; }
+  echo "$2" >"$4/VERSION"
+}
+
+# install_tool NAME VERSION FUNCTION: links build/tools/NAME to this version in the cache of all checkouts. If the cache
+# lacks it, the function gets an absolute path to fill.
 install_tool() {
-  local folder=build/tools/$1 version=$2
-  [[ $(cat "$folder/VERSION" 2>/dev/null) != "$version" ]] || return 0
-  echo "dev: installing $1 $version"
-  rm -rf "$folder"
-  mkdir -p "$folder"
-  "$3" "$folder" >"$(log_file "$1")" 2>&1 || { tail -n 40 "$(log_file "$1")" >&2; die "cannot install $1 $version"; }
-  echo "$version" >"$folder/VERSION"
+  local link=build/tools/$1 folder
+  folder=$TOOL_CACHE/$1/$(sha256sum <<<"$2 $(debian_version) $HOSTTYPE" | cut -c 1-12)
+  mkdir -p build/tools "$TOOL_CACHE/$1"
+  {
+    flock 9
+    if [[ $(cat "$link/VERSION" 2>/dev/null) != "$2" ]]; then
+      [[ -f $folder/VERSION ]] || fill_tool "$@" "$folder" 9>&-
+      rm -rf "$link"
+      ln -s "$folder" "$link"
+    fi
+    touch "$link"
+  } 9<"$TOOL_CACHE/$1"
 }
 
 get_generator() {
   mvn --quiet --batch-mode "$MAVEN_COPY" -Dartifact="org.openapitools:openapi-generator-cli:$GENERATOR" \
-    -Dmdep.stripVersion=true -DoutputDirectory="$PWD/$1" &&
+    -Dmdep.stripVersion=true -DoutputDirectory="$1" &&
     sha256sum --check <<<"$GENERATOR_SHA256  $1/openapi-generator-cli.jar"
 }
 
@@ -75,9 +94,9 @@ get_prometheus() {
   if (($(debian_version) > 12)); then unpack "$1" prometheus promtool; else unpack "$1" prometheus; fi
 }
 
-get_seaweedfs() { micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "seaweedfs=$SEAWEEDFS" && ln -s root/bin "$1/bin"; }
+get_seaweedfs() { micromamba create --yes --prefix "$1/root" --channel conda-forge "seaweedfs=$SEAWEEDFS" && ln -s root/bin "$1/bin"; }
 # go_install FOLDER PACKAGE: Debian's Go is too old, but fetches a later one.
-go_install() { GOTOOLCHAIN=go$GO_TOOLCHAIN GOBIN=$PWD/$1/bin CGO_ENABLED=0 "/usr/lib/go-$(debian_go)/bin/go" install "$2"; }
+go_install() { GOTOOLCHAIN=go$GO_TOOLCHAIN GOBIN=$1/bin CGO_ENABLED=0 "/usr/lib/go-$(debian_go)/bin/go" install "$2"; }
 get_versitygw() { go_install "$1" "github.com/versity/versitygw/cmd/versitygw@v$VERSITYGW"; }
 debian_go() { if (($(debian_version) > 12)); then echo 1.24; else echo 1.23; fi; }
 
@@ -92,7 +111,7 @@ install_s3_server() {
 }
 
 get_wrangler() { npm install --no-audit --no-fund --prefix "$1" "wrangler@$WRANGLER"; }
-get_atlas() { micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "atlasgo=$ATLAS"; }
+get_atlas() { micromamba create --yes --prefix "$1/root" --channel conda-forge "atlasgo=$ATLAS"; }
 
 # Tools whose histories `quorate migrate` adopts. Only conda-forge has Atlas.
 install_migration_tools() {
@@ -112,7 +131,7 @@ install_packaging_tools() {
 
 get_actionlint() {
   if command -v micromamba >/dev/null; then
-    micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "actionlint=$ACTIONLINT" && ln -s root/bin "$1/bin"
+    micromamba create --yes --prefix "$1/root" --channel conda-forge "actionlint=$ACTIONLINT" && ln -s root/bin "$1/bin"
   else
     install_packages "golang-$(debian_go)-go" && go_install "$1" "github.com/rhysd/actionlint/cmd/actionlint@v$ACTIONLINT"
   fi
@@ -158,7 +177,7 @@ get_newest_apsw() { pip_into "$1" apsw; }
 # It needs a later Node.js than Debian has.
 get_better_sqlite3() {
   if command -v micromamba >/dev/null; then
-    micromamba create --yes --prefix "$PWD/$1/root" --channel conda-forge "nodejs=$NODE_FOR_BETTER_SQLITE3" &&
+    micromamba create --yes --prefix "$1/root" --channel conda-forge "nodejs=$NODE_FOR_BETTER_SQLITE3" &&
       ln -s root/bin/node "$1/node"
   else
     npm install --no-audit --no-fund --prefix "$1/root" "node@$NODE_FOR_BETTER_SQLITE3" &&
@@ -173,7 +192,7 @@ get_go_sqlite() {
     install_packages "golang-$(debian_go)-go"
     go=/usr/lib/go-$(debian_go)/bin/go
   fi
-  GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" build -C tests/mount/builds -buildvcs=false -o "$PWD/$1/connection" &&
+  GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" build -C tests/mount/builds -buildvcs=false -o "$1/connection" &&
     GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" vet -C tests/mount/builds
 }
 
