@@ -1,6 +1,7 @@
 """How each client is generated from openapi.yaml and built together with its example in docs/guides/sdk, as docs/guides/sdk.md tells
 users to do it. Everything happens in copies under build/sdk; what is downloaded is kept."""
 
+import functools
 import os
 import pathlib
 import shutil
@@ -9,6 +10,10 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOLS = ROOT / "build/tools"
+# The libraries of generated clients are kept with the version of the generator that needs them.
+GENERATOR = TOOLS / "generator"
+# These programs end before Java's optimising compiler and parallel collector pay off.
+SHORT_JAVA = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
 STEP_TIMEOUT_S = 900
 MAVEN_COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
 MONO_LIBRARIES = ["System.ComponentModel.DataAnnotations", "System.Net.Http", "System.Runtime.Serialization", "System.Web"]
@@ -41,7 +46,8 @@ def run(*command, cwd, **environment):
 
 def generate(name, folder):
     """Puts openapi-generator's client into `folder`/client."""
-    run("java", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-jar", TOOLS / "generator/openapi-generator-cli.jar",
+    run("java", *SHORT_JAVA, "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+        "-jar", GENERATOR / "openapi-generator-cli.jar",
         "generate", "-i", "openapi.yaml", "-o", "client", *OPTIONS[name].split(),
         "--global-property", "apiTests=false,modelTests=false,apiDocs=false,modelDocs=false", cwd=folder)
 
@@ -50,18 +56,28 @@ def install_from_npm(folder):
     run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline", cwd=folder)
 
 
+@functools.cache
+def libsql_example() -> pathlib.Path:
+    """Returns a copy of docs/guides/libsql with the published clients, which the tests of this process share."""
+    folder = ROOT / "build/sdk/libsql"
+    shutil.copytree(ROOT / "docs/guides/libsql", folder, dirs_exist_ok=True)
+    install_from_npm(folder)
+    return folder
+
+
 def build_typescript(folder):
     install_from_npm(folder)
     tsc = folder / "node_modules/.bin/tsc"
-    run(tsc, cwd=folder / "client")
+    if not (folder / "client/dist").exists():  # npm has compiled it, unless it is set to run no scripts
+        run(tsc, cwd=folder / "client")
     run(tsc, cwd=folder)
     return ["node", folder / "dist/example.js"]
 
 
 def build_python(folder):
-    environment = TOOLS / "sdk-python"
+    environment = GENERATOR / "python"
     python = environment / "bin/python"
-    if not python.exists():
+    if not (environment / "bin/pip").exists():
         run("/usr/bin/python3", "-m", "venv", environment, cwd=folder)
     run(python, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "-r", "requirements.txt", cwd=folder)
     run(python, "-W", "error", "-c", "import quorate_client", cwd=folder / "client")
@@ -75,15 +91,16 @@ def build_go(folder):
 
 
 def build_java(folder):
-    jars = TOOLS / "sdk-java"
+    jars = GENERATOR / "java"
     if not jars.is_dir():
-        run("mvn", "--quiet", "--batch-mode", MAVEN_COPY, f"-DoutputDirectory={folder / 'jars'}",
+        run("mvn", "--quiet", "--batch-mode", MAVEN_COPY, f"-DoutputDirectory={GENERATOR / 'fetched'}",
             cwd=folder / "client")
-        (folder / "jars").rename(jars)
+        (GENERATOR / "fetched").rename(jars)
     classes = folder / "classes"
     sources = [*(folder / "client/src/main/java").rglob("*.java"), folder / "Example.java"]
-    run("javac", "-nowarn", "-d", classes, "-cp", f"{jars}/*", *sources, cwd=folder)
-    return ["java", "-cp", f"{classes}:{jars}/*", "Example"]
+    run("javac", *(f"-J{flag}" for flag in SHORT_JAVA), "-nowarn", "-d", classes, "-cp", f"{jars}/*", *sources,
+        cwd=folder)
+    return ["java", *SHORT_JAVA, "-cp", f"{classes}:{jars}/*", "Example"]
 
 
 def build_rust(folder):

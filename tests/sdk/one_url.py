@@ -32,10 +32,7 @@ SCHEMA = ("CREATE TABLE entry (id INTEGER PRIMARY KEY, mark TEXT)",
 
 def install(program: str) -> pathlib.Path:
     """Puts a program of this directory beside the published client."""
-    folder = languages.ROOT / "build/sdk" / pathlib.Path(program).stem
-    shutil.copytree(languages.ROOT / "docs/guides/libsql", folder, dirs_exist_ok=True)
-    languages.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline",
-                  cwd=folder)
+    folder = languages.libsql_example()
     return pathlib.Path(shutil.copy(pathlib.Path(__file__).with_name(program), folder))
 
 

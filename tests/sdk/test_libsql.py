@@ -1,16 +1,13 @@
 """An application written for libSQL runs on Quorate when its URL is changed, and does not notice the loss of a leader."""
 
 import re
-import shutil
 
 import languages
 from test_sdk import Example
 
 
 def test_a_drizzle_application_survives_the_loss_of_the_leader(cluster):
-    folder = languages.ROOT / "build/sdk/libsql"
-    shutil.copytree(languages.ROOT / "docs/guides/libsql", folder, dirs_exist_ok=True)
-    languages.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline", cwd=folder)
+    folder = languages.libsql_example()
     leader = cluster.leader()
     other = next(node for node in cluster if node is not leader)
     with Example(["node", str(folder / "shop.js")], [other]) as shop:

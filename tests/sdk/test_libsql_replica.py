@@ -1,6 +1,5 @@
 """libSQL's published client learns at once that it cannot keep an embedded replica."""
 
-import shutil
 import subprocess
 
 import languages
@@ -12,10 +11,7 @@ await createClient({ url: `file:${process.argv[1]}`, syncUrl: process.argv[2] })
 
 
 def test_an_embedded_replica_is_told_why_it_is_refused(cluster, tmp_path):
-    folder = languages.ROOT / "build/sdk/libsql_replica"
-    shutil.copytree(languages.ROOT / "docs/guides/libsql", folder, dirs_exist_ok=True)
-    languages.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline",
-                  cwd=folder)
+    folder = languages.libsql_example()
     command = ["node", "--input-type=module", "--eval", PROGRAM, tmp_path / "replica.db", cluster.leader().url]
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=20)
     assert done.returncode != 0 and "does not serve embedded replicas" in done.stderr

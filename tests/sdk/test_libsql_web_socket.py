@@ -8,11 +8,7 @@ import languages
 
 
 def test_the_clients_work_on_a_web_socket_to_a_follower(cluster):
-    folder = languages.ROOT / "build/sdk/libsql_web_socket"
-    shutil.copytree(languages.ROOT / "docs/guides/libsql", folder, dirs_exist_ok=True)
-    program = shutil.copy(pathlib.Path(__file__).with_name("libsql_web_socket.mjs"), folder)
-    languages.run("npm", "install", "--silent", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline",
-                  cwd=folder)
+    program = shutil.copy(pathlib.Path(__file__).with_name("libsql_web_socket.mjs"), languages.libsql_example())
     leader = cluster.leader()
     url = next(node for node in cluster if node is not leader).url.replace("http", "ws", 1)
     done = subprocess.run(["node", program, url], capture_output=True, text=True, timeout=120)
