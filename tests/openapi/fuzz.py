@@ -40,6 +40,8 @@ def run(folder, examples, seed, *flags):
     """Fuzzes a cluster of its own; returns as `fuzz` does. Fails if a process has died or the nodes differ."""
     cluster = processes.Cluster(folder, flags=FLAGS)
     try:
+        for node in cluster:
+            node.niceness = 0  # schemathesis fails a response that takes 10 s
         cluster.start()
         created = cluster.leader().request("PUT", "/v1/databases/mounted", {})  # see hooks.py
         assert created.status_code == 201, created.text

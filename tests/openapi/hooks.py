@@ -10,9 +10,13 @@ cluster that it tests. Everything that is no valid request goes out as it was ge
 - Requests for pages and owners go to the database that fuzz.py creates, because `main` cannot be mounted.
 """
 
+import gc
 import zlib
 
 import schemathesis
+
+# Schemathesis keeps many objects, which the collector would otherwise visit again and again.
+gc.set_threshold(100_000)
 
 MAX_TIMEOUT_MS = 1000
 MEMBERS = ("n1", "n2", "n3")

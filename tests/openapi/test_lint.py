@@ -11,6 +11,10 @@ SPECTRAL = ROOT / "build/tools/spectral/node_modules/.bin/spectral"
 RULES = ROOT / "tests/openapi/spectral.yaml"
 
 
+def read_document():
+    return yaml.load((ROOT / "openapi.yaml").read_text(), yaml.CSafeLoader)
+
+
 def lint(document):
     """The exit code, and what was found."""
     result = subprocess.run([SPECTRAL, "lint", "--fail-severity", "hint", "--ruleset", RULES, document],
@@ -25,13 +29,13 @@ def test_the_document_is_clean():
 
 def test_parameters_and_schemas_have_different_names():
     """Generators such as oapi-codegen make a type of each."""
-    components = yaml.safe_load((ROOT / "openapi.yaml").read_text())["components"]
+    components = read_document()["components"]
     assert not components["parameters"].keys() & components["schemas"].keys()
 
 
 def test_a_success_has_one_schema():
     """As progenitor wants it, but for the operations that docs/guides/sdk/progenitor/build.rs leaves out."""
-    document = yaml.safe_load((ROOT / "openapi.yaml").read_text())
+    document = read_document()
     for path, operations in document["paths"].items():
         for method, operation in operations.items():
             if path == "/v1/ingest" or "libSQL" in operation["tags"]:
@@ -58,7 +62,7 @@ def without_causal_token(document):
 
 
 def with_html_errors(document):
-    content = document["components"]["responses"]["Conflict"]["content"]
+    content = document["components"]["responses"]["BadRequest"]["content"]
     content["text/html"] = content.pop("application/problem+json")
 
 
@@ -70,17 +74,28 @@ def with_an_inline_default(document):
     document["components"]["schemas"]["QueryRequest"]["properties"]["max_rows"]["default"] = 100_000
 
 
-@pytest.mark.parametrize("change, rule", [
-    (without_description, "schema-description"),
-    (without_error_response, "body-can-be-refused"),
-    (without_causal_token, "causal-token"),
-    (with_html_errors, "errors-are-problems"),
-    (with_a_wrong_example, "oas3-valid-media-example"),
-    (with_an_inline_default, "default-of-property"),
-], ids=lambda value: getattr(value, "__name__", ""))
-def test_a_worse_document_is_refused(change, rule, tmp_path):
-    document = yaml.safe_load((ROOT / "openapi.yaml").read_text())
-    change(document)
-    (tmp_path / "worse.yaml").write_text(yaml.safe_dump(document, sort_keys=False))
-    code, found = lint(tmp_path / "worse.yaml")
+# Each flaw has a place of its own, so that one run of the linter finds all.
+FLAWS = {
+    "schema-description": without_description,
+    "body-can-be-refused": without_error_response,
+    "causal-token": without_causal_token,
+    "errors-are-problems": with_html_errors,
+    "oas3-valid-media-example": with_a_wrong_example,
+    "default-of-property": with_an_inline_default,
+}
+
+
+@pytest.fixture(scope="module")
+def verdict_on_flaws(tmp_path_factory):
+    document = read_document()
+    for change in FLAWS.values():
+        change(document)
+    worse = tmp_path_factory.mktemp("lint") / "worse.yaml"
+    worse.write_text(yaml.dump(document, Dumper=yaml.CSafeDumper, sort_keys=False))
+    return lint(worse)
+
+
+@pytest.mark.parametrize("rule", FLAWS)
+def test_a_worse_document_is_refused(rule, verdict_on_flaws):
+    code, found = verdict_on_flaws
     assert code != 0 and rule in found, found
