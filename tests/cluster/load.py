@@ -103,7 +103,7 @@ class Load:
         """Seconds from `begin` to the answer of the first write that was sent after it and applied."""
         def first():
             return min((a.end for a in self.attempts() if a.begin >= begin and a.outcome == APPLIED), default=None)
-        end = wait_until(first, PATIENCE_S, 0.005)
+        end = wait_until(first, PATIENCE_S)
         assert end, f"writes do not go on: {self.failures()[-10:]}\n{self.cluster.log_tails()}"
         return end - begin
 

@@ -41,6 +41,7 @@ class Node(Host):
         self.id = node_id or name
         self.binary = BINARY
         self.session = requests.Session()
+        self.session.trust_env = False  # or each request searches the environment for proxies
 
     def take_other_ports(self):
         self.http_port, self.peer_port = self.network.take_ports(self.name)
