@@ -170,6 +170,7 @@ run_tests() {
   rm -f "${results[@]}"
   if [[ $suite == usual ]]; then
     unset QUORATE_TEST_POSTGRES
+    export QUORATE_TEST_NICENESS=0  # or the nodes of clusters starve on a busy machine
   elif [[ " $* " == *" contract "* || " $* " == *" api "* ]]; then
     start_postgres
     use_headless_shell
