@@ -1,6 +1,20 @@
 #include "core/util/error.hpp"
 
+#include <utility>
+
 namespace quorate {
+
+std::unexpected<Error> fail(ErrorCode code, std::string message, Outcome outcome) {
+  return std::unexpected(Error{.code = code, .message = std::move(message), .outcome = outcome});
+}
+
+std::unexpected<Error> fail(const Error& error) {
+  return std::unexpected(error);
+}
+
+std::unexpected<Error> fail(Error&& error) {
+  return std::unexpected(std::move(error));
+}
 
 std::string_view to_string(ErrorCode code) {
   switch (code) {

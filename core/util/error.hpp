@@ -118,16 +118,14 @@ template <typename T>
 using Result = std::expected<T, Error>;
 
 // For `return fail(...)`: with a new error, an existing one, or that of a failed result.
-inline std::unexpected<Error> fail(ErrorCode code, std::string message,
-                                   Outcome outcome = Outcome::not_applied) {
-  return std::unexpected(Error{.code = code, .message = std::move(message), .outcome = outcome});
-}
-inline std::unexpected<Error> fail(Error error) {
-  return std::unexpected(std::move(error));
-}
+// They are cold, so the compiler spends little time on the thousands of paths that lead to them.
+[[gnu::cold]] std::unexpected<Error> fail(ErrorCode code, std::string message,
+                                          Outcome outcome = Outcome::not_applied);
+[[gnu::cold]] std::unexpected<Error> fail(const Error& error);
+[[gnu::cold]] std::unexpected<Error> fail(Error&& error);
 template <typename T>
-std::unexpected<Error> fail(const Result<T>& failed) {
-  return std::unexpected(failed.error());
+[[gnu::cold]] std::unexpected<Error> fail(const Result<T>& failed) {
+  return fail(failed.error());
 }
 
 // Returns the snake_case name that clients see, e.g. "version_conflict".

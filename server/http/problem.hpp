@@ -61,11 +61,12 @@ const ProblemKind& kind_of(HttpProblem problem);
 
 // Responses with status 429 or 503 have a Retry-After header. `members` are additional members for
 // this kind of problem, as JSON text: ,"name":value
-HttpResponse problem_response(const Error& error, std::string_view request_id,
-                              std::string_view members = {});
-HttpResponse problem_response(HttpProblem problem, std::string_view detail,
-                              std::string_view request_id, Outcome outcome = Outcome::not_applied,
-                              std::string_view members = {});
+[[gnu::cold]] HttpResponse problem_response(const Error& error, std::string_view request_id,
+                                            std::string_view members = {});
+[[gnu::cold]] HttpResponse problem_response(HttpProblem problem, std::string_view detail,
+                                            std::string_view request_id,
+                                            Outcome outcome = Outcome::not_applied,
+                                            std::string_view members = {});
 
 // Adds the members in which clients of libSQL look for a problem's detail.
 void explain_to_libsql(HttpResponse& problem);
