@@ -67,6 +67,15 @@ def test_it_fetches_from_the_configured_registry_once(fetch, archive):
     assert fetch("sample@1.0.0", SHA256, status=0) == ""
 
 
+def test_another_build_directory_gets_it_from_the_cache_unless_that_is_damaged(fetch, archive, tmp_path):
+    fetch("sample@1.0.0", SHA256, status=0)
+    archive.unlink()
+    assert fetch("sample@1.0.0", SHA256, status=0) == "" and archive.read_bytes() == PACKAGE
+    archive.unlink()
+    (tmp_path / ".cache/quorate/npm" / SHA256).write_bytes(b"damaged")
+    assert "fetching" in fetch("sample@1.0.0", SHA256, status=0) and archive.read_bytes() == PACKAGE
+
+
 def test_a_damaged_archive_is_replaced(fetch, archive):
     archive.parent.mkdir()
     archive.write_bytes(PACKAGE[:10])
