@@ -1,72 +1,65 @@
 cmake_minimum_required(VERSION 3.25)
+
+# Without a choice, the build is the one that is tested and released: optimised, with its assertions.
+set(CMAKE_BUILD_TYPE_INIT Release)
+set(CMAKE_CXX_FLAGS_RELEASE -O2 CACHE STRING "Flags of the C++ compiler for Release builds")
+
+# Debian 12's own compiler is too old, so its clang 19 is the default there.
+cmake_host_system_information(RESULT CODENAME QUERY DISTRIB_VERSION_CODENAME)
+if(CODENAME STREQUAL bookworm AND NOT CMAKE_CXX_COMPILER AND NOT DEFINED ENV{CXX})
+  find_program(CMAKE_CXX_COMPILER NAMES clang++-19 c++)
+endif()
+
 project(quorate VERSION 0.4.0 LANGUAGES CXX)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)
-  message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} miscompiles coroutines. Build with clang 19 "
-                      "(./dev build does), or with g++ 14 or later.")
+  message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} miscompiles coroutines. Install clang 19 (in Debian: clang-19), "
+                      "or g++ 14 or later, and configure again with --fresh; CXX chooses the compiler.")
 endif()
+
+option(BUILD_TESTING "Build the unit tests, the contract of the engines and the simulator" ON)
+option(QUORATE_LONG_TESTS "Also build the benchmarks and the programs of the long tests" OFF)
+option(QUORATE_PACKAGE "Also install what the Debian package has: units for systemd, and /etc/quorate" OFF)
+set(QUORATE_SANITIZE "" CACHE STRING "Sanitizers to build with: empty, 'address,undefined' or 'thread'")
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+# No library waits for another to be compiled.
+set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 
 # Before the warnings and sanitizers, which are for our own code.
-find_package(Threads REQUIRED)
+include(tools/libraries.cmake)
 include(tools/sqlite.cmake)
 include(tools/unity.cmake)
 
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Werror
-                    -Wno-missing-designated-field-initializers)
+add_compile_definitions(_GLIBCXX_ASSERTIONS)
+add_compile_options(-Wall -Wextra -Wpedantic $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # g++ takes the sources of a unit for headers, and warns of their anonymous namespaces.
+  add_compile_options(-Wno-missing-field-initializers $<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
+else()
+  add_compile_options(-Wshadow -Wno-missing-designated-field-initializers)
+  # Less than half of clang's own limits. Inlining more takes a fifth of the time to compile, and gains no speed.
+  add_compile_options(-mllvm=-inlinedefault-threshold=100 -mllvm=-inlinehint-threshold=150)
+endif()
 
-# For code that takes far longer to optimise than to run.
-set(QUICK_TO_COMPILE -O0)
-
-set(QUORATE_SANITIZE "" CACHE STRING "Sanitizers to build with: empty, 'address,undefined' or 'thread'")
 if(QUORATE_SANITIZE)
   add_compile_options(-fsanitize=${QUORATE_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${QUORATE_SANITIZE})
 endif()
 
-find_package(SQLiteCpp REQUIRED)
-find_package(nlohmann_json 3.11 REQUIRED)
-find_package(spdlog REQUIRED)
-find_package(CLI11 REQUIRED)
-find_package(doctest REQUIRED)
-find_package(Boost 1.83 REQUIRED CONFIG COMPONENTS url)  # or later
-# Debian 12 has its shared library in backports only, which a machine that runs Quorate should not need.
-find_library(BOOST_URL_ARCHIVE libboost_url.a HINTS ${Boost_DIR}/../.. REQUIRED)
-set_target_properties(Boost::url PROPERTIES IMPORTED_LOCATION_RELEASE ${BOOST_URL_ARCHIVE})
-find_package(OpenSSL 3 REQUIRED)
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
-pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
-# Only its libraries are used, because its compile flags on Debian 12 would select C++11.
-pkg_check_modules(RE2 REQUIRED re2)
-pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
-pkg_check_modules(CJOSE REQUIRED IMPORTED_TARGET cjose)
-find_package(ZLIB REQUIRED)
-find_package(CURL REQUIRED)
-pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
-pkg_check_modules(LIBEDIT REQUIRED IMPORTED_TARGET libedit)
-pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.12)
-pkg_check_modules(LIBPQ REQUIRED IMPORTED_TARGET libpq)
-
-# What one thread allocates another one frees here, which tcmalloc does better than the C library (decision 0012).
-add_library(quorate_allocator INTERFACE)
-if(NOT QUORATE_SANITIZE)  # sanitizers have allocators of their own
-  pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
-  target_link_libraries(quorate_allocator INTERFACE PkgConfig::TCMALLOC)
-endif()
-
-# One folder, one library; includes point server -> core <- engines, and the link lines below enforce it.
+# One directory, one library. Each includes only those above it here, which tools/includes.py checks.
 include_directories(${PROJECT_SOURCE_DIR})
-enable_testing()
 add_subdirectory(core)
 add_subdirectory(engines)
 add_subdirectory(config)
 add_subdirectory(common)
 add_subdirectory(clients)
 add_subdirectory(server)
-add_subdirectory(tests)
 add_subdirectory(deploy)
+if(BUILD_TESTING)
+  enable_testing()
+  add_subdirectory(tests)
+endif()

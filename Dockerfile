@@ -1,10 +1,12 @@
 ARG DEBIAN=trixie
 
-FROM debian:${DEBIAN}-slim AS build
+FROM debian:${DEBIAN}-slim AS toolchain
 WORKDIR /src
 COPY dev ./
 COPY tools/packages.sh tools/
 RUN ./dev setup build && rm -rf /var/lib/apt/lists/*
+
+FROM toolchain AS build
 COPY . .
 RUN ./dev package && rm -rf build/release && cd build/packages && sha256sum *.deb >../package.sha256
 

@@ -2,4 +2,5 @@ file(GLOB_RECURSE SOURCES CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
 add_library(quorate_clients STATIC ${SOURCES})
 target_link_libraries(quorate_clients PUBLIC quorate_common quorate_config
                       PRIVATE Boost::url CLI11::CLI11 PkgConfig::FUSE PkgConfig::LIBEDIT SQLiteCpp SQLite::SQLite3)
-compile_by_directory(quorate_clients TOGETHER cli)
+compile_together(quorate_clients WARM ".*" COLD "cli/(commands|migrations|status)|cpp/client_command|mount/mount_command")
+precompile_headers(quorate_clients <CLI/CLI.hpp> <common/json/json_tree.hpp> <spdlog/spdlog.h>)

@@ -5,6 +5,6 @@ target_link_libraries(quorate_engines
   PRIVATE SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH PkgConfig::LIBPQ ${RE2_LINK_LIBRARIES})
 target_compile_definitions(quorate_engines PRIVATE SQLITE_ENABLE_PREUPDATE_HOOK)
 # That file includes xxHash in another way.
-compile_by_directory(quorate_engines ALONE sqlite/pages/page_layout.cpp
-  TOGETHER "common|memory|postgres" "sqlite" "sqlite/pages|sqlite/import|sqlite/read" "sqlite/history|sqlite/undo"
-           "sqlite/values")
+compile_together(quorate_engines ALONE sqlite/pages/page_layout.cpp
+  WARM "memory|postgres|sqlite/(connection|import|legacy/(cluster_keys|table_shape)|undo)")
+precompile_headers(quorate_engines)

@@ -23,7 +23,7 @@ configure_file(api/pages/docs_script.cpp.in docs_script.cpp @ONLY)
 add_subdirectory(console)
 
 file(GLOB_RECURSE SOURCES CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
-list(REMOVE_ITEM SOURCES main.cpp)
+list(FILTER SOURCES EXCLUDE REGEX "^(cli/|main\\.cpp)")
 add_library(quorate_server STATIC ${SOURCES}
   ${CMAKE_CURRENT_BINARY_DIR}/docs_script.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
@@ -32,17 +32,27 @@ add_library(quorate_server STATIC ${SOURCES}
 # would look for a frame in vain and then throw one away.
 target_compile_definitions(quorate_server PUBLIC BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
 target_link_libraries(quorate_server
-  PUBLIC quorate_core quorate_engines quorate_config Boost::url nlohmann_json::nlohmann_json spdlog::spdlog
-         CLI11::CLI11 OpenSSL::SSL
-  PRIVATE quorate_console quorate_clients PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::EXPAT PkgConfig::CJOSE ZLIB::ZLIB PkgConfig::LIBEDIT CURL::libcurl
-          PkgConfig::FUSE SQLiteCpp SQLite::SQLite3
-)
+  PUBLIC quorate_common quorate_config Boost::url OpenSSL::SSL
+  PRIVATE quorate_console PkgConfig::XXHASH PkgConfig::SODIUM PkgConfig::EXPAT PkgConfig::CJOSE ZLIB::ZLIB CURL::libcurl
+          SQLiteCpp SQLite::SQLite3)
 if(QUORATE_SANITIZE)
-  target_compile_options(quorate_server PRIVATE ${QUICK_TO_COMPILE})
+  target_compile_options(quorate_server PRIVATE ${OPTIONS_OF_COLD})
 endif()
-compile_by_directory(quorate_server
-  TOGETHER "api|app|health" "mounts|scripts" "rows|libsql|json" "peer|tls" "cluster|legacy" "access|backup")
+compile_together(quorate_server
+  HOT "http|json|rows"
+  WARM "backup|history|http/session_web_socket|libsql|scripts|telemetry"
+  COLD "api/(admin|pages)|backup/stores|cluster|health|history/(undo|webhooks)|joining|legacy")
+precompile_headers(quorate_server <boost/asio/co_spawn.hpp> <boost/asio/steady_timer.hpp> <common/json/json_tree.hpp>
+                   <core/node/node.hpp> <server/api/handler_tools.hpp> <spdlog/spdlog.h>)
+
+# The composition root: the only library that knows both the server and the clients.
+file(GLOB SOURCES CONFIGURE_DEPENDS cli/*.cpp)
+add_library(quorate_cli STATIC ${SOURCES})
+target_link_libraries(quorate_cli PUBLIC quorate_server quorate_clients PRIVATE CLI11::CLI11 SQLiteCpp SQLite::SQLite3)
+compile_together(quorate_cli COLD ".*")
+precompile_headers(quorate_cli <CLI/CLI.hpp> <common/json/json_tree.hpp> <server/app/api.hpp> <spdlog/spdlog.h>)
 
 add_executable(quorate main.cpp)
-target_link_libraries(quorate PRIVATE quorate_server quorate_allocator)
+target_link_libraries(quorate PRIVATE quorate_cli quorate_allocator)
+link_hot_first(quorate quorate_core quorate_engines quorate_common quorate_server quorate_clients)
 set_target_properties(quorate PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

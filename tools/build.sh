@@ -41,7 +41,7 @@ build_package() {
   rm -r "$1/_CPack_Packages"
 }
 
-# build_image CODENAME: afterwards, buildah finds it as localhost/quorate:CODENAME.
+# build_image CODENAME [COMMAND...]: afterwards, buildah finds it as localhost/quorate:CODENAME. See image.sh.
 build_image() {
   local storage=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/image driver=vfs
   install_for_build buildah debootstrap
@@ -52,7 +52,18 @@ build_image() {
     >"$storage/storage.conf"
   export CONTAINERS_STORAGE_CONF=$storage/storage.conf BUILDAH_ISOLATION=chroot
   log_file image >/dev/null
-  TMPDIR=$storage/tmp flock "$storage" tools/image.sh "$1"
+  TMPDIR=$storage/tmp flock "$storage" tools/image.sh "$@"
+}
+
+# gcc [--test]
+command_gcc() {
+  [[ $* == "" || $* == --test ]] || die "usage: ./dev gcc [--test]"
+  if (($(debian_version) < 13)); then
+    build_image trixie tools/plain_build.sh "$@"
+  else
+    install_for_build g++
+    tools/plain_build.sh "$@"
+  fi
 }
 
 # Leaves one package in build/packages.

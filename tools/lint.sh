@@ -34,9 +34,9 @@ command_lint() {
 # tidy [FILE...]: of all files, it takes as long as compiling them a few times.
 command_tidy() {
   install_packages "${BUILD_PACKAGES[@]}" "${LINT_PACKAGES[@]}"
-  build dev build.ninja  # only configures, with a command for each source
+  build editor build.ninja  # only configures, with a command for each source
   (($#)) || set -- "^$PWD/(core|engines|config|common|clients|server|tests)/.*"
-  run-clang-tidy-22 -quiet -p build/dev "$@" >"$(log_file tidy)" 2>&1 ||
+  run-clang-tidy-22 -quiet -p build/editor "$@" >"$(log_file tidy)" 2>&1 ||
     { grep -E -A 4 '(warning|error):' "$(log_file tidy)"; return 1; }
   echo "tidy: clean"
 }

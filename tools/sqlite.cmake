@@ -18,7 +18,6 @@ if(NOT CMAKE_C_COMPILER AND CMAKE_CXX_COMPILER MATCHES "^(.*)clang\\+\\+([^/]*)$
   set(CMAKE_C_COMPILER ${CMAKE_MATCH_1}clang${CMAKE_MATCH_2})
 endif()
 enable_language(C)
-set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
 set(CMAKE_C_FLAGS_RELEASE "")
 set(CMAKE_C_FLAGS_DEBUG "")
 
@@ -49,12 +48,12 @@ set(SQLITE_OPTIONS
   HAVE_FDATASYNC HAVE_GMTIME_R HAVE_ISNAN HAVE_LOCALTIME_R HAVE_NANOSLEEP HAVE_STDINT_H HAVE_USLEEP)
 
 add_library(sqlite_static STATIC ${SQLITE_DIRECTORY}/sqlite3.c)
-target_compile_options(sqlite_static PRIVATE -O2 -g1 -fPIC -fno-semantic-interposition -fno-strict-aliasing)
+target_compile_options(sqlite_static PRIVATE -O2 -fPIC -fno-semantic-interposition -fno-strict-aliasing)
 target_compile_definitions(sqlite_static PRIVATE ${SQLITE_OPTIONS})
 target_include_directories(sqlite_static INTERFACE ${SQLITE_DIRECTORY})
 target_link_libraries(sqlite_static INTERFACE Threads::Threads ${CMAKE_DL_LIBS} m)
-set_target_properties(sqlite_static PROPERTIES SYSTEM ON ARCHIVE_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
-add_library(SQLite::SQLite3 ALIAS sqlite_static)
+set_target_properties(sqlite_static PROPERTIES SYSTEM ON COMPILE_WARNING_AS_ERROR OFF ARCHIVE_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
+target_link_libraries(SQLite::SQLite3 INTERFACE sqlite_static)
 
 # No benchmark loads it, and optimising it would take minutes.
 add_library(sqlite_shared SHARED EXCLUDE_FROM_ALL ${SQLITE_DIRECTORY}/plain/sqlite3.c)
@@ -62,4 +61,4 @@ target_compile_options(sqlite_shared PRIVATE -O0 -fno-semantic-interposition)
 target_compile_definitions(sqlite_shared PRIVATE ${SQLITE_OPTIONS})
 target_link_libraries(sqlite_shared PRIVATE Threads::Threads ${CMAKE_DL_LIBS} m)
 set_target_properties(sqlite_shared PROPERTIES
-  OUTPUT_NAME sqlite3 SOVERSION 0 LIBRARY_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})
+  COMPILE_WARNING_AS_ERROR OFF OUTPUT_NAME sqlite3 SOVERSION 0 LIBRARY_OUTPUT_DIRECTORY ${SQLITE_DIRECTORY})

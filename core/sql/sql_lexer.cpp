@@ -5,7 +5,7 @@
 namespace quorate {
 namespace {
 
-using Kind = SqlToken::Kind;
+using TokenKind = SqlToken::Kind;
 
 constexpr std::size_t kNowhere = std::string_view::npos;
 
@@ -150,25 +150,27 @@ std::size_t skip_postgres_placeholder(std::string_view text, std::size_t at) {
 }
 
 // Returns the kind and the end of the token that begins at `at`.
-std::pair<Kind, std::size_t> read_token(std::string_view text, std::size_t at, SqlDialect dialect) {
+std::pair<TokenKind, std::size_t> read_token(std::string_view text, std::size_t at,
+                                             SqlDialect dialect) {
   const bool is_postgres = dialect == SqlDialect::postgres;
   const char first = text[at];
-  if (const std::size_t end = skip_space(text, at); end != at) return {Kind::space, end};
-  if (begins_name(first)) return {Kind::word, skip_while(text, at, is_in_name)};
-  if (const std::size_t end = skip_number(text, at); end != at) return {Kind::number, end};
+  if (const std::size_t end = skip_space(text, at); end != at) return {TokenKind::space, end};
+  if (begins_name(first)) return {TokenKind::word, skip_while(text, at, is_in_name)};
+  if (const std::size_t end = skip_number(text, at); end != at) return {TokenKind::number, end};
   if (const std::size_t end = skip_comment(text, at, dialect); end != at)
-    return {Kind::comment, end};
-  if (first == '\'') return {Kind::text, skip_quoted(text, at, dialect)};
+    return {TokenKind::comment, end};
+  if (first == '\'') return {TokenKind::text, skip_quoted(text, at, dialect)};
   if (first == '"' || (!is_postgres && (first == '`' || first == '[')))
-    return {Kind::quoted_name, skip_quoted(text, at, dialect)};
+    return {TokenKind::quoted_name, skip_quoted(text, at, dialect)};
   if (is_postgres) {
-    if (const std::size_t end = skip_dollar_quoted(text, at); end != at) return {Kind::text, end};
-    if (text.substr(at).starts_with("??")) return {Kind::symbol, at + 2};
+    if (const std::size_t end = skip_dollar_quoted(text, at); end != at)
+      return {TokenKind::text, end};
+    if (text.substr(at).starts_with("??")) return {TokenKind::symbol, at + 2};
   }
   const std::size_t end =
       is_postgres ? skip_postgres_placeholder(text, at) : skip_sqlite_placeholder(text, at);
-  if (end != at) return {Kind::placeholder, end};
-  return {Kind::symbol, at + 1};
+  if (end != at) return {TokenKind::placeholder, end};
+  return {TokenKind::symbol, at + 1};
 }
 
 }  // namespace

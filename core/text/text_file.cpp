@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::size_t kReadBytes = std::size_t{64} * 1024;
+constexpr std::size_t kTextBlockBytes = std::size_t{64} * 1024;
 constexpr int kCancelCheckMs = 200;
 
 std::unexpected<Error> cannot_read(const std::string& name, int cause) {
@@ -44,7 +44,7 @@ Result<TextFile> TextFile::standard_input(const TextOptions& options) {
 Result<bool> TextFile::fill() {
   text_.erase(0, std::exchange(taken_, 0));
   const std::size_t before = text_.size();
-  std::array<char, kReadBytes> bytes;
+  std::array<char, kTextBlockBytes> bytes;
   while (state_ && !has_ended_ && text_.size() == before) {
     if (is_cancelled_ != nullptr) {
       if (*is_cancelled_) {

@@ -1,4 +1,6 @@
 // Keeps a copy of a member's files from taking its place in the cluster.
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <chrono>
 

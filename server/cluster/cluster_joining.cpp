@@ -1,5 +1,7 @@
 // How a process becomes a member: it bootstraps the cluster with the other initial nodes, or an
 // existing member lets it join.
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <vector>
 

@@ -1,8 +1,6 @@
 // The implementation of ClusterMember, shared by its source files.
 #pragma once
 
-#include <spdlog/spdlog.h>
-
 #include <map>
 #include <memory>
 #include <mutex>

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/telemetry/core_counts.hpp"
 #include "server/http/problem.hpp"
 
 namespace quorate {
@@ -154,7 +155,6 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
      "them. Nothing was changed. To restore the other rows, send \"skip_conflicts\": true."},
 });
 
-constexpr std::size_t kErrorCodes = static_cast<std::size_t>(ErrorCode::internal) + 1;
 static_assert(kKinds.size() ==
               kErrorCodes + static_cast<std::size_t>(HttpProblem::undo_conflict) + 1);
 

@@ -23,7 +23,7 @@ using std::chrono::milliseconds;
 constexpr std::size_t kMostWaiting = 20'000;
 // They make a request of less than 1 MB.
 constexpr std::size_t kBatchSpans = 2'000;
-constexpr milliseconds kPause{1'000};
+constexpr milliseconds kExportPause{1'000};
 constexpr Backoff<> kExportBackoff{.first = milliseconds(250), .longest = milliseconds(30'000)};
 // For one batch.
 constexpr std::chrono::seconds kTimeToRetry{300};
@@ -33,7 +33,7 @@ constexpr std::chrono::minutes kProblemTime{10};
 
 TraceOptions with_own_resource(TraceOptions options, const std::string& instance) {
   options.resource.emplace("service.name", "quorate");
-  options.resource.emplace("service.version", kVersion);
+  options.resource.emplace("service.version", quorate::kVersion);
   options.resource.emplace("service.instance.id", instance);
   return options;
 }
@@ -70,7 +70,7 @@ void TraceExporter::run(const std::stop_token& stop) {
   while (true) {
     {
       std::unique_lock lock(mutex_);
-      wake_.wait_for(lock, stop, kPause, [this] { return waiting_.size() >= kBatchSpans; });
+      wake_.wait_for(lock, stop, kExportPause, [this] { return waiting_.size() >= kBatchSpans; });
     }
     std::string batch = take_batch();
     if (stop.stop_requested() || (!batch.empty() && !deliver(batch, stop)))

@@ -1,5 +1,3 @@
-find_package(fmt REQUIRED)
-
 add_library(bench_kit STATIC
   histogram.cpp
   http.cpp
@@ -53,7 +51,7 @@ add_library(bench_kit STATIC
 )
 target_link_libraries(bench_kit PUBLIC Boost::headers nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp Threads::Threads
                       OpenSSL::SSL PkgConfig::LIBPQ PRIVATE spdlog::spdlog quorate_core)
-compile_by_directory(bench_kit)
+compile_together(bench_kit HOT databases)
 
 add_executable(quorate-bench main.cpp)
 target_link_libraries(quorate-bench PRIVATE bench_kit CLI11::CLI11)

@@ -61,5 +61,5 @@ add_test(NAME contract_sqlite COMMAND contract_tests --source-file=${sqlite_case
 add_test(NAME contract_postgres CONFIGURATIONS with_postgres
   COMMAND contract_tests --source-file-exclude=${sqlite_cases} --subcase=postgres --subcase-filter-levels=1)
 set_tests_properties(contract_sqlite contract_postgres PROPERTIES LABELS long)
-target_compile_options(contract_tests PRIVATE ${QUICK_TO_COMPILE})
-compile_by_directory(contract_tests ALONE ticking_clock.cpp)
+target_compile_options(contract_tests PRIVATE ${OPTIONS_OF_COLD})
+compile_together(contract_tests ALONE ticking_clock.cpp COLD sqlite)

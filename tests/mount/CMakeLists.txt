@@ -1,7 +1,7 @@
 add_executable(mount_tests byte_locks_test.cpp page_fetch_test.cpp replica_trial.cpp replica_trial_test.cpp)
-target_link_libraries(mount_tests PRIVATE engine_main quorate_server SQLiteCpp SQLite::SQLite3)
-target_compile_options(mount_tests PRIVATE ${QUICK_TO_COMPILE})
-compile_by_directory(mount_tests)
+target_link_libraries(mount_tests PRIVATE engine_main quorate_server quorate_clients SQLiteCpp SQLite::SQLite3)
+target_compile_options(mount_tests PRIVATE ${OPTIONS_OF_COLD})
+compile_together(mount_tests)
 add_test(NAME mount_tests COMMAND mount_tests)
 
 # The simulator of mounts. It replaces parts of the C library, as the sanitizers do, so it cannot run with them.
@@ -24,10 +24,8 @@ if(NOT QUORATE_SANITIZE)
     ../sim/sim_disk.cpp
     ../sim/sim_log.cpp
   )
-  target_link_libraries(quorate-mount-sim PRIVATE quorate_server SQLiteCpp SQLite::SQLite3)
-  target_compile_options(quorate-mount-sim PRIVATE ${QUICK_TO_COMPILE})
-  set_source_files_properties(sim/simulated_system.cpp ../sim/scheduler.cpp PROPERTIES COMPILE_OPTIONS -O2)
-  compile_by_directory(quorate-mount-sim ALONE sim/main.cpp sim/sim_cluster.cpp sim/simulated_system.cpp ../sim/scheduler.cpp)
+  target_link_libraries(quorate-mount-sim PRIVATE quorate_server quorate_clients SQLiteCpp SQLite::SQLite3)
+  compile_together(quorate-mount-sim ALONE sim/main.cpp sim/sim_cluster.cpp sim/simulated_system.cpp)
   add_test(NAME mount_sim COMMAND quorate-mount-sim --seeds 60)
   add_test(NAME mount_sim_replay COMMAND quorate-mount-sim --twice --first 60 --seeds 5)
   add_test(NAME mount_sim_controls COMMAND quorate-mount-sim --controls)

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kBufferBytes = 1024UL * 1024;
 // "QSnap3", then the size of the pages and the checksum of the state.
-constexpr std::uint64_t kMark = 0x3370'616e'5351;
+constexpr std::uint64_t kSnapshotMark = 0x3370'616e'5351;
 constexpr std::size_t kTrailerBytes = 3 * sizeof(std::uint64_t);
 // A plain database has no page for the id and role of the node that adopts its snapshot, so this
 // many zeros follow its pages.
@@ -84,7 +84,8 @@ class Output {
     // No database has an odd size.
     if (digest_.size() % 2 == 0) append(" ");
     Encoder trailer;
-    for (const std::uint64_t field : {kMark, pages_bytes, digest_.digest().low}) trailer.put(field);
+    for (const std::uint64_t field : {kSnapshotMark, pages_bytes, digest_.digest().low})
+      trailer.put(field);
     append(trailer.take());
     flush();
   }
@@ -141,7 +142,8 @@ class Input {
 
   Head read_head() {
     Decoder trailer(bytes_at(size_ - kTrailerBytes, kTrailerBytes));
-    if (trailer.get<std::uint64_t>() != kMark) throw_damage("it is not a snapshot of this release");
+    if (trailer.get<std::uint64_t>() != kSnapshotMark)
+      throw_damage("it is not a snapshot of this release");
     at_ = trailer.get<std::uint64_t>();
     checksum_ = trailer.get<std::uint64_t>();
     Decoder in(next_record());
@@ -292,7 +294,7 @@ bool has_state(const fs::path& file) {
   if (size % 2 == 0 || size < kTrailerBytes) return false;
   std::string trailer;
   throw_if_failed(open_file(file, Disk::Access::read)->read(size - kTrailerBytes, 8, trailer));
-  return Decoder(trailer).get<std::uint64_t>() == kMark;
+  return Decoder(trailer).get<std::uint64_t>() == kSnapshotMark;
 }
 
 void write_pages(PinnedCopy& copy, const fs::path& target) {

@@ -12,7 +12,7 @@ namespace {
 
 // The SQL comments are for people who look at the schema. Release 0.2 adds the columns elapsed_us,
 // log_base and accounts to a file that lacks them. As it is, that release leaves the file alone.
-constexpr const char* kCreate = R"(CREATE TABLE _cluster_meta (
+constexpr const char* kCreateOwnTable = R"(CREATE TABLE _cluster_meta (
   id INTEGER PRIMARY KEY,  -- there is one row
   cluster_id TEXT,
   node_id TEXT,            -- whose copy of the data this is
@@ -130,7 +130,7 @@ ClusterMeta meta_of(const OwnRow& row) {
 
 void create_own_table(SQLite::Database& database) {
   drop_own_tables(database);
-  database.exec(kCreate);
+  database.exec(kCreateOwnTable);
 }
 
 PageNumber find_own_page(SQLite::Database& database) {

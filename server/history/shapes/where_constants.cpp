@@ -85,7 +85,7 @@ Result<ShapeCondition> pattern_test(const std::string& column, bool ignores_case
 
 }  // namespace
 
-std::optional<Value> number_in(std::string_view text) {
+std::optional<Value> numeric_value(std::string_view text) {
   const char* const end = text.data() + text.size();
   std::int64_t integer = 0;
   if (const auto read = std::from_chars(text.data(), text.data() + text.size(), integer);

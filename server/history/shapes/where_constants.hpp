@@ -13,7 +13,7 @@
 namespace quorate {
 
 // Returns nullopt unless the text is a finite decimal number.
-std::optional<Value> number_in(std::string_view text);
+std::optional<Value> numeric_value(std::string_view text);
 
 // `comparison` is PostgreSQL's, and that of the result SQLite's. Error: malformed_request, with a
 // message that lacks its subject.

@@ -113,7 +113,7 @@ class WhereParser {
     const bool is_negative = take("-");
     std::optional<Value> value;
     if (token_.kind == SqlToken::Kind::number) {
-      value = number_in((is_negative ? "-" : "") + std::string(token_.text));
+      value = numeric_value((is_negative ? "-" : "") + std::string(token_.text));
     } else if (is_negative) {
       refuse_token("a number");
     } else if (token_.is("TRUE") || token_.is("FALSE")) {
