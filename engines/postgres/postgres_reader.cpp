@@ -200,7 +200,7 @@ void PostgresReader::query_all(std::span<const Query* const> queries, const OnRe
     is_good = is_good && result && !result->truncated;
     done(i, std::move(result));
   }
-  if (connection) (*connection)->unlock();
+  if (connection && (is_good || (*connection)->settle())) (*connection)->unlock();
 }
 
 Result<QueryResult> PostgresReader::run_parts(const std::shared_ptr<PostgresConnection>& connection,
@@ -221,7 +221,8 @@ Result<QueryResult> PostgresReader::run(const std::shared_ptr<PostgresConnection
   PostgresCursor cursor(connection, query);
   cursor.send(must_ask_position(*connection), is_part);
   Result<QueryResult> result = read_all(*connection, cursor, query);
-  if (!is_part) connection->unlock();
+  // A transaction that has failed refuses to unlock, until it is rolled back.
+  if (!is_part && (result || connection->settle())) connection->unlock();
   return result;
 }
 

@@ -83,7 +83,7 @@ def test_locks_end_with_their_request(two):  # noqa: F811
     one.must_write("CREATE FUNCTION take_lock() RETURNS int LANGUAGE plpgsql AS "
                    "$$ BEGIN PERFORM pg_advisory_lock(77); RETURN 0; END $$")
     for send, lock, status in ((one.query, "SELECT take_lock()", 200), (one.write, "SELECT take_lock()", 200),
-                               (one.write, "SELECT 1 / take_lock()", 422)):
+                               (one.write, "SELECT 1 / take_lock()", 422), (one.query, "SELECT 1 / take_lock()", 422)):
         for _ in range(5):
             response = send(lock)
             assert response.status_code == status, response.text
