@@ -201,7 +201,8 @@ Result<MemoryContent> decode_content(std::string_view bytes) {
   for (std::uint64_t left = in.integer(); left > 0; --left) {
     Result<MemoryTable> table = read_table(in);
     if (!table) return fail(table);
-    content.tables.set(to_lower(table->definition->name), std::move(*table));
+    std::string name = to_lower(table->definition->name);
+    content.tables.set(std::move(name), std::move(*table));
   }
   for (std::uint64_t left = in.integer(); left > 0; --left) {
     const std::string key = in.text();
