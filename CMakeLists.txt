@@ -41,12 +41,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-missing-field-initializers $<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
 else()
   add_compile_options(-Wshadow -Wno-missing-designated-field-initializers)
-  # Less than half of clang's own limits. Inlining more takes a fifth of the time to compile, and gains no speed.
-  add_compile_options(-mllvm=-inlinedefault-threshold=100 -mllvm=-inlinehint-threshold=150)
+  # This saves a fifth of the time to compile. A stream of inserts gets a tenth slower, so it is only for tests.
+  set(LESS_INLINING -mllvm=-inlinedefault-threshold=100 -mllvm=-inlinehint-threshold=150)
 endif()
 
 if(QUORATE_SANITIZE)
-  add_compile_options(-fsanitize=${QUORATE_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
+  add_compile_options(-fsanitize=${QUORATE_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all ${LESS_INLINING})
   add_link_options(-fsanitize=${QUORATE_SANITIZE})
 endif()
 
@@ -61,5 +61,6 @@ add_subdirectory(server)
 add_subdirectory(deploy)
 if(BUILD_TESTING)
   enable_testing()
+  add_compile_options(${LESS_INLINING})
   add_subdirectory(tests)
 endif()
