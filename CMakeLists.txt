@@ -50,7 +50,7 @@ if(QUORATE_SANITIZE)
   add_link_options(-fsanitize=${QUORATE_SANITIZE})
 endif()
 
-# One directory, one library. Each includes only those above it here, which tools/includes.py checks.
+# Each directory includes only those above it here, which tools/includes.py checks.
 include_directories(${PROJECT_SOURCE_DIR})
 add_subdirectory(core)
 add_subdirectory(engines)

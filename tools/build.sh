@@ -19,7 +19,10 @@ build() {
   flock "build/$preset" cmake --build --preset "$preset" -j "$(nproc)" --target "$@"
 }
 
-command_build() { build release quorate; }
+command_build() {
+  (($# == 0)) || die "usage: ./dev build. For another preset, use ./dev prepare or cmake --preset"
+  build release quorate
+}
 
 command_run() {
   build release quorate
@@ -68,6 +71,7 @@ command_gcc() {
 
 # Leaves one package in build/packages.
 command_package() {
+  [[ $* == "" || $* == --test ]] || die "usage: ./dev package [--test]"
   rm -rf build/packages
   build_package "$PWD/build/packages"
   ls build/packages/*.deb

@@ -260,6 +260,7 @@ command_test() {
   case $* in
     "") suite=usual; run_usual_tests ;;
     long) suite=long; run_tests release "${LONG_GROUPS[@]}" ;;
+    -* | "long "*) die "usage: ./dev test [long | GROUP...]; the groups are: ${TEST_GROUPS[*]}" ;;
     *) run_tests release "$@" ;;
   esac
 }
