@@ -66,7 +66,7 @@ def test_tar_finds_an_idle_mount_unchanged(name, mount, tmp_path):
 def test_a_new_database_is_not_empty_so_fresh_installs_are_imported(cluster, mount, tmp_path):
     install = ["PRAGMA auto_vacuum = FULL", "CREATE TABLE t (a)", "PRAGMA auto_vacuum"]
     file = mount("--database", "fresh.db") / "fresh.db"
-    assert run("stat", "-c", "%s", file) == ["4096"] and "has 4,096 bytes" in MANUAL
+    assert run("cksum", file)[1] == "4096" and "has 4,096 bytes" in MANUAL
     assert run("sqlite3", file, *install) == ["0"]
     run("sqlite3", tmp_path / "local.db", *install)
     quorate(cluster, "db", "create", "installed.db", "--file", tmp_path / "local.db", "--for-mount")
