@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "server/api/router.hpp"
 #include "server/api/served_database.hpp"
 
 namespace quorate {
