@@ -10,7 +10,7 @@ readonly USUAL_PACKAGES=(
 )
 readonly USUAL_GROUPS=(unit contract sim api cluster mount)
 # `api` leaves little processor time, so it comes last, beside the groups that have no deadlines.
-readonly LONG_GROUPS=(sim_long openapi sdk fuzz_sql bench cluster mount released chaos packages contract tools sim api)
+readonly LONG_GROUPS=(openapi sdk bench fuzz_sql cluster mount released chaos packages tools contract sim sim_long api)
 readonly TEST_GROUPS=(unit "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
 readonly PATIENT_GROUPS=(cluster mount api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
@@ -177,7 +177,7 @@ run_tests() {
   fi
   (
     run_groups "$preset" "${urgent[@]}"
-    renice -n 19 "$BASHPID" >/dev/null
+    renice -n 10 "$BASHPID" >/dev/null
     run_groups "$preset" "${computing[@]}"
   ) &
   local beside=$!  # which any <(...) changes
