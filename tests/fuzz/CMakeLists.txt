@@ -44,7 +44,7 @@ add_library(fuzzed STATIC ${codec} ${catalog} ${frames} ${log})
 target_compile_options(fuzzed PUBLIC -fsanitize=fuzzer-no-link,${sanitizers} -fno-sanitize-recover=all)
 target_link_options(fuzzed PUBLIC -fsanitize=${sanitizers})
 target_link_libraries(fuzzed PUBLIC PkgConfig::XXHASH PkgConfig::ZSTD)
-compile_together(fuzzed)
+compile_together(fuzzed ALONE ${frames})
 
 # Writes what the fuzzers start from: fuzz_seeds DIRECTORY makes a directory in it for each.
 add_executable(fuzz_seeds fuzz_seeds.cpp)
