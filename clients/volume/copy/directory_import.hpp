@@ -1,0 +1,26 @@
+// `quorate run --import`: copies a directory into a new volume, verifies it against what the
+// cluster has, and sets the originals aside. It can be killed at any point, and repeated.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <string>
+
+#include "clients/cpp/api_client.hpp"
+
+namespace quorate::volume {
+
+struct ImportOptions {
+  std::string name;
+  // Canonical. No volume is mounted on it.
+  std::filesystem::path directory;
+  // The directory for a VolumeTree's files. The caller has locked it, and has no tree on it yet.
+  std::filesystem::path cache;
+  std::chrono::milliseconds lease;
+};
+
+// Blocks, and owns the volume meanwhile under a lease of its own. No thread outlives the call.
+// Precondition: has_files(). After a success, that is false, and the volume is complete.
+Result<void> import_directory(ApiClient& server, const ImportOptions& options);
+
+}  // namespace quorate::volume
