@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "core/cluster/database_id.hpp"
+
 namespace quorate {
 
 // Random, and new each time a mount starts. Never 0.
@@ -32,6 +34,9 @@ struct MountReport {
   bool is_leaving = false;
   // Set by the leader: the time since this report arrived.
   std::int64_t silent_ms = 0;
+  // Not 0 for a host of this volume, which is "exclusive" or "standby". Its lag is the age of what
+  // it has not sent or fetched yet.
+  DatabaseId volume = 0;
 };
 
 struct MountList {

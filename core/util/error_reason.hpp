@@ -48,6 +48,10 @@ enum class ErrorReason : std::uint8_t {
   database_replaced,
   // An exclusive mount is the only one that may write to the database.
   database_owned,
+  // The request is for a volume, and the database is none that this release can use.
+  not_a_volume,
+  // The database is a volume, which only its owner's commits change.
+  database_is_volume,
 };
 
 // Returns the snake_case name that clients see. Empty for `none`, and for the reasons of a failed
