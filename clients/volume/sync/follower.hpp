@@ -1,0 +1,51 @@
+// Keeps a host's copy of a volume current. It trusts nothing in the cache at first: it fetches all
+// inodes and names, compares the cache by checksums, fetches what differs, and then follows the
+// changes. It starts over after a restore, or if it has missed removals.
+//
+// Threads: it has none. One thread calls it, but any may call cancel() and progress().
+#pragma once
+
+#include <memory>
+
+#include "clients/volume/link/volume_link.hpp"
+#include "clients/volume/tree/volume_cache.hpp"
+#include "clients/volume/tree/volume_tree.hpp"
+
+namespace quorate::volume {
+
+struct FollowerProgress {
+  // As of the last response.
+  VolumeState state = {};
+  // The copy has all changes up to this version; 0 until the cache has been compared.
+  std::uint64_t version = 0;
+  // The copy is exactly that of `state`.
+  bool is_current = false;
+  std::uint64_t fetched_bytes = 0;
+
+  // In versions.
+  std::uint64_t lag() const { return state.version - version; }
+};
+
+class Follower {
+ public:
+  virtual ~Follower() = default;
+
+  // Does a bounded part of the work, with at most one query. Returns true if the copy is exact as
+  // of an instant during the call. After a passing fault, it pauses briefly and returns false.
+  // All errors are final: the link's, corrupt for rows that form no tree, disk_full and io_error
+  // for the cache, and shutting_down after cancel().
+  virtual Result<bool> advance() = 0;
+  // Advances until that returns true.
+  virtual Result<VolumeState> catch_up() = 0;
+  virtual void cancel() = 0;
+  virtual FollowerProgress progress() const = 0;
+
+  // Requires a catch-up after the TakeStep, and ends the follower's use. Its cost does not depend
+  // on the volume's size.
+  virtual std::unique_ptr<VolumeTree> into_tree(const TreeOptions& options) = 0;
+};
+
+// The link outlives it. A cache serves one follower or tree at a time.
+std::unique_ptr<Follower> create_follower(const VolumeCache& cache, VolumeLink& link);
+
+}  // namespace quorate::volume
