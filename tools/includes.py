@@ -21,12 +21,17 @@ LAYERS = {
 }
 # The one program has the commands of the server and of the clients.
 COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")
+# Each includes only those after it.
+VOLUME_ROOMS = tuple(f"clients/volume/{room}/" for room in ("cli", "host", "copy", "kernel", "sync", "tree", "link"))
 # Rooms, each with those that it must not include. Here, a directory stands for its subdirectories too.
 CLOSED_ROOMS = {
     "server/api/": ("server/history/",),
     "server/rows/": ("server/history/",),
     "server/health/": ("server/api/", "server/history/"),
     "server/mounts/": ("server/history/", "core/history/"),
+    "clients/fuse/": ("clients/mount/", "clients/volume/"),
+    "clients/mount/": ("clients/volume/",),
+    **{room: VOLUME_ROOMS[:position] for position, room in enumerate(VOLUME_ROOMS)},
 }
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*[<"]([^">\n]+)[">]', re.MULTILINE)
 
