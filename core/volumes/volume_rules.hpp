@@ -1,0 +1,94 @@
+// The guards of volumes, in a host and in the leader. The simulator of volumes (tests/volume/sim/)
+// breaks each one, to prove that it would notice. As with a MountRule, the broken one is global.
+#pragma once
+
+#include <cstdint>
+
+namespace quorate::volume {
+
+enum class VolumeRule : std::uint8_t {
+  none,
+
+  // --- the leader ---
+
+  // A commit is accepted only from the owner,
+  check_owner,
+  // not after a restore,
+  check_epoch,
+  // and only on the version that it was built on.
+  check_version,
+  // A repetition of the last commit succeeds without an effect.
+  commit_once,
+  // A new owner waits until the former one's lease has ended,
+  wait_out_lease,
+  // and is refused if that owner has committed since.
+  take_at_version,
+  // Blocks that a cut has detached are never read, although they are still stored.
+  hide_detached_blocks,
+
+  // --- the tree ---
+
+  // A commit has all changes up to one instant.
+  ship_one_instant,
+  // A call that waits is not released by a commit that began before its change.
+  wait_for_own_commit,
+  // A call that waits does not succeed after the cluster has refused a commit.
+  hold_after_refusal,
+  // A file that is renamed out of a local path is sent whole.
+  send_former_local,
+  // The size limit is checked before the local write.
+  check_size_limit,
+  // Blocks that are read from the cache are checked.
+  check_cached_blocks,
+  // The cache is compared by checksums after a restart or a lost ownership.
+  compare_cache,
+  // A standby starts over in a new epoch,
+  restart_at_epoch,
+  // and if removals that it has not seen may be forgotten.
+  restart_at_horizon,
+
+  // --- the calls that wait for the cluster with `--sync commit` ---
+
+  // An fsync, and a write with O_SYNC.
+  wait_at_fsync,
+  // Closing a written file.
+  wait_at_close,
+  wait_at_truncate,
+  // Any change of names.
+  wait_at_names,
+  // A write that completes or rewrites a commit frame of a WAL.
+  wait_at_commit_frame,
+  // A write to a WAL that cannot be parsed.
+  wait_at_unknown_wal,
+  wait_at_journal_header,
+  // A write to a database without a live journal or WAL.
+  wait_at_bare_database,
+
+  // --- the owner ---
+
+  // The command starts after a linearizable catch-up that follows the takeover,
+  catch_up_first,
+  // and after the checksums of each WAL are mended up to its last commit frame.
+  mend_wal,
+  // The command is frozen before the lease ends,
+  freeze_in_time,
+  // and continues only after a commit has shown that no takeover is under way.
+  commit_before_thaw,
+  // An owner sends all its changes before it releases the volume.
+  ship_before_release,
+  // With `--sync response`, a response waits until all earlier changes are committed,
+  hold_responses,
+  // and leaves only under a valid lease.
+  respond_under_lease,
+};
+
+inline VolumeRule& broken_volume_rule() {
+  static constinit VolumeRule rule = VolumeRule::none;
+  return rule;
+}
+
+inline bool obeys(VolumeRule rule) {
+  return broken_volume_rule() != rule;
+}
+
+}  // namespace quorate::volume
