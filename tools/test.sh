@@ -8,14 +8,14 @@ readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
 readonly USUAL_PACKAGES=(
   python3 python3-{jsonschema,prometheus-client,pytest,pytest-timeout,pytest-xdist,requests,yaml} fuse3
 )
-readonly USUAL_GROUPS=(unit contract sim api cluster mount)
+readonly USUAL_GROUPS=(unit contract sim api cluster mount volume)
 # `api` leaves little processor time, so it comes last, beside the groups that have no deadlines.
-readonly LONG_GROUPS=(openapi sdk bench fuzz_sql cluster mount released chaos packages tools contract sim sim_long api)
+readonly LONG_GROUPS=(openapi sdk bench fuzz_sql cluster mount volume released chaos packages tools contract sim sim_long api)
 readonly TEST_GROUPS=(unit "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
-readonly PATIENT_GROUPS=(cluster mount api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
+readonly PATIENT_GROUPS=(cluster mount volume api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
 # Each worker takes whole files; more of them would slow down the servers that they watch.
-declare -rA WORKERS=([api]=2 [cluster]=3 [mount]=2 [released]=3)
+declare -rA WORKERS=([api]=2 [cluster]=3 [mount]=2 [volume]=2 [released]=3)
 readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
 readonly GROUP_TIMEOUT_S=2700
 readonly SANITIZER_SIM_SEEDS=150  # for each test; the sanitizers make a seed about ten times slower
@@ -131,7 +131,7 @@ prepare() {
     [[ " ${TEST_GROUPS[*]} image " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
     if [[ $preset == release && $group != image ]] && has_python_tests "$group"; then targets+=(quorate); fi
-    if [[ $group == mount && $suite != usual ]]; then targets+=(sqlite_shared); fi
+    if [[ $group =~ ^(mount|volume)$ && $suite != usual ]]; then targets+=(sqlite_shared); fi
     if [[ $group == packages ]]; then targets+=(package_files archive_launcher archive_isolation); fi
   done
   if [[ $suite == usual ]]; then
@@ -250,10 +250,10 @@ run_usual_tests() {
   obstacle=$(fuse_obstacle)
   [[ -z $obstacle || -z ${QUORATE_TEST_FAIL_SKIPS:-} ]] || die "QUORATE_TEST_FAIL_SKIPS needs FUSE, but $obstacle"
   for group in "${USUAL_GROUPS[@]}"; do
-    [[ $group == mount && -n $obstacle ]] || groups+=("$group")
+    [[ $group =~ ^(mount|volume)$ && -n $obstacle ]] || groups+=("$group")
   done
   run_tests release "${groups[@]}"
-  [[ -z $obstacle ]] || echo "Left out: the test of a mount. It needs FUSE, but $obstacle."
+  [[ -z $obstacle ]] || echo "Left out: the tests of a mount and a volume. They need FUSE, but $obstacle."
 }
 
 command_test() {

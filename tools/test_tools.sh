@@ -217,6 +217,10 @@ install_for_group() {
       install_packages "${CHAOS_PACKAGES[@]}" python3-psycopg2 rsync
       install_sqlite_builds
       ;;
+    volume)
+      install_packages "${CHAOS_PACKAGES[@]}"
+      install_sqlite_builds
+      ;;
     image)
       install_packages buildah debootstrap
       install_s3_server
