@@ -14,6 +14,7 @@
 namespace quorate::mount {
 namespace {
 
+constexpr std::size_t kMaxReportedPathBytes = 80;
 constexpr Millis kReportPause{400};
 constexpr Millis kReportTime{1'000};
 // Noticing a silent leader and electing another takes less.
@@ -42,11 +43,13 @@ MountLease::MountLease(ClusterClient& link, Millis length)
              .host = host_name()} {}
 
 NodeRequest MountLease::report(bool is_leaving) const {
-  const MountReport now = describe_();
-  const JsonTree body{{"host", owner_.host},  {"directory", now.directory},
-                      {"mode", now.mode},     {"databases", now.databases},
-                      {"lag_ms", now.lag_ms}, {"locks", now.locks},
-                      {"leaving", is_leaving}};
+  MountReport now = describe_();
+  if (now.directory.size() > kMaxReportedPathBytes)
+    now.directory.erase(0, now.directory.size() - kMaxReportedPathBytes);
+  JsonTree body{{"host", owner_.host},        {"directory", now.directory}, {"mode", now.mode},
+                {"databases", now.databases}, {"lag_ms", now.lag_ms},       {"locks", now.locks},
+                {"leaving", is_leaving}};
+  if (now.volume != 0) body["volume"] = database_id_text(now.volume);
   return {.method = "PUT",
           .path = "/v1/mounts/" + database_id_text(owner_.mount),
           .body = to_text(body),

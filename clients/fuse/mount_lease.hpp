@@ -2,7 +2,7 @@
 // mount, the reports renew the lease under which it owns its databases. Two further threads find
 // the leader's node and learn the members.
 //
-// Threads: any. It lives as long as the process.
+// Threads: any. The client outlives it.
 #pragma once
 
 #include <atomic>
@@ -18,6 +18,7 @@
 namespace quorate::mount {
 
 inline constexpr Millis kDefaultLease{4'000};
+inline constexpr std::uint32_t kShortestLeaseMs = 2'000;
 
 class MountLease {
  public:
@@ -33,6 +34,10 @@ class MountLease {
   // Whether no other mount can have taken this one for dead, by a margin.
   bool is_valid() const { return time_left() > Millis(0); }
   Millis time_left() const;
+  // By since_boot().
+  Millis valid_until() const { return is_lost_ ? Millis(0) : valid_until_.load(); }
+  // When a report last succeeded.
+  Clock::time_point heard_at() const { return heard_at_; }
   // From now on, a lease that has ended is not renewed any more.
   void rely_on_it() { is_relied_on_ = true; }
   bool is_lost();

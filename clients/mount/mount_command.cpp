@@ -17,8 +17,6 @@
 namespace quorate {
 namespace {
 
-constexpr std::uint32_t kShortestLeaseMs = 2'000;
-
 struct MountFlags : ServerFlags {
   std::string directory;
   std::string cache;
@@ -73,7 +71,7 @@ void add_mount_modes(CLI::App& command, MountFlags& flags) {
       ->type_name("MS")
       ->transform(duration_in(DurationUnit::milliseconds))
       ->default_str(std::to_string(flags.lease_ms))
-      ->check(CLI::Range(kShortestLeaseMs, kLongestLeaseMs))
+      ->check(CLI::Range(mount::kShortestLeaseMs, kLongestLeaseMs))
       ->needs(exclusive);
 }
 

@@ -60,11 +60,8 @@ class MountProcess {
 
  private:
   MountReport describe() const {
-    constexpr std::size_t kMostPathBytes = 80;
-    const std::string path = options_.directory;
-    MountReport report{
-        .directory = path.substr(path.size() - std::min(path.size(), kMostPathBytes)),
-        .mode = options_.mode == MountMode::shared ? "shared" : "read_only"};
+    MountReport report{.directory = options_.directory,
+                       .mode = options_.mode == MountMode::shared ? "shared" : "read_only"};
     if (options_.mode == MountMode::exclusive) report.mode = is_serving_ ? "exclusive" : "standby";
     for (const MountDirectory::Entry& entry : directory_.entries()) {
       if (const auto database = entry->database()) database->add_to(report);

@@ -1,0 +1,43 @@
+// What the ownership protocol needs from its machine: the mounted directory, the command with its
+// descendants, the relay, and signals.
+//
+// Threads: that of the protocol. Calls return promptly, except for write_back().
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "clients/volume/host/response_gate.hpp"
+
+namespace quorate::volume {
+
+class HostedApplication {
+ public:
+  virtual ~HostedApplication() = default;
+
+  // Called in each round of every wait. Returns whether the user has asked the host to end.
+  virtual bool poll_stop_request() = 0;
+  // Tells the user what the host is doing.
+  virtual void announce(const std::string& status) = 0;
+
+  // Mounts the tree and starts the command, once. The command is frozen when `time_left` has
+  // passed, even if the caller is paused, and continues when poll() gives it more time.
+  virtual Result<void> start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
+                             std::function<std::chrono::milliseconds()> time_left) = 0;
+  // Returns the exit code once the command has ended.
+  virtual Result<std::optional<int>> poll() = 0;
+  // Asks the command to end.
+  virtual void terminate() = 0;
+  // Afterwards, none of its processes runs any more code. May be called at any time, and again.
+  virtual void kill() = 0;
+  // After kill(): whether they are gone, and so have closed their files.
+  virtual bool is_gone() = 0;
+  // Makes the kernel write dirty mappings to the tree. Blocks as the tree does, on another thread.
+  virtual Result<void> write_back() = 0;
+  // Whether the relay still has responses to deliver.
+  virtual bool has_responses() = 0;
+  // After kill(): closes the ports and unmounts. May be called without start().
+  virtual void close() = 0;
+};
+
+}  // namespace quorate::volume

@@ -1,0 +1,57 @@
+// The second half of the ownership protocol: runs the application on a volume that a Standby has
+// taken, until it ends or the volume moves or is lost.
+//
+// Threads: one. It must outlive all calls to its tree and its shipper.
+#pragma once
+
+#include <memory>
+#include <mutex>
+
+#include "clients/volume/host/standby.hpp"
+
+namespace quorate::volume {
+
+struct OwnershipEnd {
+  // After the last two, the host stands by again, with a new lease and a new follower.
+  enum class Kind : std::uint8_t { exited, moved, lost };
+
+  Kind kind = Kind::exited;
+  int exit_code = 0;
+};
+
+class Ownership {
+ public:
+  Ownership(HostParts host, std::unique_ptr<VolumeTree> tree);
+
+  // Blocks. Afterwards the application is killed and closed, and the volume is released if the
+  // cluster responds. Errors: a final one, or an end at which changes could not be committed.
+  Result<OwnershipEnd> run();
+
+ private:
+  Result<OwnershipEnd> serve();
+  Result<OwnershipEnd> supervise();
+  Result<void> flush();
+  void abandon();
+  void release_volume();
+
+  // All three keep the permit current, and fail as soon as the shipper does.
+  Result<void> tend();
+  // Returns false after the deadline.
+  Result<bool> wait_until(SteadyTime deadline, const std::function<bool()>& is_met);
+  // Runs work that may wait for the cluster. If it gives up, it abandons the volume.
+  Result<void> run_beside(SteadyTime deadline, const std::function<Result<void>()>& work);
+
+  std::optional<ShippingFailure> failure() const;
+
+  const HostParts host_;
+  RunPermit permit_;
+  // When the permit was last valid, or no stop was requested.
+  SteadyTime patient_at_ = mount::Clock::now();
+  mutable std::mutex mutex_;
+  // Guarded by the mutex.
+  std::optional<ShippingFailure> failure_;
+  const std::unique_ptr<VolumeTree> tree_;
+  const std::unique_ptr<Shipper> shipper_;
+};
+
+}  // namespace quorate::volume

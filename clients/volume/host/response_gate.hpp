@@ -1,0 +1,30 @@
+// Decides when an application's outgoing bytes may leave: once all changes that they can tell of
+// are committed. This is external synchrony (Nightingale et al., 2006).
+//
+// Threads: any.
+#pragma once
+
+#include "clients/volume/host/run_permit.hpp"
+#include "core/volumes/volume_rules.hpp"
+
+namespace quorate::volume {
+
+class ResponseGate {
+ public:
+  ResponseGate(Shipper& shipper, const RunPermit& permit) : shipper_(shipper), permit_(permit) {}
+
+  // Call it after the bytes, or the end of their stream, have been read.
+  std::uint64_t take_ticket() const { return shipper_.request_all(); }
+
+  // Waits for the ticket's commit up to the limit, but never for the lease.
+  bool lets_pass(std::uint64_t ticket, std::chrono::milliseconds limit = {}) const {
+    return (!obeys(VolumeRule::hold_responses) || shipper_.wait_for(ticket, limit)) &&
+           (!obeys(VolumeRule::respond_under_lease) || permit_.is_valid());
+  }
+
+ private:
+  Shipper& shipper_;
+  const RunPermit& permit_;
+};
+
+}  // namespace quorate::volume

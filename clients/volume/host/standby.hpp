@@ -1,0 +1,51 @@
+// The first half of the ownership protocol: follows a volume, and takes it once it is free and the
+// cache is current. Ownership is the second half. Neither knows FUSE or processes.
+//
+// Threads: one, but any may call lag().
+#pragma once
+
+#include "clients/volume/host/hosted_application.hpp"
+#include "clients/volume/sync/follower.hpp"
+
+namespace quorate::volume {
+
+// They outlive those that use them. The lease is started, and must not be relied on.
+struct HostParts {
+  VolumeLink& link;
+  const mount::MountLease& lease;
+  HostedApplication& application;
+};
+
+struct StandbyOptions {
+  // This host has just moved the volume away, so another one may go first.
+  bool yields = false;
+  // When the host first tried to reach the cluster.
+  SteadyTime started_at = mount::Clock::now();
+};
+
+class Standby {
+ public:
+  Standby(HostParts host, Follower& follower, StandbyOptions options);
+
+  // Returns true when this host owns the volume and the follower has caught up since, or false
+  // after a request to stop. Waits through outages, so all errors are final.
+  Result<bool> wait_for_volume();
+  // For how long the cache has not been known to be current.
+  mount::Millis lag() const;
+
+ private:
+  Result<bool> try_to_take(const VolumeState& state);
+  Result<bool> send_take(bool is_probe);
+  void note_outage();
+  void announce(const VolumeState& state);
+
+  const HostParts host_;
+  Follower& follower_;
+  SteadyTime checked_at_;
+  // Before these times, it takes no volume that is free, and none from a silent owner.
+  SteadyTime yields_until_;
+  SteadyTime grace_until_;
+  std::atomic<SteadyTime> current_at_;
+};
+
+}  // namespace quorate::volume
