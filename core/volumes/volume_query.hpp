@@ -25,6 +25,9 @@ struct ChangesQuery {
   std::uint64_t after = 0;
   // Without them, there are no cuts either.
   bool with_blocks = true;
+  // Leaves out removals and cuts up to here. A reader needs none from before it began from 0, so
+  // there are none if `after` is 0.
+  std::uint64_t removals_after = 0;
 };
 
 // Asks for the checksums of all stored blocks from this place on, in the order of their places.

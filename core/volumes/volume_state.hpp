@@ -8,6 +8,13 @@
 
 namespace quorate::volume {
 
+// For so many versions, a removal is remembered: 8 GiB of writes, or half a million deleted files.
+// Only tests change it.
+inline std::uint64_t& kept_versions() {
+  static constinit std::uint64_t versions = 1ULL << 20;
+  return versions;
+}
+
 struct VolumeState {
   // Changes when the database is restored, or continues in another cluster.
   std::uint64_t epoch = 0;

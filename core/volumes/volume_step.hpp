@@ -28,6 +28,8 @@ struct TakeStep {
   PageOwner owner;
   std::uint64_t epoch = 0;
   std::uint64_t version = 0;
+  // Only asks whether the volume could be taken now.
+  bool is_probe = false;
 };
 
 // Applies the changes in their order. A repetition of the last commit succeeds without an effect.
