@@ -1,0 +1,75 @@
+// Makes an application's changes in the tree, and waits for the cluster where `--sync commit`
+// promises that. Calls that change nothing go to the tree itself.
+//
+// Threads: any, but one at a time changes the bytes of a file, as the kernel ensures.
+#pragma once
+
+#include <atomic>
+#include <cerrno>
+#include <memory>
+
+#include "clients/volume/kernel/sqlite_commits.hpp"
+#include "clients/volume/sync/shipper.hpp"
+#include "core/volumes/volume_rules.hpp"
+
+namespace quorate::volume {
+
+// In place of an errno: the change will never be committed. The application must get no response,
+// since it might ignore an error, or take it for corruption.
+inline constexpr int kNeverCommitted = ECANCELED;
+
+struct FileHandle {
+  InodeId inode = 0;
+  // As for open().
+  int flags = 0;
+  SqliteCommits::Use use = {};
+  // It has created or changed the file.
+  std::atomic<bool> has_changed = false;
+};
+
+class VolumeCalls {
+ public:
+  // With `waits` false, for `--sync response`, no call waits for its commit.
+  VolumeCalls(VolumeTree& tree, Shipper& shipper, bool waits)
+      : tree_(tree), shipper_(shipper), waits_(waits), sqlite_(tree) {}
+
+  VolumeTree& tree() { return tree_; }
+
+  // Ignores O_TRUNC, which is a change_status(). `is_new` is for a file that the same open() has
+  // made with tree().create(): its name is waited for together with its bytes.
+  std::unique_ptr<FileHandle> open(InodeId inode, int flags, bool is_new = false);
+  OrErrno<std::size_t> write(FileHandle& file, std::uint64_t offset, std::string_view bytes);
+  // For pages of a shared mapping, at any time. It does not wait: msync() ends with a sync().
+  OrErrno<std::size_t> write_back(FileHandle& file, std::uint64_t offset, std::string_view bytes);
+  OrErrno<void> allocate(FileHandle& file, int mode, std::uint64_t offset, std::uint64_t size);
+  OrErrno<void> sync(InodeId inode);
+  // For each close() of a descriptor. release() follows the last one.
+  OrErrno<void> flush(const FileHandle& file);
+  void release(std::unique_ptr<FileHandle> file);
+
+  // As those of the tree.
+  OrErrno<struct stat> create(InodeId directory, std::string_view name, const NewInode& wanted);
+  OrErrno<struct stat> link(InodeId inode, InodeId directory, std::string_view name);
+  OrErrno<void> unlink(InodeId directory, std::string_view name);
+  OrErrno<void> remove_directory(InodeId directory, std::string_view name);
+  OrErrno<void> rename(InodeId directory, std::string_view name, InodeId new_directory,
+                       std::string_view new_name, unsigned flags = 0);
+  OrErrno<struct stat> change_status(InodeId inode, const StatusChange& change);
+  OrErrno<void> set_attribute(InodeId inode, const std::string& name, std::string_view value,
+                              int flags);
+  OrErrno<void> remove_attribute(InodeId inode, const std::string& name);
+
+ private:
+  // Returns the outcome, after waiting if that is due and the call has succeeded.
+  template <typename Value>
+  OrErrno<Value> settle(OrErrno<Value> outcome, bool is_due);
+  bool is_due(VolumeRule rule, InodeId inode);
+  bool is_replicated(InodeId directory, std::string_view name);
+
+  VolumeTree& tree_;
+  Shipper& shipper_;
+  const bool waits_;
+  SqliteCommits sqlite_;
+};
+
+}  // namespace quorate::volume

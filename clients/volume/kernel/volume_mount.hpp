@@ -1,0 +1,40 @@
+// Shows a volume's tree on a directory, until this process ends or executes another program.
+//
+// Closing the last descriptor of the device aborts the connection, which requires no root: held
+// calls fail, and killed processes can end. The dead mount stays on the directory, and refuses even
+// root. So no application can continue in the directory beneath it, where nothing is replicated.
+//
+// Threads: one at a time.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+
+#include "clients/fuse/fuse_session.hpp"
+#include "clients/volume/kernel/volume_calls.hpp"
+
+namespace quorate::volume {
+
+class VolumeMount {
+ public:
+  // Creates the directory and returns its absolute path. A dead mount stays on it.
+  // Error: FUSE is not available, or the directory is mounted already.
+  static Result<std::filesystem::path> prepare(const std::filesystem::path& directory);
+
+  // Replaces a dead mount. This object and `calls` must live as long as the process.
+  Result<void> start(const std::filesystem::path& directory, VolumeCalls& calls);
+  // The descriptor of /dev/fuse. While any process has a copy, held calls stay held.
+  int device() const { return session_.device(); }
+  // Whether somebody else has unmounted it.
+  bool has_ended() const { return session_.has_ended(); }
+  // Has the kernel write changed pages of shared mappings to the tree, as it does by itself when a
+  // process ends. Returns false if that fails or takes longer.
+  bool flush(std::chrono::milliseconds limit) const;
+  // Uncovers the directory. Files that are open keep working.
+  void unmount() { session_.unmount(); }
+
+ private:
+  mount::FuseSession session_;
+};
+
+}  // namespace quorate::volume
