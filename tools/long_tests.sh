@@ -19,6 +19,7 @@ command_sim_mount() {
 }
 
 command_chaos() {
+  if [[ ${1:-} == volume ]]; then run_fuse_chaos tests/volume/volume_chaos.py "${@:2}"; fi
   install_packages "${CHAOS_PACKAGES[@]}"
   build release quorate
   exec /usr/bin/python3 -m tests.chaos "$@"
@@ -37,11 +38,14 @@ command_chaos_interactive() {
   exec /usr/bin/python3 tests/cluster/interactive.py "$@"
 }
 
-command_chaos_mount() {
+# run_fuse_chaos SCRIPT ARGUMENT...
+run_fuse_chaos() {
   install_packages "${TEST_PACKAGES[@]}" "${CHAOS_PACKAGES[@]}"
   build release quorate sqlite_shared
-  exec /usr/bin/python3 tests/mount/chaos_run.py "$@"
+  exec /usr/bin/python3 "$@"
 }
+
+command_chaos_mount() { run_fuse_chaos tests/mount/chaos_run.py "$@"; }
 
 command_soak() {
   install_packages "${TEST_PACKAGES[@]}"

@@ -39,6 +39,12 @@ def run(folder, seconds, seed, phases):
     return counts, violations
 
 
+def print_summary(counts, violations):
+    for kind, count in sorted(counts.items()):
+        print(f"{count:9} {kind}")
+    print("\n".join(violations[:50]) or "no violation")
+
+
 def main():
     parser = argparse.ArgumentParser(prog="./dev chaos-mount", description=__doc__.split(" See")[0])
     parser.add_argument("--minutes", type=float, default=5,
@@ -52,9 +58,7 @@ def main():
     print(f"seed {options.seed}; the logs are in {folder}", flush=True)
     phases = [(mode, size) for size in options.page_sizes for mode in options.modes]
     counts, violations = run(folder, options.minutes * 60, options.seed, phases)
-    for kind, count in sorted(counts.items()):
-        print(f"{count:9} {kind}")
-    print("\n".join(violations[:50]) or "no violation")
+    print_summary(counts, violations)
     return bool(violations)
 
 
