@@ -2,6 +2,7 @@
 processes open its files, and each wait for them has a limit."""
 
 import contextlib
+import os
 import pathlib
 import signal
 import subprocess
@@ -125,16 +126,18 @@ class Host(Mount):
         return [self.process.pid, *descendants_of(self.process.pid)] if self.is_running() else []
 
     def kill(self):
-        """Kills `quorate run` alone. Its command and its mount must end with it."""
+        """Kills `quorate run` alone. Its command must end with it, and an owner leaves a dead mount."""
         processes = self.processes()
-        super().kill()
+        self.process.kill()
+        self.wait_ended()
         assert wait_until(lambda: not any(map(is_alive, processes)), PATIENCE_S), "a process outlives its host"
 
     def close(self):
-        processes = self.processes()
-        send_signal(processes, signal.SIGCONT)
+        send_signal(self.processes(), signal.SIGKILL)
+        if self.is_mounted():
+            unmount = ["umount", "-c", "-f", "-l"] if os.geteuid() == 0 else ["fusermount3", "-u", "-z"]
+            subprocess.run([*unmount, self.path], check=False, timeout=PATIENCE_S)
         super().close()
-        send_signal(filter(is_alive, processes), signal.SIGKILL)
 
 
 def wait_any_owner(*hosts):
