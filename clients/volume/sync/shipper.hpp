@@ -25,6 +25,8 @@ struct ShipperOptions {
   // Called at most once, on any thread that waits or commits, without a lock. It must not block.
   // From then on, no waiting call returns until release().
   std::function<void(const ShippingFailure&)> on_failure = {};
+  // Called likewise after each commit.
+  std::function<void()> on_commit = {};
 };
 
 class Shipper {

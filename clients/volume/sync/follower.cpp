@@ -1,0 +1,159 @@
+#include "clients/volume/sync/follower.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <mutex>
+#include <stop_token>
+
+#include "clients/volume/sync/cache_comparison.hpp"
+#include "clients/volume/sync/cache_scan.hpp"
+#include "clients/volume/sync/link_faults.hpp"
+#include "clients/volume/sync/replica_builder.hpp"
+#include "core/util/waiting.hpp"
+#include "core/volumes/volume_rules.hpp"
+
+namespace quorate::volume {
+namespace {
+
+class CacheFollower final : public Follower {
+ public:
+  CacheFollower(const VolumeCache& cache, VolumeLink& link)
+      : link_(link), replica_(std::make_unique<TreeReplica>(cache)), scan_(replica_->blocks) {}
+
+  Result<bool> advance() override {
+    if (stop_.stop_requested()) return fail(ErrorCode::shutting_down, "The host is stopping.");
+    if (phase_ == Phase::scan) {
+      const Result<bool> is_scanned = scan_.advance();
+      if (!is_scanned) return fail(is_scanned);
+      if (!*is_scanned) return false;
+      start_over();
+    }
+    const Result<VolumeReply> reply = link_.try_query(next_query());
+    if (!reply) {
+      if (is_final(reply.error())) return fail(reply);
+      sleep_unless_stopped(stop_.get_token(), faults_.pause_after(reply.error()));
+      return false;
+    }
+    faults_.end();
+    Result<bool> is_current = accept(*reply);
+    publish(*reply, is_current.value_or(false));
+    return is_current;
+  }
+
+  Result<VolumeState> catch_up() override {
+    while (true) {
+      const Result<bool> is_current = advance();
+      if (!is_current) return fail(is_current);
+      if (*is_current) return replica_->state;
+    }
+  }
+
+  void cancel() override { stop_.request_stop(); }
+
+  FollowerProgress progress() const override {
+    const std::scoped_lock lock(mutex_);
+    return progress_;
+  }
+
+  std::unique_ptr<VolumeTree> into_tree(const TreeOptions& options) override {
+    cancel();
+    return std::make_unique<VolumeTree>(std::move(replica_), options);
+  }
+
+ private:
+  enum class Phase : std::uint8_t { scan, metadata, comparison, changes };
+
+  void start_over() {
+    phase_ = Phase::metadata;
+    position_ = 0;
+    first_state_.reset();
+    builder_.emplace(*replica_);
+    comparison_.emplace(replica_->blocks);
+  }
+
+  VolumeQuery next_query() const {
+    if (phase_ == Phase::comparison) return comparison_->next_query();
+    return {ChangesQuery{.after = position_,
+                         .with_blocks = phase_ == Phase::changes,
+                         .removals_after = first_state_ ? first_state_->version : 0}};
+  }
+
+  bool must_start_over(const VolumeState& state) const {
+    if (state.epoch != first_state_->epoch || state.version < position_)
+      return obeys(VolumeRule::restart_at_epoch);
+    // A comparison continues, since what it fetches shortens the next one.
+    return phase_ != Phase::comparison &&
+           state.horizon > std::max(position_, first_state_->version) &&
+           obeys(VolumeRule::restart_at_horizon);
+  }
+
+  Result<bool> accept(const VolumeReply& reply) {
+    if (!first_state_) first_state_ = reply.state;
+    if (must_start_over(reply.state)) {
+      spdlog::info("{} Comparing the cache again.", reply.state.epoch == first_state_->epoch
+                                                        ? "This host has missed too many changes."
+                                                        : "The volume was restored.");
+      start_over();
+      return false;
+    }
+    for (const Change& change : reply.changes) {
+      if (const Result<void> applied = builder_->apply(change); !applied) return fail(applied);
+    }
+    if (phase_ == Phase::comparison) return compare(reply);
+    position_ = reply.next_after;
+    if (!reply.is_complete) return false;
+    if (phase_ == Phase::metadata) {
+      phase_ = Phase::comparison;
+      return false;
+    }
+    if (const Result<void> checked = builder_->complete(reply.state); !checked)
+      return fail(checked);
+    return true;
+  }
+
+  Result<bool> compare(const VolumeReply& reply) {
+    if (const Result<void> compared = comparison_->accept(reply); !compared) return fail(compared);
+    if (!comparison_->is_done()) return false;
+    if (comparison_->mismatches() > 0)
+      spdlog::info("Replaced {} outdated or damaged blocks in the cache.",
+                   comparison_->mismatches());
+    phase_ = Phase::changes;
+    return false;
+  }
+
+  void publish(const VolumeReply& reply, bool is_current) {
+    const std::scoped_lock lock(mutex_);
+    progress_.state = reply.state;
+    progress_.version = phase_ == Phase::changes ? position_ : 0;
+    progress_.is_current = is_current;
+    for (const Change& change : reply.changes) {
+      if (const auto* const block = std::get_if<BlockRow>(&change))
+        progress_.fetched_bytes += block->bytes.size();
+    }
+  }
+
+  VolumeLink& link_;
+  std::unique_ptr<TreeReplica> replica_;
+  CacheScan scan_;
+  std::optional<ReplicaBuilder> builder_;
+  std::optional<CacheComparison> comparison_;
+  Phase phase_ = Phase::scan;
+  // It rests during the comparison, so the changes that follow cover all that happens meanwhile.
+  std::uint64_t position_ = 0;
+  std::optional<VolumeState> first_state_;
+  LinkFaults faults_;
+  std::stop_source stop_;
+
+  // Guards `progress_`.
+  mutable std::mutex mutex_;
+  FollowerProgress progress_;
+};
+
+}  // namespace
+
+std::unique_ptr<Follower> create_follower(const VolumeCache& cache, VolumeLink& link) {
+  return std::make_unique<CacheFollower>(cache, link);
+}
+
+}  // namespace quorate::volume

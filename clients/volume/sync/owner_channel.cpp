@@ -1,0 +1,101 @@
+#include "clients/volume/sync/owner_channel.hpp"
+
+#include "clients/volume/sync/link_faults.hpp"
+#include "core/util/waiting.hpp"
+
+namespace quorate::volume {
+namespace {
+
+std::unexpected<ShippingFailure> lost_ownership(std::string message) {
+  return std::unexpected(ShippingFailure{
+      .is_volume_lost = true, .error = {ErrorCode::precondition_failed, std::move(message)}});
+}
+
+std::unexpected<ShippingFailure> final_failure(const Error& error) {
+  return std::unexpected(ShippingFailure{.error = error});
+}
+
+OwnerChannel::OrFailure<bool> skip_unless_final(const Error& error) {
+  if (is_final(error)) return final_failure(error);
+  return false;
+}
+
+template <typename Request>
+auto outlast_faults(const std::stop_token& stop, const Request& request) {
+  LinkFaults faults;
+  while (true) {
+    auto result = request();
+    if (result) faults.end();
+    if (result || is_final(result.error()) ||
+        !sleep_unless_stopped(stop, faults.pause_after(result.error())))
+      return result;
+  }
+}
+
+}  // namespace
+
+OwnerChannel::OrFailure<void> OwnerChannel::commit(std::vector<Change> changes, bool ends_import) {
+  const VolumeStep step{CommitStep{.epoch = epoch_,
+                                   .mount = mount_,
+                                   .version = version_,
+                                   .ends_import = ends_import,
+                                   .changes = std::move(changes)}};
+  const Result<StepOutcome> outcome =
+      outlast_faults(stop_.get_token(), [&] { return link_.try_step(step); });
+  if (!outcome) return final_failure(outcome.error());
+  OrFailure<void> accepted = accept(outcome->state, outcome->has_garbage);
+  if (!accepted) return accepted;
+  if (outcome->verdict != StepOutcome::Verdict::done)
+    return lost_ownership("The volume has changes that this host did not make.");
+  version_ = outcome->state.version;
+  return {};
+}
+
+OwnerChannel::OrFailure<std::vector<Change>> OwnerChannel::fetch(
+    const std::vector<BlockPlace>& wanted) {
+  Result<VolumeReply> reply =
+      outlast_faults(stop_.get_token(), [&] { return link_.try_query({BlocksQuery{wanted}}); });
+  if (!reply) return final_failure(reply.error());
+  if (const auto accepted = accept(reply->state); !accepted)
+    return std::unexpected(accepted.error());
+  return std::move(reply->changes);
+}
+
+OwnerChannel::OrFailure<bool> OwnerChannel::tidy() {
+  OrFailure<void> accepted;
+  if (has_garbage()) {
+    const Result<StepOutcome> outcome = link_.try_step({CollectStep{}});
+    if (!outcome) return skip_unless_final(outcome.error());
+    accepted = accept(outcome->state, outcome->has_garbage);
+  } else {
+    const Result<VolumeReply> reply = link_.try_query({StateQuery{}});
+    if (!reply) return skip_unless_final(reply.error());
+    accepted = accept(reply->state);
+  }
+  if (!accepted) return std::unexpected(accepted.error());
+  return has_garbage();
+}
+
+OwnerChannel::OrFailure<void> OwnerChannel::accept(const VolumeState& state,
+                                                   std::optional<bool> has_garbage) {
+  if (state.epoch != epoch_) return lost_ownership("The volume was restored.");
+  if (state.owner.mount != mount_) return lost_ownership("This host no longer owns the volume.");
+  const std::scoped_lock lock(mutex_);
+  // Responses can overtake each other.
+  if (state.version < state_.version) return {};
+  state_ = state;
+  has_garbage_ = has_garbage.value_or(has_garbage_);
+  return {};
+}
+
+VolumeState OwnerChannel::state() const {
+  const std::scoped_lock lock(mutex_);
+  return state_;
+}
+
+bool OwnerChannel::has_garbage() const {
+  const std::scoped_lock lock(mutex_);
+  return has_garbage_;
+}
+
+}  // namespace quorate::volume

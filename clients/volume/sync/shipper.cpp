@@ -1,0 +1,234 @@
+#include "clients/volume/sync/shipper.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+
+#include "clients/volume/sync/owner_channel.hpp"
+#include "clients/volume/tree/change_outbox.hpp"
+#include "core/util/waiting.hpp"
+#include "core/volumes/volume_rules.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// Leaves half of the promised 100 ms for the commit.
+constexpr std::chrono::milliseconds kShippingDelay{50};
+constexpr std::chrono::milliseconds kIdleShipperPause{1'000};
+constexpr std::chrono::milliseconds kCollectionPause{10};
+
+// A ticket is the number of a batch. The tree calls in with its lock held, so this class never
+// calls the tree with its own.
+class BatchShipper final : public Shipper, private TreeUplink {
+ public:
+  BatchShipper(ChangeOutbox& outbox, VolumeLink& link, ShipperOptions options)
+      : outbox_(outbox),
+        options_(std::move(options)),
+        channel_(link, options_.mount, outbox.first_state()) {
+    outbox_.connect(this);
+    if (const auto owned = channel_.accept(channel_.state()); !owned) stop(owned.error());
+    thread_ = std::thread([this] { ship_in_background(); });
+  }
+
+  ~BatchShipper() override {
+    release();
+    thread_.join();
+    outbox_.connect(nullptr);
+  }
+
+  bool wait_for_all() override { return commit_up_to(outbox_.latest_batch()); }
+  bool confirm_ownership() override { return commit_up_to(outbox_.next_batch()); }
+
+  bool end_import() override {
+    if (!wait_for_all()) return false;
+    ends_import_ = true;
+    return confirm_ownership();
+  }
+
+  std::uint64_t request_all() override { return request(outbox_.latest_batch()); }
+  std::uint64_t request_commit() override { return request(outbox_.next_batch()); }
+
+  bool wait_for(std::uint64_t ticket, std::chrono::milliseconds limit) override {
+    Lock lock(mutex_);
+    if (limit.count() > 0)
+      progress_.wait_for(lock, limit, [&] { return is_released_ || is_committed(ticket); });
+    return is_committed(ticket);
+  }
+
+  void release() override {
+    {
+      const Lock lock(mutex_);
+      is_stopped_ = is_released_ = true;
+      progress_.notify_all();
+      work_.notify_one();
+    }
+    channel_.cancel();
+  }
+
+  VolumeState state() const override { return channel_.state(); }
+
+ private:
+  using Lock = std::unique_lock<std::mutex>;
+
+  void notice_changes() override {
+    const Lock lock(mutex_);
+    if (shipping_due_ != SteadyTime::max()) return;
+    shipping_due_ = SteadyTime::clock::now() + kShippingDelay;
+    work_.notify_one();
+  }
+
+  // The shipper's thread commits, so that the writer can fill the next batch meanwhile.
+  bool wait_until_taken(std::uint64_t batch) override {
+    request(batch);
+    Lock lock(mutex_);
+    progress_.wait(lock, [&] { return is_released_ || (!is_stopped_ && taken_ >= batch); });
+    return !is_released_;
+  }
+
+  std::optional<std::vector<Change>> fetch_after(std::uint64_t batch,
+                                                 const std::vector<BlockPlace>& wanted) override {
+    if (!commit_up_to(batch)) return std::nullopt;
+    auto blocks = channel_.fetch(wanted);
+    if (blocks) return std::move(*blocks);
+    stop_until_released(blocks.error());
+    return std::nullopt;
+  }
+
+  void give_up(const Error& error) override { stop_until_released({.error = error}); }
+
+  bool is_committed(std::uint64_t batch) const {
+    if (is_stopped_) return !is_released_ && !obeys(VolumeRule::hold_after_refusal);
+    return committed_ >= batch;
+  }
+
+  std::uint64_t request(std::uint64_t batch) {
+    const Lock lock(mutex_);
+    requested_ = std::max(requested_, batch);
+    if (requested_ > committed_ && !is_committing_) work_.notify_one();
+    return batch;
+  }
+
+  bool commit_up_to(std::uint64_t batch) {
+    Lock lock(mutex_);
+    if (!obeys(VolumeRule::wait_for_own_commit)) batch = std::min(batch, committed_ + 1);
+    while (!is_released_ && !is_committed(batch)) {
+      if (is_stopped_ || is_committing_) {
+        progress_.wait(lock);
+      } else {
+        commit_next(lock);
+      }
+    }
+    return !is_released_;
+  }
+
+  void commit_next(Lock& lock) {
+    is_committing_ = true;
+    lock.unlock();
+    if (const auto sent = send_batch(); sent) {
+      finish_commit();
+    } else {
+      stop(sent.error());
+    }
+    lock.lock();
+  }
+
+  OwnerChannel::OrFailure<void> send_batch() {
+    Result<std::vector<Change>> changes = outbox_.take_batch();
+    if (!changes) return std::unexpected(ShippingFailure{.error = changes.error()});
+    {
+      const Lock lock(mutex_);
+      ++taken_;
+    }
+    progress_.notify_all();
+    return channel_.commit(std::move(*changes), ends_import_.exchange(false));
+  }
+
+  void finish_commit() {
+    outbox_.set_max_bytes(channel_.state().max_bytes);
+    {
+      const Lock lock(mutex_);
+      ++committed_;
+      is_committing_ = false;
+      tidying_due_ = SteadyTime::clock::now() + kIdleShipperPause;
+      if (requested_ > committed_) work_.notify_one();
+    }
+    progress_.notify_all();
+    if (options_.on_commit) options_.on_commit();
+  }
+
+  void stop(const ShippingFailure& failure) {
+    {
+      const Lock lock(mutex_);
+      if (std::exchange(is_stopped_, true)) return;
+    }
+    channel_.cancel();
+    if (options_.on_failure) options_.on_failure(failure);
+  }
+
+  void stop_until_released(const ShippingFailure& failure) {
+    stop(failure);
+    Lock lock(mutex_);
+    progress_.wait(lock, [this] { return is_released_; });
+  }
+
+  void ship_in_background() {
+    Lock lock(mutex_);
+    while (!is_stopped_) {
+      const SteadyTime now = SteadyTime::clock::now();
+      if (requested_ > committed_ && !is_committing_) {
+        commit_next(lock);
+      } else if (now >= shipping_due_) {
+        shipping_due_ = SteadyTime::max();
+        lock.unlock();
+        request_all();
+        lock.lock();
+      } else if (now >= tidying_due_) {
+        tidying_due_ = now + kIdleShipperPause;
+        if (!is_committing_ && shipping_due_ == SteadyTime::max()) tidy(lock);
+      } else {
+        const SteadyTime due = std::min(shipping_due_, tidying_due_);
+        work_.wait_until(lock, due);
+      }
+    }
+  }
+
+  void tidy(Lock& lock) {
+    lock.unlock();
+    const OwnerChannel::OrFailure<bool> has_garbage = channel_.tidy();
+    if (!has_garbage) stop(has_garbage.error());
+    outbox_.set_max_bytes(channel_.state().max_bytes);
+    lock.lock();
+    if (has_garbage.value_or(false)) tidying_due_ = SteadyTime::clock::now() + kCollectionPause;
+  }
+
+  ChangeOutbox& outbox_;
+  const ShipperOptions options_;
+  OwnerChannel channel_;
+  std::atomic<bool> ends_import_ = false;
+  std::thread thread_;
+
+  // Guards all below.
+  std::mutex mutex_;
+  // The first wakes the callers, and the second the shipper's thread.
+  std::condition_variable progress_;
+  std::condition_variable work_;
+  std::uint64_t requested_ = 0;
+  std::uint64_t taken_ = 0;
+  std::uint64_t committed_ = 0;
+  bool is_committing_ = false;
+  bool is_stopped_ = false;
+  bool is_released_ = false;
+  SteadyTime shipping_due_ = SteadyTime::max();
+  SteadyTime tidying_due_ = SteadyTime::clock::now() + kIdleShipperPause;
+};
+
+}  // namespace
+
+std::unique_ptr<Shipper> create_shipper(VolumeTree& tree, VolumeLink& link,
+                                        ShipperOptions options) {
+  return std::make_unique<BatchShipper>(tree.outbox(), link, std::move(options));
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,56 @@
+#include "clients/volume/tree/local_names.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+
+namespace quorate::volume {
+
+TreePath LocalNames::path_of(InodeId directory, std::string_view name,
+                             const Destinations& moved) const {
+  TreePath path{std::string(name)};
+  while (const TreeName* const above = tree_.names().newest_of(directory)) {
+    if (const auto found = moved.find(directory); found != moved.end()) {
+      path.insert(path.end(), found->second.rbegin(), found->second.rend());
+      break;
+    }
+    path.push_back(above->name);
+    directory = above->directory;
+  }
+  std::ranges::reverse(path);
+  return path;
+}
+
+Locality LocalNames::locality_of(InodeId directory, std::string_view name,
+                                 std::uint32_t mode) const {
+  if (S_ISSOCK(mode) || S_ISFIFO(mode)) return Locality::by_kind;
+  if (S_ISDIR(mode) || patterns_.is_empty()) return Locality::replicated;
+  const bool is_local = patterns_.covers(path_of(directory, name)) &&
+                        (!is_moving() || patterns_.covers(path_of(directory, name, destinations_)));
+  return is_local ? Locality::by_path : Locality::replicated;
+}
+
+OrObstacle<Locality> LocalNames::locality_of_new(InodeId directory, std::string_view name,
+                                                 std::uint32_t mode) const {
+  constexpr std::string_view suffix = "-shm";
+  constexpr std::string_view magic("SQLite format 3\0", 16);
+  if (S_ISREG(mode) && name.ends_with(suffix)) {
+    if (const TreeName* const sibling =
+            tree_.names().find(directory, name.substr(0, name.size() - suffix.size()))) {
+      const OrObstacle<std::string> header = tree_.blocks().read(sibling->inode, 0, magic.size());
+      if (!header) return blocked_by(header);
+      if (*header == magic) return Locality::by_kind;
+    }
+  }
+  return locality_of(directory, name, mode);
+}
+
+bool LocalNames::begin_move(const TreeName& from, const FileName& to) {
+  if (patterns_.is_empty()) return false;
+  TreePath destination = path_of(to.directory, to.name);
+  if (!patterns_.differs_below(path_of(from.directory, from.name), destination)) return false;
+  destinations_[from.inode] = std::move(destination);
+  return true;
+}
+
+}  // namespace quorate::volume

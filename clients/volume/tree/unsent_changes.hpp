@@ -1,0 +1,42 @@
+// What has changed since the last commit began. A row that changes twice is sent once. The bytes
+// of blocks stay in the cache until then.
+//
+// Threads: one at a time.
+#pragma once
+
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "clients/volume/tree/tree_replica.hpp"
+#include "core/volumes/volume_step.hpp"
+
+namespace quorate::volume {
+
+class UnsentChanges {
+ public:
+  bool is_empty() const { return bytes_ == 0; }
+  // Whether any one operation still fits into the commit. The largest is a write of kMaxWriteBytes.
+  bool has_room() const { return bytes_ < kMaxCommitBytes / 2; }
+
+  void note(InodeRow row);
+  void note(NameRow row);
+  void note(BlockPlace place);
+  void note(const CutRow& cut);
+
+  // Returns all changes, and forgets them. Obstacle: damage.
+  OrObstacle<std::vector<Change>> take(TreeReplica& replica);
+
+ private:
+  void forget_blocks(const CutRow& range);
+
+  std::vector<CutRow> cuts_;
+  std::map<InodeId, Change> inodes_;
+  std::set<BlockPlace> blocks_;
+  std::map<std::pair<InodeId, std::string>, InodeId> names_;
+  // At least their change_bytes().
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace quorate::volume
