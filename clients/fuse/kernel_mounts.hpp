@@ -12,7 +12,7 @@ namespace quorate::mount {
 // allocate, so it is safe after fork().
 int kernel_mount_id(const std::filesystem::path& path);
 
-// Returns whether that mount was made by `quorate mount`.
+// Returns whether that mount was made by `quorate mount` or `quorate run`.
 bool is_quorate_mount(const std::filesystem::path& path);
 
 }  // namespace quorate::mount

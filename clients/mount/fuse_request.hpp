@@ -1,13 +1,12 @@
 // What the handlers of FUSE requests share.
 #pragma once
 
-#define FUSE_USE_VERSION 312
-#include <fuse_lowlevel.h>
 #include <spdlog/spdlog.h>
 
 #include <cerrno>
 #include <memory>
 
+#include "clients/fuse/libfuse.hpp"
 #include "clients/mount/fuse_files.hpp"
 #include "core/util/error_reason.hpp"
 
@@ -31,12 +30,6 @@ void add_file_operations(fuse_lowlevel_ops& operations);
 
 inline FuseFiles& files_of(fuse_req_t request) {
   return *static_cast<FuseFiles*>(fuse_req_userdata(request));
-}
-
-template <typename Open>
-Open& behind_handle(const fuse_file_info* info) {
-  // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel keeps a handle as a number.
-  return *reinterpret_cast<Open*>(info->fh);
 }
 
 inline void refuse_write(fuse_req_t request) {

@@ -82,7 +82,7 @@ class MountProcess {
     }
     signals_.set_cancelling(false);
     directory_.stop_waiting_in_outages();
-    if (auto mounted = fuse_.start(files_); !mounted) return mounted;
+    if (auto mounted = mount_files(fuse_, files_); !mounted) return mounted;
     is_serving_ = true;
     const std::string status = "Mounted on " + options_.directory.string();
     spdlog::info("{}", status);
@@ -216,7 +216,7 @@ class MountProcess {
   const MountContext context_;
   MountDirectory directory_;
   FuseFiles files_;
-  FuseMount fuse_;
+  FuseSession fuse_;
   child::LeasedCommand command_{signals_};
   std::atomic<bool> is_serving_ = false;
   std::atomic<bool> has_ended_database_ = false;
@@ -230,7 +230,7 @@ void run_mount(ApiClient& server, MountOptions options) {
   const auto exit_unless = [](const auto& result) {
     if (!result) std::_Exit(report_failure(result.error().message));
   };
-  const Result<std::filesystem::path> directory = FuseMount::prepare(options.directory);
+  const Result<std::filesystem::path> directory = prepare_empty_mount_point(options.directory);
   exit_unless(directory);
   const Result<MountCache> cache = MountCache::open(options.cache, *directory);
   exit_unless(cache);
