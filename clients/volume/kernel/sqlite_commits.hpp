@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 
+#include "clients/volume/kernel/wal_file.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
 
 namespace quorate::volume {
@@ -35,14 +36,20 @@ class SqliteCommits {
   Use open(InodeId inode, int flags);
   void close(const Use& use);
   OrErrno<Written> write(const Use& use, std::uint64_t offset, std::string_view bytes);
-  // Must follow any other change of the file's bytes, from this offset on.
-  OrErrno<void> note_cut(InodeId inode, std::uint64_t offset);
+  // Must follow any other change of the file's bytes or size.
+  void note_change(InodeId inode);
+  // Whether it is open for reading and writing.
+  bool is_in_use(InodeId inode);
 
  private:
   std::shared_ptr<WatchedFile> find(InodeId inode);
-  // Returns null unless the file is open for reading and writing.
-  std::shared_ptr<WatchedFile> find_in_use(InodeId directory, const std::string& name);
+  // Returns null unless the file is replicated and in use.
+  std::shared_ptr<WatchedFile> find_in_use(InodeId directory, std::string_view name);
+  // These three require the file's mutex.
   OrErrno<std::string> header_of(WatchedFile& file);
+  OrErrno<std::size_t> store(WatchedFile& file, std::string_view header, const WalWrite& write);
+  OrErrno<bool> may_commit_wal(const Use& use, const FileName& name, const WalFile& wal,
+                               const WalWrite& write);
   bool may_commit_database(InodeId inode, const FileName& name, std::string_view header);
 
   VolumeTree& tree_;

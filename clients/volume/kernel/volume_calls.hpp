@@ -25,6 +25,7 @@ struct FileHandle {
   SqliteCommits::Use use = {};
   // It has created or changed the file.
   std::atomic<bool> has_changed = false;
+  std::uint64_t earlier_write_backs = 0;
 };
 
 class VolumeCalls {
@@ -42,6 +43,7 @@ class VolumeCalls {
   // For pages of a shared mapping, at any time. It does not wait: msync() ends with a sync().
   OrErrno<std::size_t> write_back(FileHandle& file, std::uint64_t offset, std::string_view bytes);
   OrErrno<void> allocate(FileHandle& file, int mode, std::uint64_t offset, std::uint64_t size);
+  OrErrno<std::uint64_t> seek(InodeId inode, std::uint64_t offset, int whence);
   OrErrno<void> sync(InodeId inode);
   // For each close() of a descriptor. release() follows the last one.
   OrErrno<void> flush(const FileHandle& file);
@@ -62,7 +64,7 @@ class VolumeCalls {
  private:
   // Returns the outcome, after waiting if that is due and the call has succeeded.
   template <typename Value>
-  OrErrno<Value> settle(OrErrno<Value> outcome, bool is_due);
+  OrErrno<Value> settle(OrErrno<Value> outcome, bool must_wait);
   bool is_due(VolumeRule rule, InodeId inode);
   bool is_replicated(InodeId directory, std::string_view name);
 
@@ -70,6 +72,8 @@ class VolumeCalls {
   Shipper& shipper_;
   const bool waits_;
   SqliteCommits sqlite_;
+  // The kernel writes a mapping back through any handle of its file, so these count for all.
+  std::atomic<std::uint64_t> write_backs_ = 0;
 };
 
 }  // namespace quorate::volume

@@ -1,0 +1,48 @@
+#include "clients/volume/kernel/commit_frames.hpp"
+
+#include <algorithm>
+
+namespace quorate::volume {
+
+bool CommitFrames::may_commit(const WalFile& wal, ByteRange write) {
+  const WalLayout& layout = wal.layout();
+  const bool rewrites_frame_header =
+      write.begin >= kWalHeaderBytes && written_.has_all(write) &&
+      write.end <= layout.header_of(layout.frame_at(write.begin)).end;
+  add(write);
+  if (write.begin < kWalHeaderBytes) {
+    if (!last_commit_ || !wal.has_salts(wal.frame_header(*last_commit_))) {
+      written_ = recent_;
+      last_commit_.reset();
+    }
+    write.end = recent_end_;
+  }
+  if (find_commit_frames(wal, write)) {
+    recent_ = {};
+    recent_end_ = 0;
+    return true;
+  }
+  if (!last_commit_ || write.begin >= layout.offset_of(*last_commit_)) return false;
+  // A large transaction rewrites thousands of checksums. While its commit frame is blank, they
+  // decide nothing: that frame is either rewritten too, or mended together with them.
+  return !rewrites_frame_header || !mount::has_blank_checksum(wal.frame_header(*last_commit_));
+}
+
+void CommitFrames::add(ByteRange write) {
+  written_.add(write);
+  recent_.add(write);
+  recent_end_ = std::max(recent_end_, write.end);
+}
+
+bool CommitFrames::find_commit_frames(const WalFile& wal, ByteRange range) {
+  bool has_found = false;
+  for (const std::uint64_t frame : wal.layout().frames_in(range)) {
+    if (!written_.has_all(wal.layout().all_of(frame)) || !has_commit_mark(wal.frame_header(frame)))
+      continue;
+    has_found = true;
+    last_commit_ = std::max(last_commit_.value_or(0), frame);
+  }
+  return has_found;
+}
+
+}  // namespace quorate::volume

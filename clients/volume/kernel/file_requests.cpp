@@ -1,0 +1,77 @@
+// The kernel's requests about open files.
+#include <memory>
+
+#include "clients/volume/kernel/kernel_requests.hpp"
+
+namespace quorate::volume {
+namespace {
+
+FileHandle& handle_in(const fuse_file_info* info) {
+  return mount::behind_handle<FileHandle>(info);
+}
+
+void attach_handle(fuse_req_t request, InodeId inode, fuse_file_info& info, bool is_new) {
+  info.fh =
+      reinterpret_cast<std::uint64_t>(calls_of(request).open(inode, info.flags, is_new).release());
+  info.keep_cache = 1;
+  if (!is_new && (info.flags & O_ACCMODE) == O_RDONLY) info.noflush = 1;
+}
+
+void serve_create(fuse_req_t request, fuse_ino_t directory, const char* name, mode_t mode,
+                  fuse_file_info* info) {
+  const OrErrno<struct stat> made =
+      tree_of(request).create(directory, name, callers_inode(request, mode));
+  if (!accept_outcome(request, made)) return;
+  attach_handle(request, made->st_ino, *info, true);
+  const fuse_entry_param entry = kernel_entry_of(*made);
+  fuse_reply_create(request, &entry, info);
+}
+
+void serve_write(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t size, off_t offset,
+                 fuse_file_info* info) {
+  VolumeCalls& calls = calls_of(request);
+  const OrErrno<std::size_t> written =
+      info->writepage != 0 ? calls.write_back(handle_in(info), offset, {bytes, size})
+                           : calls.write(handle_in(info), offset, {bytes, size});
+  if (accept_outcome(request, written)) fuse_reply_write(request, *written);
+}
+
+void serve_fsync(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
+  reply_done(request, calls_of(request).sync(inode));
+}
+
+}  // namespace
+
+void add_file_requests(fuse_lowlevel_ops& operations) {
+  operations.create = serve_create;
+  operations.write = serve_write;
+  operations.fsync = serve_fsync;
+  operations.fsyncdir = serve_fsync;
+  operations.open = [](fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
+    attach_handle(request, inode, *info, false);
+    fuse_reply_open(request, info);
+  };
+  operations.read = [](fuse_req_t request, fuse_ino_t inode, std::size_t size, off_t offset,
+                       fuse_file_info*) {
+    const OrErrno<std::string> bytes = tree_of(request).read(inode, offset, size);
+    if (accept_outcome(request, bytes)) fuse_reply_buf(request, bytes->data(), bytes->size());
+  };
+  operations.fallocate = [](fuse_req_t request, fuse_ino_t, int mode, off_t offset, off_t size,
+                            fuse_file_info* info) {
+    reply_done(request, calls_of(request).allocate(handle_in(info), mode, offset, size));
+  };
+  operations.flush = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
+    reply_done(request, calls_of(request).flush(handle_in(info)));
+  };
+  operations.release = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
+    calls_of(request).release(std::unique_ptr<FileHandle>(&handle_in(info)));
+    fuse_reply_err(request, 0);
+  };
+  operations.lseek = [](fuse_req_t request, fuse_ino_t inode, off_t offset, int whence,
+                        fuse_file_info*) {
+    const OrErrno<std::uint64_t> found = calls_of(request).seek(inode, offset, whence);
+    if (accept_outcome(request, found)) fuse_reply_lseek(request, static_cast<off_t>(*found));
+  };
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,187 @@
+#include "clients/volume/kernel/sqlite_commits.hpp"
+
+#include <fcntl.h>
+
+#include <atomic>
+
+#include "clients/volume/kernel/blank_commits.hpp"
+#include "clients/volume/kernel/commit_frames.hpp"
+#include "core/volumes/volume_rules.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// https://sqlite.org/fileformat.html
+constexpr std::string_view kDatabaseMagic{"SQLite format 3\0", 16};
+constexpr std::string_view kRollbackMagic = "\xd9\xd5\x05\xf9\x20\xa1\x63\xd7";
+constexpr std::string_view kRollbackSuffix = "-journal";
+constexpr std::size_t kRollbackHeaderBytes = 28;
+
+// SQLite takes such a database for corrupt, so no commit ends like that. A copy in progress does.
+bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {
+  constexpr std::size_t kCounterField = 24;
+  constexpr std::size_t kCountValidField = 92;
+  if (header.size() < kHeaderBytes ||
+      field_at(header, kCounterField) != field_at(header, kCountValidField))
+    return false;
+  const PageLayout layout = layout_of(header, 0);
+  return file_bytes + layout.page_bytes <= layout.file_bytes();
+}
+
+}  // namespace
+
+struct SqliteCommits::WatchedFile {
+  explicit WatchedFile(InodeId id) : inode(id) {}
+
+  const InodeId inode;
+  // Guarded by SqliteCommits::mutex_.
+  std::size_t uses = 0;
+  std::atomic<std::size_t> reading_uses = 0;
+
+  // Guards the rest. No thread holds those of two files.
+  std::mutex mutex;
+  // The first kHeaderBytes, if they were read since their last change.
+  std::optional<std::string> header;
+  CommitFrames commit_frames;
+  BlankCommits blank_commits;
+};
+
+SqliteCommits::Use SqliteCommits::open(InodeId inode, int flags) {
+  if ((flags & O_ACCMODE) == O_RDONLY) return {};
+  const bool reads = (flags & O_ACCMODE) == O_RDWR;
+  const std::lock_guard lock(mutex_);
+  std::shared_ptr<WatchedFile>& file = files_[inode];
+  if (!file) file = std::make_shared<WatchedFile>(inode);
+  ++file->uses;
+  if (reads) ++file->reading_uses;
+  return {.file = file.get(), .number = ++last_use_, .reads_and_writes = reads};
+}
+
+void SqliteCommits::close(const Use& use) {
+  if (use.file == nullptr) return;
+  const InodeId inode = use.file->inode;
+  const std::lock_guard lock(mutex_);
+  if (use.reads_and_writes) --use.file->reading_uses;
+  if (--use.file->uses == 0) files_.erase(inode);
+}
+
+OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64_t offset,
+                                                     std::string_view bytes) {
+  if (use.file == nullptr) return std::unexpected(EBADF);
+  WatchedFile& file = *use.file;
+  std::unique_lock lock(file.mutex);
+  const OrErrno<std::string> former = header_of(file);
+  if (!former) return std::unexpected(former.error());
+  const OrErrno<std::size_t> size = store(file, *former, {.at = offset, .bytes = bytes});
+  if (!size) return std::unexpected(size.error());
+  const OrErrno<std::string> header = header_of(file);
+  if (!header) return std::unexpected(header.error());
+
+  // A hard link can give a WAL or a journal any name, so their first bytes count too.
+  const FileName name = tree_.name_of(file.inode).value_or(FileName{});
+  const WalWrite stored{.at = offset, .bytes = bytes.substr(0, *size)};
+  Written written{.bytes = *size};
+  if (const auto wal =
+          WalFile::parse(*header, std::bind_front(&VolumeTree::read, &tree_, file.inode))) {
+    const OrErrno<bool> may_commit = may_commit_wal(use, name, *wal, stored);
+    if (!may_commit) return std::unexpected(may_commit.error());
+    written.may_commit = *may_commit && obeys(VolumeRule::wait_at_commit_frame);
+  } else if (name.name.ends_with(kWalSuffix)) {
+    file.commit_frames.note_without_header(stored.range());
+    written.may_commit = obeys(VolumeRule::wait_at_unknown_wal);
+  } else if (offset < kRollbackHeaderBytes &&
+             (name.name.ends_with(kRollbackSuffix) || former->starts_with(kRollbackMagic))) {
+    written.may_commit = obeys(VolumeRule::wait_at_journal_header);
+  } else if (use.reads_and_writes && header->starts_with(kDatabaseMagic)) {
+    lock.unlock();
+    written.may_commit =
+        may_commit_database(file.inode, name, *header) && obeys(VolumeRule::wait_at_bare_database);
+  }
+  return written;
+}
+
+void SqliteCommits::note_change(InodeId inode) {
+  const std::shared_ptr<WatchedFile> file = find(inode);
+  if (!file) return;
+  const std::lock_guard lock(file->mutex);
+  file->header.reset();
+}
+
+std::shared_ptr<SqliteCommits::WatchedFile> SqliteCommits::find(InodeId inode) {
+  const std::lock_guard lock(mutex_);
+  const auto found = files_.find(inode);
+  return found == files_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<SqliteCommits::WatchedFile> SqliteCommits::find_in_use(InodeId directory,
+                                                                       std::string_view name) {
+  const OrErrno<struct stat> status = tree_.find(directory, name);
+  if (!status || tree_.is_local(status->st_ino) || !is_in_use(status->st_ino)) return nullptr;
+  return find(status->st_ino);
+}
+
+bool SqliteCommits::is_in_use(InodeId inode) {
+  const std::shared_ptr<WatchedFile> file = find(inode);
+  return file && file->reading_uses > 0;
+}
+
+OrErrno<std::string> SqliteCommits::header_of(WatchedFile& file) {
+  if (file.header) return *file.header;
+  OrErrno<std::string> header = tree_.read(file.inode, 0, kHeaderBytes);
+  if (header) file.header = *header;
+  return header;
+}
+
+OrErrno<std::size_t> SqliteCommits::store(WatchedFile& file, std::string_view header,
+                                          const WalWrite& write) {
+  if (write.at < kHeaderBytes || header.size() < kHeaderBytes) file.header.reset();
+  const auto wal = WalFile::parse(header, std::bind_front(&VolumeTree::read, &tree_, file.inode));
+  if (!wal) {
+    file.blank_commits = {};
+    return tree_.write(file.inode, write.at, write.bytes);
+  }
+  const std::uint64_t recorded = tree_.wal_commit_end(file.inode);
+  const std::uint64_t end = file.blank_commits.before_write(*wal, write, recorded);
+  if (wal->error() != 0) return std::unexpected(wal->error());
+  // A write to frames may succeed in part, so the record goes first. At a restart, it must not:
+  // a recovery would put the frames before the blank one over the database's newer pages.
+  if (end != recorded && write.range().end > kWalHeaderBytes) {
+    if (auto lowered = tree_.write(file.inode, 0, {}, end); !lowered) return lowered;
+  }
+  return tree_.write(file.inode, write.at, write.bytes, end);
+}
+
+OrErrno<bool> SqliteCommits::may_commit_wal(const Use& use, const FileName& name,
+                                            const WalFile& wal, const WalWrite& write) {
+  WatchedFile& file = *use.file;
+  const bool may_commit = file.commit_frames.may_commit(wal, write.range());
+  const std::uint64_t recorded = tree_.wal_commit_end(file.inode);
+  const std::uint64_t end = file.blank_commits.after_write(wal, write, use.number, recorded);
+  if (wal.error() != 0) return std::unexpected(wal.error());
+  if (end == recorded) return may_commit;
+  // A copy of a WAL may be torn, and must keep its bytes.
+  if (!use.reads_and_writes || !find_in_use(name.directory, database_of_wal(name.name))) {
+    file.blank_commits = {};
+    return may_commit;
+  }
+  if (auto raised = tree_.write(file.inode, 0, {}, end); !raised)
+    return std::unexpected(raised.error());
+  return true;
+}
+
+bool SqliteCommits::may_commit_database(InodeId inode, const FileName& name,
+                                        std::string_view header) {
+  // A checkpoint only copies what is committed.
+  if (header.size() == kHeaderBytes && field_at(header, kJournalModeField, 2) == kWriteAheadLog &&
+      find_in_use(name.directory, name.name + std::string(kWalSuffix)))
+    return false;
+  // A recovery would undo the write. A journal that an earlier mode has left lacks the magic.
+  if (const auto journal = find_in_use(name.directory, name.name + std::string(kRollbackSuffix))) {
+    const std::lock_guard lock(journal->mutex);
+    if (header_of(*journal).value_or("").starts_with(kRollbackMagic)) return false;
+  }
+  const OrErrno<struct stat> status = tree_.status(inode);
+  return !status || !lacks_last_page(header, static_cast<std::uint64_t>(status->st_size));
+}
+
+}  // namespace quorate::volume

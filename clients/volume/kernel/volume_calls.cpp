@@ -1,0 +1,144 @@
+#include "clients/volume/kernel/volume_calls.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+namespace quorate::volume {
+
+template <typename Value>
+OrErrno<Value> VolumeCalls::settle(OrErrno<Value> outcome, bool must_wait) {
+  if (outcome && must_wait && waits_ && !shipper_.wait_for_all())
+    return std::unexpected(kNeverCommitted);
+  return outcome;
+}
+
+// A file without names may still have one in the cluster.
+bool VolumeCalls::is_due(VolumeRule rule, InodeId inode) {
+  return obeys(rule) && (!tree_.is_local(inode) || !tree_.name_of(inode));
+}
+
+bool VolumeCalls::is_replicated(InodeId directory, std::string_view name) {
+  const OrErrno<struct stat> status = tree_.find(directory, name);
+  return status && !tree_.is_local(status->st_ino);
+}
+
+std::unique_ptr<FileHandle> VolumeCalls::open(InodeId inode, int flags, bool is_new) {
+  auto file = std::make_unique<FileHandle>();
+  file->inode = inode;
+  file->flags = flags;
+  file->use = sqlite_.open(inode, flags);
+  file->has_changed = is_new;
+  file->earlier_write_backs = write_backs_;
+  return file;
+}
+
+OrErrno<std::size_t> VolumeCalls::write(FileHandle& file, std::uint64_t offset,
+                                        std::string_view bytes) {
+  file.has_changed = true;
+  const OrErrno<SqliteCommits::Written> written = sqlite_.write(file.use, offset, bytes);
+  if (!written) return std::unexpected(written.error());
+  // O_SYNC includes this bit.
+  const bool is_synchronous =
+      (file.flags & O_DSYNC) != 0 && is_due(VolumeRule::wait_at_fsync, file.inode);
+  return settle<std::size_t>(
+      written->bytes, is_synchronous || (written->may_commit && !tree_.is_local(file.inode)));
+}
+
+OrErrno<std::size_t> VolumeCalls::write_back(FileHandle& file, std::uint64_t offset,
+                                             std::string_view bytes) {
+  if (!tree_.is_local(file.inode)) ++write_backs_;
+  const OrErrno<SqliteCommits::Written> written = sqlite_.write(file.use, offset, bytes);
+  if (!written) return std::unexpected(written.error());
+  // The kernel would take a short write for a whole one.
+  if (written->bytes < bytes.size()) return std::unexpected(ENOSPC);
+  return written->bytes;
+}
+
+OrErrno<void> VolumeCalls::allocate(FileHandle& file, int mode, std::uint64_t offset,
+                                    std::uint64_t size) {
+  file.has_changed = true;
+  const bool erases = (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0;
+  if (erases && offset < tree_.wal_commit_end(file.inode)) {
+    if (auto cleared = tree_.write(file.inode, 0, {}, 0); !cleared)
+      return std::unexpected(cleared.error());
+  }
+  const OrErrno<void> done = tree_.allocate(file.inode, mode, offset, size);
+  sqlite_.note_change(file.inode);
+  return settle(done, is_due(VolumeRule::wait_at_truncate, file.inode));
+}
+
+OrErrno<std::uint64_t> VolumeCalls::seek(InodeId inode, std::uint64_t offset, int whence) {
+  if (!sqlite_.is_in_use(inode)) return tree_.seek(inode, offset, whence);
+  // A shared mapping may have filled a hole without our knowledge, and `cp` would skip its bytes.
+  const OrErrno<struct stat> status = tree_.status(inode);
+  if (!status) return std::unexpected(status.error());
+  const auto size = static_cast<std::uint64_t>(status->st_size);
+  if (offset >= size) return std::unexpected(ENXIO);
+  return whence == SEEK_DATA ? offset : size;
+}
+
+OrErrno<void> VolumeCalls::sync(InodeId inode) {
+  return settle<void>({}, is_due(VolumeRule::wait_at_fsync, inode));
+}
+
+OrErrno<void> VolumeCalls::flush(const FileHandle& file) {
+  const bool may_be_mapped = file.use.reads_and_writes && file.earlier_write_backs != write_backs_;
+  return settle<void>(
+      {}, (file.has_changed || may_be_mapped) && is_due(VolumeRule::wait_at_close, file.inode));
+}
+
+void VolumeCalls::release(std::unique_ptr<FileHandle> file) {
+  sqlite_.close(file->use);
+}
+
+OrErrno<struct stat> VolumeCalls::create(InodeId directory, std::string_view name,
+                                         const NewInode& wanted) {
+  const OrErrno<struct stat> made = tree_.create(directory, name, wanted);
+  return settle(made, made && is_due(VolumeRule::wait_at_names, made->st_ino));
+}
+
+OrErrno<struct stat> VolumeCalls::link(InodeId inode, InodeId directory, std::string_view name) {
+  const OrErrno<struct stat> linked = tree_.link(inode, directory, name);
+  return settle(linked, is_due(VolumeRule::wait_at_names, inode));
+}
+
+OrErrno<void> VolumeCalls::unlink(InodeId directory, std::string_view name) {
+  const bool must_wait = is_replicated(directory, name) && obeys(VolumeRule::wait_at_names);
+  return settle(tree_.unlink(directory, name), must_wait);
+}
+
+OrErrno<void> VolumeCalls::remove_directory(InodeId directory, std::string_view name) {
+  return settle(tree_.remove_directory(directory, name), obeys(VolumeRule::wait_at_names));
+}
+
+OrErrno<void> VolumeCalls::rename(InodeId directory, std::string_view name, InodeId new_directory,
+                                  std::string_view new_name, unsigned flags) {
+  const auto is_either_replicated = [&] {
+    return is_replicated(directory, name) || is_replicated(new_directory, new_name);
+  };
+  const bool was_replicated = is_either_replicated();
+  const OrErrno<void> done = tree_.rename(directory, name, new_directory, new_name, flags);
+  return settle(done,
+                (was_replicated || is_either_replicated()) && obeys(VolumeRule::wait_at_names));
+}
+
+OrErrno<struct stat> VolumeCalls::change_status(InodeId inode, const StatusChange& change) {
+  const OrErrno<struct stat> changed = tree_.change_status(inode, change);
+  if (change.size) sqlite_.note_change(inode);
+  return settle(
+      changed,
+      is_due(change.size ? VolumeRule::wait_at_truncate : VolumeRule::wait_at_names, inode));
+}
+
+OrErrno<void> VolumeCalls::set_attribute(InodeId inode, const std::string& name,
+                                         std::string_view value, int flags) {
+  const OrErrno<void> done = tree_.set_attribute(inode, name, value, flags);
+  return settle(done, is_due(VolumeRule::wait_at_names, inode));
+}
+
+OrErrno<void> VolumeCalls::remove_attribute(InodeId inode, const std::string& name) {
+  const OrErrno<void> done = tree_.remove_attribute(inode, name);
+  return settle(done, is_due(VolumeRule::wait_at_names, inode));
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,80 @@
+#include "clients/volume/kernel/volume_mount.hpp"
+
+#include <sys/wait.h>
+
+#include <csignal>
+#include <utility>
+
+#include "clients/fuse/mount_point.hpp"
+#include "clients/volume/kernel/kernel_features.hpp"
+#include "clients/volume/kernel/kernel_requests.hpp"
+#include "core/storage/file.hpp"
+#include "core/util/waiting.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// A time in the future only shows that the clock was set back.
+bool has_changed_since(const File& directory, timespec since) {
+  const auto ordered = [](timespec time) { return std::pair(time.tv_sec, time.tv_nsec); };
+  struct stat status = {};
+  timespec now{};
+  return ::fstat(directory.descriptor(), &status) == 0 &&
+         ::clock_gettime(CLOCK_REALTIME, &now) == 0 && ordered(since) <= ordered(status.st_mtim) &&
+         ordered(status.st_mtim) <= ordered(now);
+}
+
+}  // namespace
+
+Result<std::filesystem::path> VolumeMount::prepare(const std::filesystem::path& directory) {
+  if (auto available = mount::check_fuse(::geteuid() != 0); !available) return fail(available);
+  return mount::make_mount_point(directory);
+}
+
+Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCalls& calls) {
+  fuse_lowlevel_ops operations{};
+  operations.init = choose_kernel_features;
+  add_name_requests(operations);
+  add_file_requests(operations);
+  add_status_requests(operations);
+  const mount::SessionOptions options{.directory = directory,
+                                      .allows_others = mount::may_allow_others(),
+                                      .checks_permissions = true};
+
+  // Files get their times from this clock.
+  timespec uncovered_at{};
+  ::clock_gettime(CLOCK_REALTIME_COARSE, &uncovered_at);
+  const bool was_covered = mount::has_dead_mount(directory);
+  if (was_covered) mount::detach_mount(directory);
+  const File beneath(directory, O_PATH);
+  const Result<fuse_session*> session = session_.mount(options, operations, &calls);
+  if (!session) return fail(session);
+  if (was_covered && has_changed_since(beneath, uncovered_at)) {
+    session_.unmount();
+    return mount::cannot_mount(
+        "a program has written to " + directory.string() +
+        " while it was not mounted. Stop that program, and move its files away.");
+  }
+  spare_capability_requests(*session);
+  session_.serve();
+  return {};
+}
+
+// A process that waits for its own file system could not be killed, so a child does. Other threads
+// are running, so that child only makes system calls.
+bool VolumeMount::flush(std::chrono::milliseconds limit) const {
+  const pid_t process = ::fork();
+  if (process < 0) return false;
+  if (process == 0) {
+    ::closefrom(STDIN_FILENO);
+    const int top = ::open(session_.directory().c_str(), O_RDONLY | O_DIRECTORY);
+    ::_exit(top >= 0 && ::syncfs(top) == 0 ? EXIT_SUCCESS : EXIT_FAILURE);
+  }
+  int status = -1;
+  const auto has_exited = [&] { return ::waitpid(process, &status, WNOHANG) != 0; };
+  if (!poll_until(SteadyTime::clock::now() + limit, std::chrono::milliseconds(1), has_exited))
+    ::kill(process, SIGKILL);
+  return status == 0;
+}
+
+}  // namespace quorate::volume
