@@ -16,6 +16,7 @@
 #include "clients/fuse/exec_arguments.hpp"
 #include "clients/fuse/keeper_messages.hpp"
 #include "clients/fuse/lease_clock.hpp"
+#include "clients/fuse/process_freezer.hpp"
 #include "clients/fuse/process_tree.hpp"
 #include "core/storage/file.hpp"
 
@@ -27,11 +28,12 @@ constexpr int kFirstSignalCode = 128;
 constexpr std::size_t kMaxSignalsAtOnce = 1'024;
 constexpr std::chrono::seconds kMaxReapTime{10};
 constexpr int kReapPauseMs = 100;
+constexpr std::chrono::milliseconds kRefreezePause{500};
 
 class CommandKeeper {
  public:
   // With all signals blocked, only SIGKILL ends the keeper, and it may assign the terminal.
-  CommandKeeper() {
+  explicit CommandKeeper(std::string directory) : directory_(std::move(directory)) {
     sigset_t signals{};
     ::sigfillset(&signals);
     ::sigprocmask(SIG_SETMASK, &signals, &first_mask_);
@@ -44,12 +46,17 @@ class CommandKeeper {
     for (;; wait_for_news()) {
       const std::optional<std::vector<KeeperOrder>> signals = read_orders();
       if (!signals) break;
-      if (lease_end_ && since_boot() >= *lease_end_) {
-        report(Report::lease_ended);
+      if (undelivered_.size() < kMaxSignalsAtOnce)
+        undelivered_.insert(undelivered_.end(), signals->begin(), signals->end());
+      if (!lease_end_ || since_boot() < *lease_end_) {
+        if (command_ == 0 && !start(words)) return report(Report::cannot_run, errno);
+        if (freezer_.is_frozen()) freezer_.thaw();
+        refreeze_at_.reset();
+        for (const KeeperOrder& order : std::exchange(undelivered_, {})) deliver(order);
+      } else if (!freezes_ || !keep_frozen()) {
+        report(freezes_ ? Report::cannot_freeze : Report::lease_ended);
         break;
       }
-      if (command_ == 0 && !start(words)) return report(Report::cannot_run, errno);
-      for (const KeeperOrder& order : *signals) deliver(order);
       if (!follow_children()) break;
     }
     if (command_ != 0) end_all();
@@ -72,6 +79,7 @@ class CommandKeeper {
       if (received == Received::nothing) break;
       if (order.kind == KeeperOrder::Kind::renew) {
         lease_end_ = order.lease_end;
+        freezes_ = order.freezes;
       } else {
         signals.push_back(order);
       }
@@ -79,12 +87,20 @@ class CommandKeeper {
     return signals;
   }
 
+  // Others may send SIGCONT, as systemd does with each SIGTERM.
+  bool keep_frozen() {
+    if (refreeze_at_ && since_boot() < *refreeze_at_) return true;
+    refreeze_at_ = since_boot() + kRefreezePause;
+    return command_ == 0 || freezer_.freeze();
+  }
+
   void wait_for_news() const {
     if (lease_end_) {
-      const auto seconds = std::chrono::floor<std::chrono::seconds>(*lease_end_);
+      const std::chrono::milliseconds due = refreeze_at_.value_or(*lease_end_);
+      const auto seconds = std::chrono::floor<std::chrono::seconds>(due);
       itimerspec time{};
       time.it_value.tv_sec = seconds.count();
-      time.it_value.tv_nsec = std::chrono::nanoseconds(*lease_end_ - seconds).count();
+      time.it_value.tv_nsec = std::chrono::nanoseconds(due - seconds).count();
       ::timerfd_settime(lease_timer_, TFD_TIMER_ABSTIME, &time, nullptr);
     }
     std::array<pollfd, 3> sources{
@@ -115,9 +131,16 @@ class CommandKeeper {
     if (is_interactive()) move_terminal(holder_group_, ::getpid());
     std::signal(SIGCHLD, first_child_action);
     ::sigprocmask(SIG_SETMASK, &first_mask_, nullptr);
-    arguments.execute(words.front().c_str());
+    // With the device open, a request to a dead file system would wait for ever.
+    close_device();
+    if (directory_.empty() || ::chdir(directory_.c_str()) == 0)
+      arguments.execute(words.front().c_str());
     report(Report::cannot_run, errno);
     ::_exit(EXIT_FAILURE);
+  }
+
+  void close_device() const {
+    if (has_device_) ::close(kKeeperDevice);
   }
 
   // Any other command gets the terminal only once it uses it, because a pager may need it.
@@ -154,8 +177,9 @@ class CommandKeeper {
       if (process <= 0) return true;
       if (process != command_) continue;
       if (WIFSTOPPED(status)) {
-        follow_stop(WSTOPSIG(status));
+        if (!freezer_.is_frozen()) follow_stop(WSTOPSIG(status));
       } else if (WIFCONTINUED(status)) {
+        refreeze_at_.reset();
         report(Report::continued);
         wake_holder();
       } else {
@@ -187,6 +211,7 @@ class CommandKeeper {
   void end_all() {
     ::kill(-command_, SIGKILL);
     const std::vector<pid_t> survivors = kill_descendants(::getpid());
+    close_device();
     move_terminal(command_, holder_group_);
     wake_holder();
     for (const pid_t process : survivors) {
@@ -203,6 +228,9 @@ class CommandKeeper {
     }
   }
 
+  const std::string directory_;
+  // It is checked before anything is opened.
+  const bool has_device_ = ::fcntl(kKeeperDevice, F_GETFD) == 0;
   const pid_t holder_ = ::getppid();
   const pid_t holder_group_ = ::getpgid(holder_);
   const File terminal_{"/dev/tty", O_RDONLY | O_NONBLOCK};
@@ -210,6 +238,11 @@ class CommandKeeper {
   int child_events_ = -1;
   sigset_t first_mask_{};
   std::optional<std::chrono::milliseconds> lease_end_;
+  bool freezes_ = false;
+  ProcessFreezer freezer_;
+  std::optional<std::chrono::milliseconds> refreeze_at_;
+  // Signals wait while the command is frozen, since SIGCONT may be among them.
+  std::vector<KeeperOrder> undelivered_;
   // Also the id of its process group.
   pid_t command_ = 0;
   bool is_stopped_ = false;
@@ -217,10 +250,10 @@ class CommandKeeper {
 
 }  // namespace
 
-int run_keeper(const std::vector<std::string>& command) {
-  if (::fcntl(kKeeperSocket, F_SETFD, FD_CLOEXEC) != 0) return EXIT_FAILURE;
+int run_keeper(const std::vector<std::string>& arguments) {
+  if (arguments.size() < 2 || ::fcntl(kKeeperSocket, F_SETFD, FD_CLOEXEC) != 0) return EXIT_FAILURE;
   ::prctl(PR_SET_NAME, "keeper");
-  CommandKeeper().run(command);
+  CommandKeeper(arguments.front()).run({arguments.begin() + 1, arguments.end()});
   return EXIT_SUCCESS;
 }
 

@@ -13,9 +13,30 @@
 
 namespace quorate::child {
 
+// Set by a process that executes itself again, for itself alone.
+inline constexpr const char* kRestartVariable = "_QUORATE_RESTART";
+
+// Reads a file such as /proc/self/cmdline.
+inline std::vector<std::string> read_terminated_texts(const char* path) {
+  std::ifstream file(path);
+  std::vector<std::string> texts;
+  for (std::string text; std::getline(file, text, '\0');) texts.push_back(text);
+  return texts;
+}
+
+// Libraries change `environ`: SQLite's set-up, for one, sets the time zone.
+inline std::vector<std::string> first_environment() {
+  std::vector<std::string> variables = read_terminated_texts("/proc/self/environ");
+  std::erase_if(variables,
+                [](const std::string& each) { return each.starts_with(kRestartVariable); });
+  return variables;
+}
+
 class ExecArguments {
  public:
-  explicit ExecArguments(std::vector<std::string> words) : words_(std::move(words)) {}
+  explicit ExecArguments(std::vector<std::string> words,
+                         std::vector<std::string> variables = command_environment())
+      : words_(std::move(words)), variables_(std::move(variables)) {}
   ExecArguments(const ExecArguments&) = delete;
   ExecArguments& operator=(const ExecArguments&) = delete;
 
@@ -25,15 +46,12 @@ class ExecArguments {
   }
 
  private:
-  // Libraries change `environ`: SQLite's set-up, for one, sets the time zone.
-  static std::vector<std::string> first_environment() {
-    std::ifstream file("/proc/self/environ");
-    std::vector<std::string> variables;
-    for (std::string variable; std::getline(file, variable, '\0');) {
-      // The command has no use for our login, and must not report to systemd in our name.
-      if (!variable.starts_with("QUORATE_TOKEN=") && !ServiceManager::is_own_variable(variable))
-        variables.push_back(variable);
-    }
+  // The command has no use for our login, and must not report to systemd in our name.
+  static std::vector<std::string> command_environment() {
+    std::vector<std::string> variables = first_environment();
+    std::erase_if(variables, [](const std::string& variable) {
+      return variable.starts_with("QUORATE_TOKEN=") || ServiceManager::is_own_variable(variable);
+    });
     return variables;
   }
 
@@ -46,7 +64,7 @@ class ExecArguments {
   }
 
   std::vector<std::string> words_;
-  std::vector<std::string> variables_ = first_environment();
+  std::vector<std::string> variables_;
   const std::vector<char*> arguments_ = pointers_to(words_);
   const std::vector<char*> environment_ = pointers_to(variables_);
 };

@@ -11,6 +11,8 @@ namespace quorate::child {
 
 // The keeper's descriptor of that socket.
 inline constexpr int kKeeperSocket = 3;
+// Its descriptor of CommandOptions::fuse_device, if there is one.
+inline constexpr int kKeeperDevice = 4;
 
 struct KeeperOrder {
   enum class Kind { renew, signal_command, signal_group, queue_signal };
@@ -20,11 +22,21 @@ struct KeeperOrder {
   sigval value = {};
   // For renew, by since_boot().
   std::chrono::milliseconds lease_end = {};
+  // For renew: see CommandOptions.
+  bool freezes = false;
 };
 
 struct KeeperReport {
   // `job_stopped` is a stop by the terminal, which is meant for all processes of the shell's job.
-  enum class Kind { cannot_run, exited, lease_ended, stopped, job_stopped, continued };
+  enum class Kind {
+    cannot_run,
+    exited,
+    lease_ended,
+    cannot_freeze,
+    stopped,
+    job_stopped,
+    continued
+  };
   Kind kind = Kind::continued;
   // The errno, the exit code, or the signal that stopped the command.
   int number = 0;

@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <system_error>
@@ -25,12 +26,14 @@ constexpr std::chrono::milliseconds kExitPause{2};
 
 // Other threads were running at the fork, so this only makes system calls.
 [[noreturn]] void become_keeper(const ExecArguments& arguments, int socket,
-                                const rlimit& open_files) {
+                                const CommandOptions& options) {
+  const int device = ::fcntl(options.fuse_device, F_DUPFD, kKeeperDevice + 1);
   ::dup2(socket, kKeeperSocket);
   ::fcntl(kKeeperSocket, F_SETFD, 0);
+  if (device >= 0) ::dup2(device, kKeeperDevice);
   // Unlike close_range(), this also works before Linux 5.9.
-  ::closefrom(kKeeperSocket + 1);
-  ::setrlimit(RLIMIT_NOFILE, &open_files);
+  ::closefrom((device >= 0 ? kKeeperDevice : kKeeperSocket) + 1);
+  ::setrlimit(RLIMIT_NOFILE, &options.open_files);
   arguments.execute("/proc/self/exe");
   send_message(kKeeperSocket,
                KeeperReport{.kind = KeeperReport::Kind::cannot_run, .number = errno});
@@ -39,10 +42,18 @@ constexpr std::chrono::milliseconds kExitPause{2};
 
 }  // namespace
 
+rlimit raise_open_files() {
+  rlimit former = {};
+  ::getrlimit(RLIMIT_NOFILE, &former);
+  const rlimit most{.rlim_cur = former.rlim_max, .rlim_max = former.rlim_max};
+  ::setrlimit(RLIMIT_NOFILE, &most);
+  return former;
+}
+
 Result<void> LeasedCommand::start(CommandOptions options) {
   options_ = std::move(options);
   // Under another name and in its own group, the keeper survives a kill of all that is `quorate`.
-  std::vector<std::string> words{"keeper", kKeeperArgument};
+  std::vector<std::string> words{"keeper", kKeeperArgument, options_.directory};
   words.insert(words.end(), options_.words.begin(), options_.words.end());
   const ExecArguments arguments(std::move(words));
   const std::vector<pid_t> earlier = descendants_of(::getpid());
@@ -60,7 +71,7 @@ Result<void> LeasedCommand::start(CommandOptions options) {
   if (keeper == 0) {
     ::setpgid(0, 0);
     signals_.restore_in_child();
-    become_keeper(arguments, sockets[1], options_.open_files);
+    become_keeper(arguments, sockets[1], options_);
   }
   ::close(sockets[1]);
   if (keeper < 0) {
@@ -76,7 +87,9 @@ void LeasedCommand::renew() const {
   if (!options_.lease_left) return;
   // The clock is read first, so that a pause in between cannot extend the lease.
   const std::chrono::milliseconds now = since_boot();
-  send_message(socket_, KeeperOrder{.lease_end = now + options_.lease_left()}, MSG_DONTWAIT);
+  send_message(socket_,
+               KeeperOrder{.lease_end = now + options_.lease_left(), .freezes = options_.freezes},
+               MSG_DONTWAIT);
 }
 
 Result<std::optional<int>> LeasedCommand::poll() {
@@ -93,6 +106,11 @@ Result<std::optional<int>> LeasedCommand::poll() {
     }
     if (last.kind == Kind::exited) return last.number;
     if (last.kind == Kind::cannot_run) return cannot_run(last.number);
+    if (last.kind == Kind::cannot_freeze) {
+      return fail(ErrorCode::io_error,
+                  "The lease has ended and the command cannot be frozen, so it is killed. Run "
+                  "quorate as root or as the user of all its processes, with /proc mounted.");
+    }
     if (last.kind == Kind::lease_ended)
       return fail(ErrorCode::node_unavailable, "The lease has ended, so the command is killed.");
   }
@@ -102,6 +120,10 @@ Result<std::optional<int>> LeasedCommand::poll() {
   if (last.number == SIGTSTP || last.kind == Kind::stopped)
     send_message(socket_, KeeperOrder{.kind = KeeperOrder::Kind::signal_group, .signal = SIGCONT});
   return std::nullopt;
+}
+
+void LeasedCommand::terminate() const {
+  send_message(socket_, KeeperOrder{.kind = KeeperOrder::Kind::signal_command, .signal = SIGTERM});
 }
 
 // The keeper does the same, but it may be paused or dead.
@@ -122,6 +144,25 @@ void LeasedCommand::wait(std::chrono::milliseconds limit) {
     std::this_thread::sleep_for(kExitPause);
   ::close(std::exchange(socket_, -1));
   keeper_ = 0;
+}
+
+bool LeasedCommand::is_gone() const {
+  if (!is_started()) return true;
+  siginfo_t end{};
+  ::waitid(P_PID, static_cast<id_t>(keeper_), &end, WEXITED | WNOHANG | WNOWAIT);
+  // The keeper gives up on processes that an outage holds, and this one inherits them.
+  return end.si_pid != 0 &&
+         std::ranges::all_of(descendants_of(::getpid(), unrelated_), [](pid_t process) {
+           return std::ranges::all_of(threads_of(process),
+                                      [](ThreadState thread) { return thread.state == 'Z'; });
+         });
+}
+
+void LeasedCommand::reap_others() const {
+  for (siginfo_t end{}; ::waitid(P_ALL, 0, &end, WEXITED | WNOHANG | WNOWAIT) == 0; end = {}) {
+    if (end.si_pid == 0 || end.si_pid == keeper_) return;
+    ::waitpid(end.si_pid, nullptr, WNOHANG);
+  }
 }
 
 std::unexpected<Error> LeasedCommand::cannot_run(int error) const {

@@ -26,7 +26,17 @@ struct CommandOptions {
   rlimit open_files = {};
   // Empty if there is no lease.
   std::function<std::chrono::milliseconds()> lease_left = {};
+  // The end of the lease does not kill the command, but freezes it until a renewal.
+  bool freezes = false;
+  // The keeper holds it open until it has killed all. So if this process dies, no request that it
+  // was holding returns to a living process.
+  int fuse_device = -1;
+  // Empty to inherit the working directory.
+  std::string directory = {};
 };
+
+// Raises this process's limit as far as it may, and returns the former one.
+rlimit raise_open_files();
 
 class LeasedCommand {
  public:
@@ -42,10 +52,17 @@ class LeasedCommand {
   // stopped the command. Returns the exit code as a shell would, or nullopt if the command has not
   // ended. Errors: it cannot be run, the lease has ended, or the keeper was killed.
   Result<std::optional<int>> poll();
+  // Sends SIGTERM to the command alone.
+  void terminate() const;
   // Sends SIGKILL to the command and all its descendants. Does not wait.
   void kill();
   // After kill(): waits until they are gone, and have thus released their ports and locks.
   void wait(std::chrono::milliseconds limit);
+  // After kill(): whether that wait would return at once.
+  bool is_gone() const;
+  // Reaps all other children of this process that have ended, as the first process of a container
+  // must.
+  void reap_others() const;
 
  private:
   void renew() const;

@@ -17,13 +17,12 @@ namespace {
 constexpr int kMaxKillRounds = 100;
 
 // Reading `stat` instead would block while the process closes a file of a paused mount in execve.
-std::optional<pid_t> parent_of(const std::filesystem::path& process) {
-  constexpr std::string_view kField = "PPid:\t";
+std::string status_field(const std::filesystem::path& process, std::string_view field) {
   std::ifstream status(process / "status");
   for (std::string line; std::getline(status, line);) {
-    if (line.starts_with(kField)) return whole_number<pid_t>(line.substr(kField.size()));
+    if (line.starts_with(field)) return line.substr(field.size());
   }
-  return std::nullopt;
+  return {};
 }
 
 std::map<pid_t, std::vector<pid_t>> children_by_parent() {
@@ -34,12 +33,26 @@ std::map<pid_t, std::vector<pid_t>> children_by_parent() {
        entry.increment(error)) {
     const std::optional<pid_t> process = whole_number<pid_t>(entry->path().filename().string());
     if (!process) continue;
-    if (const auto parent = parent_of(entry->path())) children[*parent].push_back(*process);
+    if (const auto parent = whole_number<pid_t>(status_field(entry->path(), "PPid:\t")))
+      children[*parent].push_back(*process);
   }
   return children;
 }
 
 }  // namespace
+
+std::vector<ThreadState> threads_of(pid_t process) {
+  const std::string tasks = "/proc/" + std::to_string(process) + "/task";
+  std::vector<ThreadState> threads;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(tasks, error), end; entry != end;
+       entry.increment(error)) {
+    const std::optional<pid_t> id = whole_number<pid_t>(entry->path().filename().string());
+    const std::string state = status_field(entry->path(), "State:\t");
+    if (id && !state.empty()) threads.push_back({.id = *id, .state = state.front()});
+  }
+  return threads;
+}
 
 std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared) {
   std::map<pid_t, std::vector<pid_t>> children = children_by_parent();

@@ -11,6 +11,15 @@
 
 namespace quorate::child {
 
+struct ThreadState {
+  pid_t id = 0;
+  // As ps shows it.
+  char state = 0;
+};
+
+// Returns nothing if the process is gone.
+std::vector<ThreadState> threads_of(pid_t process);
+
 // Returns parents before their children, and omits the trees of `spared`. Returns nothing if /proc
 // belongs to another PID namespace.
 std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared = {});

@@ -80,6 +80,7 @@ void SignalRelay::handle(const siginfo_t& signal) {
     std::signal(number, SIG_IGN);
   } else if (socket >= 0) {
     if (!is_own) send_message(socket, order_for(signal));
+    if (number == SIGINT || number == SIGTERM) has_relayed_stop_ = true;
   } else if (is_among(number, kStopRequests)) {
     // As under nohup.
     if (number == SIGHUP && ::sigismember(&first_ignored_, number) == 1) return;
@@ -97,6 +98,7 @@ void SignalRelay::start_relaying(pid_t keeper, int socket) {
   keeper_ = keeper;
   socket_ = socket;
   for (const int number : kJobStops) catch_signal(number);
+  if (is_stop_requested()) has_relayed_stop_ = true;
   if (const int number = stop_signal_.exchange(0); number != 0)
     send_message(socket, KeeperOrder{.kind = KeeperOrder::Kind::signal_command, .signal = number});
 }
@@ -110,6 +112,18 @@ bool SignalRelay::suspend(int signal, bool with_group) {
   poll_until(deadline, std::chrono::milliseconds(1), [this] { return was_continued_.load(); });
   catch_signal(signal);
   return was_continued_;
+}
+
+sigset_t SignalRelay::hold_for_exec() const {
+  sigset_t all{};
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, nullptr);
+  for (int number = 1; number < NSIG; ++number) {
+    if (::sigismember(&first_ignored_, number) == 1) std::signal(number, SIG_IGN);
+  }
+  // Otherwise, another thread could note a request that the exec then forgets.
+  std::signal(SIGTERM, [](int) { ::tgkill(::getpid(), ::getpid(), SIGTERM); });
+  return first_blocked_;
 }
 
 void SignalRelay::restore_in_child() const {

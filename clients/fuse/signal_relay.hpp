@@ -18,6 +18,8 @@ class SignalRelay {
   static SignalRelay& of_process();
 
   bool is_stop_requested() const { return stop_signal_ != 0; }
+  // Whether a command was sent SIGINT or SIGTERM. Many use the other two to reload or to report.
+  bool has_relayed_stop() const { return has_relayed_stop_; }
   // Set by a request to stop, unless that is switched off.
   const std::atomic<bool>& is_cancelled() const { return is_cancelled_; }
   // Also clears is_cancelled().
@@ -31,6 +33,10 @@ class SignalRelay {
   bool suspend(int signal, bool with_group);
   // After fork(): ignores and blocks just the signals that this process did when it began.
   void restore_in_child() const;
+  // Before this process executes itself again: makes signals wait for the next program, whose relay
+  // must get the returned mask.
+  sigset_t hold_for_exec() const;
+  void set_first_blocked(const sigset_t& mask) { first_blocked_ = mask; }
 
  private:
   void install();
@@ -45,6 +51,7 @@ class SignalRelay {
   std::atomic<pid_t> keeper_ = -1;
   std::atomic<int> socket_ = -1;
   std::atomic<int> stop_signal_ = 0;
+  std::atomic<bool> has_relayed_stop_ = false;
   std::atomic<bool> was_continued_ = false;
   std::atomic<bool> is_cancelling_ = true;
   std::atomic<bool> is_cancelled_ = false;

@@ -70,10 +70,7 @@ class MountProcess {
   }
 
   Result<void> start() {
-    rlimit open_files = {};
-    ::getrlimit(RLIMIT_NOFILE, &open_files);
-    const rlimit most{.rlim_cur = open_files.rlim_max, .rlim_max = open_files.rlim_max};
-    ::setrlimit(RLIMIT_NOFILE, &most);
+    const rlimit open_files = child::raise_open_files();
     if (auto reported = lease_.start([this] { return describe(); }); !reported) return reported;
     const Result<std::vector<MountDirectory::Entry>> entries = find_first_entries();
     if (!entries) return fail(entries);
