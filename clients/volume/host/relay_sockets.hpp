@@ -1,0 +1,57 @@
+// The addresses and sockets of the relay. No call blocks.
+#pragma once
+
+#include <unistd.h>
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/util/error.hpp"
+
+namespace quorate::volume {
+
+class OwnedDescriptor {
+ public:
+  explicit OwnedDescriptor(int number = -1) : number_(number) {}
+  OwnedDescriptor(OwnedDescriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
+  OwnedDescriptor& operator=(OwnedDescriptor&& other) noexcept {
+    std::swap(number_, other.number_);
+    return *this;
+  }
+  ~OwnedDescriptor() {
+    if (is_open()) ::close(number_);
+  }
+  bool is_open() const { return number_ >= 0; }
+  int get() const { return number_; }
+
+ private:
+  int number_;
+};
+
+struct RelayedPort {
+  // An IP address, or empty for all of both families.
+  std::string host = {};
+  std::uint16_t public_port = 0;
+  // On the loopback interface.
+  std::uint16_t private_port = 0;
+};
+
+// Each is [HOST:]PUBLIC:PRIVATE. Error: malformed_request, also if the relay would reach itself.
+Result<std::vector<RelayedPort>> parse_relayed_ports(std::span<const std::string> texts);
+
+// Error: io_error.
+Result<OwnedDescriptor> listen_publicly(const RelayedPort& port);
+
+// Closing one of these two resets its connection until end_stream(). So a host that dies does not
+// make a stream look complete. If the result is not open, errno says why.
+OwnedDescriptor accept_client(const OwnedDescriptor& listener);
+OwnedDescriptor begin_connecting(const std::string& host, std::uint16_t port);
+void end_stream(const OwnedDescriptor& socket);
+
+// Returns the line of the PROXY protocol, version 1, or nullopt if the client is gone.
+std::optional<std::string> proxy_header(const OwnedDescriptor& client);
+
+}  // namespace quorate::volume

@@ -1,0 +1,56 @@
+// A client's connection, and the one to the application that continues it. Each direction ends by
+// itself. Destroying it resets those that have not ended.
+//
+// Threads: the relay's. No call blocks.
+#pragma once
+
+#include <sys/epoll.h>
+
+#include "clients/volume/host/relayed_stream.hpp"
+
+namespace quorate::volume {
+
+// Registers a descriptor with an epoll instance, edge-triggered. Returns false if that fails.
+bool watch_edges(int poller, const OwnedDescriptor& descriptor, std::uint64_t key,
+                 std::uint32_t events = EPOLLIN);
+
+class RelayedConnection {
+ public:
+  struct Options {
+    // The epoll instance, and the key of the events of both sockets.
+    int poller = -1;
+    std::uint64_t key = 0;
+    std::uint16_t private_port = 0;
+    // What the application receives first.
+    std::string header = {};
+  };
+
+  RelayedConnection(OwnedDescriptor client, const ResponseGate& gate, Options options);
+  RelayedConnection(const RelayedConnection&) = delete;
+  RelayedConnection& operator=(const RelayedConnection&) = delete;
+
+  static std::uint64_t key_of(const epoll_event& event) {
+    return event.data.u64 & ~kApplicationBit;
+  }
+  void note(const epoll_event& event);
+  // Returns true if another call may get further without an event.
+  bool advance();
+
+  bool is_over() const;
+  bool has_responded() const { return responses_.is_over(); }
+  std::optional<std::uint64_t> held_ticket() const { return responses_.held_ticket(); }
+
+ private:
+  static constexpr std::uint64_t kApplicationBit = 1ULL << 63;
+
+  void connect_to_next_address();
+
+  const Options options_;
+  RelayEndpoint client_;
+  RelayEndpoint application_;
+  RelayedStream requests_;
+  RelayedStream responses_;
+  std::size_t tried_addresses_ = 0;
+};
+
+}  // namespace quorate::volume

@@ -1,0 +1,57 @@
+// One direction of a relayed connection, with a bounded buffer. With a gate, its bytes and its end
+// wait for the changes that were made before they were read.
+//
+// Threads: the relay's. No call blocks.
+#pragma once
+
+#include <deque>
+
+#include "clients/volume/host/relay_sockets.hpp"
+#include "clients/volume/host/response_gate.hpp"
+
+namespace quorate::volume {
+
+struct RelayEndpoint {
+  OwnedDescriptor socket = OwnedDescriptor();
+  // Events set these two, and a call that would block clears them.
+  bool is_readable = false;
+  bool is_writable = false;
+  // The peer accepts no more bytes.
+  bool is_broken = false;
+  // Its own stream was cut short. The kernel reports that only once, to a read or to a write.
+  bool is_reset = false;
+};
+
+class RelayedStream {
+ public:
+  // The gate may be null. `first_bytes` precede those of the source.
+  RelayedStream(RelayEndpoint& source, RelayEndpoint& target, const ResponseGate* gate,
+                std::string first_bytes = {});
+
+  // Reads and writes once. Returns true if another call may get further without an event.
+  bool advance();
+  // Whether its end has passed. If the source was reset, closing the target passes that on.
+  bool is_over() const { return has_read_end_ && chunks_.empty(); }
+  // Returns the ticket that the gate has refused in the last call.
+  std::optional<std::uint64_t> held_ticket() const { return held_ticket_; }
+
+ private:
+  struct Chunk {
+    // Empty for the end of the stream.
+    std::string bytes;
+    std::uint64_t ticket = 0;
+  };
+
+  bool read();
+  bool write();
+
+  RelayEndpoint& source_;
+  RelayEndpoint& target_;
+  const ResponseGate* const gate_;
+  std::deque<Chunk> chunks_;
+  std::size_t buffered_bytes_;
+  std::optional<std::uint64_t> held_ticket_;
+  bool has_read_end_ = false;
+};
+
+}  // namespace quorate::volume

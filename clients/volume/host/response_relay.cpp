@@ -1,0 +1,175 @@
+#include "clients/volume/host/response_relay.hpp"
+
+#include <sys/eventfd.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <set>
+#include <thread>
+
+#include "clients/volume/host/relayed_connection.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr std::size_t kMaxRelayedConnections = 2'048;
+constexpr std::size_t kMaxRelayEvents = 128;
+// Of the listeners and the wake-up. Connections have the keys after these.
+constexpr std::uint64_t kListenerKey = 0;
+constexpr std::uint64_t kWakeKey = 1;
+constexpr int kAcceptPauseMs = 50;
+constexpr std::chrono::milliseconds kGateWaitTime{100};
+constexpr std::chrono::milliseconds kClosedGatePause{10};
+
+// Each takes two descriptors, and half of all are left for the cache and the cluster.
+std::size_t max_relayed_connections() {
+  rlimit files = {};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  return std::min<std::size_t>(kMaxRelayedConnections, files.rlim_cur / 4);
+}
+
+class EpollRelay final : public ResponseRelay {
+ public:
+  EpollRelay(RelayOptions options, ResponseGate gate) : options_(std::move(options)), gate_(gate) {}
+
+  Result<void> start() {
+    bool is_watching = watch_edges(poller_.get(), wake_, kWakeKey);
+    for (const RelayedPort& port : options_.ports) {
+      Result<OwnedDescriptor> listener = listen_publicly(port);
+      if (!listener) return fail(listener);
+      is_watching = is_watching && watch_edges(poller_.get(), *listener, kListenerKey);
+      listeners_.push_back(std::move(*listener));
+    }
+    if (!is_watching) return fail(ErrorCode::io_error, "The relay cannot use epoll.");
+    gate_thread_ = std::jthread(std::bind_front(&EpollRelay::watch_gate, this));
+    socket_thread_ = std::jthread(std::bind_front(&EpollRelay::serve, this));
+    return {};
+  }
+
+  bool has_responses() const override { return responding_ != 0; }
+
+ private:
+  void wake() const { ::eventfd_write(wake_.get(), 1); }
+
+  void serve(const std::stop_token& stop) {
+    const std::stop_callback on_stop(stop, [this] { wake(); });
+    while (!stop.stop_requested()) {
+      wait_for_events();
+      for (const std::uint64_t key : std::exchange(active_, {})) advance(key);
+      if (std::exchange(has_backlog_, false)) {
+        for (std::size_t port = 0; port < listeners_.size(); ++port) accept_clients(port);
+      }
+    }
+  }
+
+  void wait_for_events() {
+    std::array<epoll_event, kMaxRelayEvents> events{};
+    const int idle_ms = has_backlog_ ? kAcceptPauseMs : -1;
+    const int count =
+        ::epoll_wait(poller_.get(), events.data(), events.size(), active_.empty() ? idle_ms : 0);
+    for (const epoll_event& event :
+         std::span(events.begin(), events.begin() + std::max(count, 0))) {
+      const std::uint64_t key = RelayedConnection::key_of(event);
+      if (key == kListenerKey) {
+        has_backlog_ = true;
+      } else if (key == kWakeKey) {
+        eventfd_t wakes = 0;
+        ::eventfd_read(wake_.get(), &wakes);
+        active_.merge(std::exchange(held_, {}));
+      } else if (const auto found = connections_.find(key); found != connections_.end()) {
+        found->second.note(event);
+        active_.insert(key);
+      }
+    }
+  }
+
+  void accept_clients(std::size_t port) {
+    while (connections_.size() < max_connections_) {
+      OwnedDescriptor client = accept_client(listeners_[port]);
+      if (!client.is_open() && errno == EAGAIN) return;
+      if (!client.is_open()) break;
+      const auto header = options_.has_proxy_protocol ? proxy_header(client) : std::string();
+      if (!header) continue;
+      const RelayedConnection::Options options{.poller = poller_.get(),
+                                               .key = ++last_key_,
+                                               .private_port = options_.ports[port].private_port,
+                                               .header = *header};
+      ++responding_;
+      connections_.try_emplace(options.key, std::move(client), gate_, options);
+      active_.insert(options.key);
+    }
+    has_backlog_ = true;
+  }
+
+  void advance(std::uint64_t key) {
+    RelayedConnection& connection = connections_.at(key);
+    const bool had_responded = connection.has_responded();
+    const bool has_more = connection.advance();
+    if (!had_responded && (connection.has_responded() || connection.is_over())) --responding_;
+    if (connection.is_over()) {
+      held_.erase(key);
+      connections_.erase(key);
+    } else if (has_more) {
+      active_.insert(key);
+    } else if (const std::optional<std::uint64_t> ticket = connection.held_ticket()) {
+      held_.insert(key);
+      const std::lock_guard lock(mutex_);
+      awaited_ = std::min(*ticket, awaited_.value_or(*ticket));
+      has_ticket_.notify_one();
+    }
+  }
+
+  void watch_gate(const std::stop_token& stop) {
+    std::unique_lock lock(mutex_);
+    while (has_ticket_.wait(lock, stop, [this] { return awaited_.has_value(); }) &&
+           !stop.stop_requested()) {
+      const std::uint64_t ticket = *awaited_;
+      lock.unlock();
+      const bool has_passed = gate_.lets_pass(ticket, kGateWaitTime);
+      if (!has_passed) std::this_thread::sleep_for(kClosedGatePause);
+      lock.lock();
+      if (!has_passed && awaited_ == ticket) continue;
+      // The connections that are still held then name their tickets again.
+      awaited_.reset();
+      wake();
+    }
+  }
+
+  const RelayOptions options_;
+  const ResponseGate gate_;
+  const std::size_t max_connections_ = max_relayed_connections();
+  const OwnedDescriptor poller_{::epoll_create1(EPOLL_CLOEXEC)};
+  const OwnedDescriptor wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  std::atomic<std::size_t> responding_ = 0;
+
+  // Only the sockets' thread uses these.
+  std::vector<OwnedDescriptor> listeners_;
+  std::map<std::uint64_t, RelayedConnection> connections_;
+  std::set<std::uint64_t> active_;
+  std::set<std::uint64_t> held_;
+  std::uint64_t last_key_ = kWakeKey;
+  bool has_backlog_ = false;
+
+  std::mutex mutex_;
+  std::condition_variable_any has_ticket_;
+  // The earliest ticket that is held. Guarded by the mutex.
+  std::optional<std::uint64_t> awaited_;
+
+  std::jthread gate_thread_;
+  std::jthread socket_thread_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<ResponseRelay>> start_relay(const RelayOptions& options, ResponseGate gate) {
+  auto relay = std::make_unique<EpollRelay>(options, gate);
+  if (auto started = relay->start(); !started) return fail(started);
+  return relay;
+}
+
+}  // namespace quorate::volume

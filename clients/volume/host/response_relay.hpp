@@ -1,0 +1,32 @@
+// Relays TCP connections to the application, and passes its responses through a ResponseGate. One
+// thread serves all connections, and another waits for the gate. Clients beyond the limit wait in
+// the kernel's backlog.
+//
+// Threads: any.
+#pragma once
+
+#include <memory>
+
+#include "clients/volume/host/relay_sockets.hpp"
+#include "clients/volume/host/response_gate.hpp"
+
+namespace quorate::volume {
+
+struct RelayOptions {
+  std::vector<RelayedPort> ports = {};
+  bool has_proxy_protocol = false;
+};
+
+class ResponseRelay {
+ public:
+  // Closes the ports, and resets the connections.
+  virtual ~ResponseRelay() = default;
+
+  // Whether any client has yet to get the end of its stream.
+  virtual bool has_responses() const = 0;
+};
+
+// Listens at once. Error: io_error.
+Result<std::unique_ptr<ResponseRelay>> start_relay(const RelayOptions& options, ResponseGate gate);
+
+}  // namespace quorate::volume
