@@ -22,6 +22,8 @@
 #include "clients/cli/status/cluster_table.hpp"
 #include "clients/mount/helper_job.hpp"
 #include "clients/mount/mount_command.hpp"
+#include "clients/volume/cli/run_command.hpp"
+#include "clients/volume/cli/volume_commands.hpp"
 #include "config/loader.hpp"
 #include "config/otel_variables.hpp"
 #include "config/setting.hpp"
@@ -344,6 +346,8 @@ int run_command_line(int argc, char** argv) {
   add_account_commands(app, client_command);
   add_database_commands(app, client_command);
   add_mount_command(app, client_command);
+  add_run_command(app, client_command);
+  add_volume_commands(app, client_command);
   add_migrate_command(app, client_command);
   add_sql_command(app, client_command);
   add_status_command(app, client_command);

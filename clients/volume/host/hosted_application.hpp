@@ -17,7 +17,7 @@ class HostedApplication {
 
   // Called in each round of every wait. Returns whether the user has asked the host to end.
   virtual bool poll_stop_request() = 0;
-  // Tells the user what the host is doing.
+  // Tells the user what the host is doing, unless that is unchanged.
   virtual void announce(const std::string& status) = 0;
 
   // Mounts the tree and starts the command, once. The command is frozen when `time_left` has

@@ -7,7 +7,7 @@
 #include <memory>
 #include <mutex>
 
-#include "clients/volume/host/standby.hpp"
+#include "clients/volume/host/host_parts.hpp"
 
 namespace quorate::volume {
 
@@ -32,21 +32,20 @@ class Ownership {
   Result<OwnershipEnd> supervise();
   Result<void> flush();
   void abandon();
-  void release_volume();
 
   // All three keep the permit current, and fail as soon as the shipper does.
   Result<void> tend();
-  // Returns false after the deadline.
-  Result<bool> wait_until(SteadyTime deadline, const std::function<bool()>& is_met);
+  Result<void> wait_until(SteadyTime deadline, const std::function<bool()>& is_met);
   // Runs work that may wait for the cluster. If it gives up, it abandons the volume.
   Result<void> run_beside(SteadyTime deadline, const std::function<Result<void>()>& work);
 
+  void note_failure(const ShippingFailure& failure);
   std::optional<ShippingFailure> failure() const;
 
   const HostParts host_;
   RunPermit permit_;
-  // When the permit was last valid, or no stop was requested.
-  SteadyTime patient_at_ = mount::Clock::now();
+  // Set while a stop is requested and the permit has lapsed.
+  std::optional<SteadyTime> give_up_at_;
   mutable std::mutex mutex_;
   // Guarded by the mutex.
   std::optional<ShippingFailure> failure_;

@@ -4,17 +4,10 @@
 // Threads: one, but any may call lag().
 #pragma once
 
-#include "clients/volume/host/hosted_application.hpp"
+#include "clients/volume/host/host_parts.hpp"
 #include "clients/volume/sync/follower.hpp"
 
 namespace quorate::volume {
-
-// They outlive those that use them. The lease is started, and must not be relied on.
-struct HostParts {
-  VolumeLink& link;
-  const mount::MountLease& lease;
-  HostedApplication& application;
-};
 
 struct StandbyOptions {
   // This host has just moved the volume away, so another one may go first.
@@ -34,6 +27,7 @@ class Standby {
   mount::Millis lag() const;
 
  private:
+  Result<bool> follow_and_take();
   Result<bool> try_to_take(const VolumeState& state);
   Result<bool> send_take(bool is_probe);
   void note_outage();
@@ -46,6 +40,8 @@ class Standby {
   SteadyTime yields_until_;
   SteadyTime grace_until_;
   std::atomic<SteadyTime> current_at_;
+  bool has_tried_ = false;
+  bool has_announced_ = false;
 };
 
 }  // namespace quorate::volume

@@ -1,0 +1,121 @@
+#include "clients/volume/cli/run_command.hpp"
+
+#include <CLI/CLI.hpp>
+
+#include <memory>
+#include <utility>
+
+#include "clients/cpp/database_choice.hpp"
+#include "clients/cpp/duration_option.hpp"
+#include "clients/volume/host/host_process.hpp"
+#include "clients/volume/host/host_restart.hpp"
+#include "common/process/logging.hpp"
+#include "core/cluster/database_info.hpp"
+
+namespace quorate {
+namespace {
+
+struct RunFlags : ServerFlags {
+  volume::HostOptions host;
+  std::string directory;
+  std::string cache;
+  std::string sync = "commit";
+  std::vector<std::string> ports;
+  std::uint32_t lease_ms = mount::kDefaultLease.count();
+};
+
+int run_as_host(RunFlags& flags) {
+  volume::HostOptions& options = flags.host;
+  options.directory = flags.directory;
+  options.cache = flags.cache;
+  options.lease = mount::Millis(flags.lease_ms);
+  options.calls_wait = flags.sync == "commit";
+  if (options.name == kMainName)
+    return report_failure("The database main cannot be a volume. Choose another name.");
+  if (!paths_in_urls(flags.server.options.url).empty())
+    return report_failure("A volume needs URLs without /db/.");
+  if (!options.calls_wait && flags.ports.empty()) {
+    return report_failure(
+        "--sync response requires --port PUBLIC:PRIVATE. Otherwise, nothing would wait for a "
+        "commit.");
+  }
+  Result<std::vector<volume::RelayedPort>> ports = volume::parse_relayed_ports(flags.ports);
+  if (!ports) return report_failure(ports.error().message);
+  options.relay.ports = std::move(*ports);
+  set_up_logging("info", "text");
+  volume::run_host(flags.server, std::move(options));
+}
+
+void add_sync_options(CLI::App& command, RunFlags& flags) {
+  command
+      .add_option(
+          "--sync", flags.sync,
+          "What waits for the cluster. commit: SQLite's commits, fsync, closing a written file, "
+          "and changes of names. response: only the responses that pass through --port.")
+      ->type_name("commit|response")
+      ->default_str(flags.sync)
+      ->check(CLI::IsMember({"commit", "response"}).description(""));
+  CLI::Option* const port =
+      command
+          .add_option(
+              "--port", flags.ports,
+              "While this host is the owner, relay the port PUBLIC to the application's port "
+              "PRIVATE on loopback, and hold each response until all earlier changes are "
+              "committed. HOST is the IP address to listen on; by default, all. May be repeated.")
+          ->type_name("[HOST:]PUBLIC:PRIVATE")
+          ->allow_extra_args(false);
+  command
+      .add_flag("--proxy-protocol", flags.host.relay.has_proxy_protocol,
+                "With --port: tell the application each client's address, by version 1 of the "
+                "PROXY protocol.")
+      ->needs(port);
+  command
+      .add_option("--local", flags.host.local_patterns,
+                  "Do not replicate the files at or below a matching path, such as logs. They last "
+                  "while this host is the owner. May be repeated.")
+      ->type_name("PATTERN")
+      ->allow_extra_args(false);
+}
+
+}  // namespace
+
+void add_run_command(CLI::App& app, std::function<int()>& chosen) {
+  const auto flags = std::make_shared<RunFlags>();
+  CLI::App& command = add_client_command(
+      app, "run", "Run an application on a replicated directory, or stand by to take it over",
+      chosen, [flags] { return run_as_host(*flags); }, flags);
+  // It has the password already.
+  if (volume::is_restarted_host())
+    command.get_option("--login")->transform([](const std::string&) { return std::string(); });
+  command.add_option("name", flags->host.name, "The volume. It is created if needed.")
+      ->type_name("NAME")
+      ->required()
+      ->check(database_name_problem);
+  command.add_option("directory", flags->directory, "An empty directory. It is created if needed.")
+      ->type_name("DIR")
+      ->required();
+  command
+      .add_option("command", flags->host.command,
+                  "After --: a program to run while this host owns the volume. If it ends by "
+                  "itself, quorate exits with its code.")
+      ->type_name("COMMAND");
+  command.add_flag("--import", flags->host.imports,
+                   "Copy the files of DIR into a new volume, verify them, and set the originals "
+                   "aside. If DIR is empty, wait until the volume exists.");
+  add_sync_options(command, *flags);
+  command
+      .add_option("--lease-ms", flags->lease_ms,
+                  "A standby takes over after this much silence. An owner that cannot reach the "
+                  "leader freezes its command a little earlier.")
+      ->type_name("MS")
+      ->transform(duration_in(DurationUnit::milliseconds))
+      ->default_str(std::to_string(flags->lease_ms))
+      ->check(CLI::Range(mount::kShortestLeaseMs, kLongestLeaseMs));
+  command
+      .add_option(
+          "--cache", flags->cache,
+          "Where to keep this host's copy of the volume. By default, below ~/.cache/quorate.")
+      ->type_name("DIR");
+}
+
+}  // namespace quorate

@@ -1,0 +1,29 @@
+// What `quorate run` is asked to do.
+#pragma once
+
+#include <filesystem>
+
+#include "clients/volume/host/response_relay.hpp"
+
+namespace quorate::volume {
+
+struct HostOptions {
+  std::string name = {};
+  std::filesystem::path directory = {};
+  // Empty for one in the user's cache directory.
+  std::filesystem::path cache = {};
+  mount::Millis lease = mount::kDefaultLease;
+  bool imports = false;
+  // False with `--sync response`.
+  bool calls_wait = true;
+  RelayOptions relay = {};
+  std::vector<std::string> local_patterns = {};
+  // Empty to mount only.
+  std::vector<std::string> command = {};
+  // Set if the working directory is in the volume, so that the command must enter it again.
+  std::filesystem::path working_directory = {};
+  // See StandbyOptions.
+  bool yields = false;
+};
+
+}  // namespace quorate::volume

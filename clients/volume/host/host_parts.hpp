@@ -1,0 +1,24 @@
+// What both halves of the ownership protocol work with.
+#pragma once
+
+#include "clients/volume/host/hosted_application.hpp"
+
+namespace quorate::volume {
+
+// They outlive those that use them. The lease is started, and must not be relied on.
+struct HostParts {
+  VolumeLink& link;
+  const mount::MountLease& lease;
+  HostedApplication& application;
+};
+
+// Has no effect unless this host is the owner. If it fails, the lease runs out instead.
+inline void release_volume(const HostParts& host) {
+  constexpr std::chrono::seconds kMaxReleaseTime{2};
+  [[maybe_unused]] const Result<StepOutcome> released = retry_until(
+      mount::Clock::now() + kMaxReleaseTime, mount::kRetryPause,
+      [&host] { return host.link.try_step({ReleaseStep{.mount = host.lease.owner().mount}}); },
+      [](const Error& error) { return !is_final(error); });
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,127 @@
+#include "clients/volume/host/host_process.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <limits>
+
+#include "clients/cpp/client_command.hpp"
+#include "clients/volume/host/host_restart.hpp"
+#include "clients/volume/host/local_application.hpp"
+#include "clients/volume/host/ownership.hpp"
+#include "clients/volume/host/standby.hpp"
+#include "clients/volume/host/volume_opening.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// Makes the paths absolute, and finds the mistakes that need no cluster.
+Result<void> prepare_host(ApiClient& server, HostOptions& options) {
+  if (auto resumed = resume_host(options, server.options); !resumed) return resumed;
+  const Result<std::filesystem::path> directory = VolumeMount::prepare(options.directory);
+  if (!directory) return fail(directory);
+  options.directory = *directory;
+  std::error_code ignored;
+  const std::filesystem::path working = std::filesystem::current_path(ignored);
+  if (!is_restarted_host() && std::ranges::mismatch(*directory, working).in1 == directory->end())
+    options.working_directory = working;
+  if (!options.imports) {
+    if (auto empty = check_hides_no_files(*directory); !empty) return empty;
+  }
+  const Result<VolumeCache> cache = VolumeCache::open(options.cache, *directory);
+  if (!cache) return fail(cache);
+  options.cache = cache->path;
+  const Result<std::shared_ptr<ClusterNodes>> nodes = server.nodes();
+  if (!nodes) return fail(nodes);
+  (*nodes)->members().keep_in(cache->path / "members", false);
+  return {};
+}
+
+class HostProcess {
+ public:
+  HostProcess(ApiClient& server, HostOptions options)
+      : server_(server), options_(std::move(options)) {}
+
+  // Returns the exit code.
+  int run() {
+    Result<OwnershipEnd> end = stand_by_and_own();
+    lease_.leave();
+    if (end && end->kind != OwnershipEnd::Kind::exited) {
+      options_.yields = end->kind == OwnershipEnd::Kind::moved;
+      application_.prepare_restart();
+      if (auto stopped = restart_host(options_, server_.options); !stopped) end = fail(stopped);
+    }
+    application_.prepare_exit(end.has_value());
+    return end ? end->exit_code : report_failure(end.error().message);
+  }
+
+ private:
+  Result<OwnershipEnd> stand_by_and_own() {
+    if (auto opened = open(); !opened) {
+      if (signals_.is_stop_requested()) return OwnershipEnd();
+      return fail(opened);
+    }
+    // From here on, even a host that stops has requests to finish.
+    signals_.set_cancelling(false);
+    const Result<bool> owns = standby_->wait_for_volume();
+    if (!owns) return fail(owns);
+    if (!*owns) return OwnershipEnd();
+    is_owner_ = true;
+    const TreeOptions tree{
+        .local_patterns = options_.local_patterns, .user = ::geteuid(), .group = ::getegid()};
+    return ownership_.emplace(parts(), follower_->into_tree(tree)).run();
+  }
+
+  Result<void> open() {
+    const StandbyOptions standing{.yields = options_.yields};
+    const VolumeOpening opening(options_, cluster_, application_);
+    if (options_.imports) {
+      if (auto imported = opening.import_files(server_); !imported) return imported;
+    }
+    Result<VolumeCache> cache = VolumeCache::open(options_.cache, options_.directory);
+    if (!cache) return fail(cache);
+    cache_ = std::move(*cache);
+    const Result<VolumeAddress> address = opening.find_or_create();
+    if (!address) return fail(address);
+    follower_ = create_follower(cache_, link_.emplace(cluster_, *address));
+    standby_.emplace(parts(), *follower_, standing);
+    return opening.persist([this] { return lease_.start([this] { return describe(); }); });
+  }
+
+  HostParts parts() { return {.link = *link_, .lease = lease_, .application = application_}; }
+
+  MountReport describe() const {
+    constexpr mount::Millis kMaxLag(std::numeric_limits<std::uint32_t>::max());
+    MountReport report{.directory = options_.directory, .mode = "exclusive", .databases = 1};
+    report.volume = link_->address().id;
+    if (!is_owner_) {
+      report.mode = "standby";
+      report.lag_ms = static_cast<std::uint32_t>(std::min(standby_->lag(), kMaxLag).count());
+    }
+    return report;
+  }
+
+  ApiClient& server_;
+  HostOptions options_;
+  child::SignalRelay& signals_ = child::SignalRelay::of_process();
+  LocalApplication application_{options_};
+  ClusterClient cluster_{*server_.nodes(), server_.options.authorization, signals_.is_cancelled()};
+  mount::MountLease lease_{cluster_, options_.lease};
+  VolumeCache cache_;
+  std::optional<ClusterVolume> link_;
+  std::unique_ptr<Follower> follower_;
+  std::optional<Standby> standby_;
+  std::optional<Ownership> ownership_;
+  std::atomic<bool> is_owner_ = false;
+};
+
+}  // namespace
+
+// Threads of libfuse may wait in the kernel for ever, so nothing is destroyed.
+void run_host(ApiClient& server, HostOptions options) {
+  if (auto prepared = prepare_host(server, options); !prepared)
+    std::_Exit(report_failure(prepared.error().message));
+  HostProcess process(server, std::move(options));
+  std::_Exit(process.run());
+}
+
+}  // namespace quorate::volume

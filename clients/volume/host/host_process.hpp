@@ -1,0 +1,12 @@
+// Puts the parts of `quorate run` together.
+#pragma once
+
+#include "clients/cpp/api_client.hpp"
+#include "clients/volume/host/host_options.hpp"
+
+namespace quorate::volume {
+
+// Ends the process with the command's exit code, or with 1 after a final error.
+[[noreturn]] void run_host(ApiClient& server, HostOptions options);
+
+}  // namespace quorate::volume

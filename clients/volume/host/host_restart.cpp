@@ -1,0 +1,70 @@
+#include "clients/volume/host/host_restart.hpp"
+
+#include <sys/mman.h>
+#include <sys/prctl.h>
+
+#include <array>
+#include <cstdlib>
+
+#include "clients/fuse/exec_arguments.hpp"
+#include "clients/fuse/signal_relay.hpp"
+#include "core/storage/file.hpp"
+#include "core/util/whole_number.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// The file has this, and then the texts, each with a NUL.
+struct RestartHead {
+  sigset_t first_blocked = {};
+  std::array<char, 16> process_name = {};
+  bool yields = false;
+};
+
+}  // namespace
+
+Result<void> restart_host(const HostOptions& options, const ClientOptions& client) {
+  const child::SignalRelay& signals = child::SignalRelay::of_process();
+  RestartHead head{.first_blocked = signals.hold_for_exec(), .yields = options.yields};
+  if (signals.is_stop_requested() || signals.has_relayed_stop()) return {};
+  ::prctl(PR_GET_NAME, head.process_name.data());
+  std::string bytes(reinterpret_cast<const char*>(&head), sizeof(head));
+  for (const std::string& text : {client.authorization, options.directory.native(),
+                                  options.cache.native(), options.working_directory.native()})
+    bytes += text + '\0';
+  const OwnedDescriptor file(::memfd_create("restart", 0));
+  if (::write(file.get(), bytes.data(), bytes.size()) != std::ssize(bytes))
+    return file_error("write", "the state for standing by again");
+  std::vector<std::string> variables = child::first_environment();
+  variables.push_back(child::kRestartVariable + ("=" + std::to_string(file.get())));
+  const child::ExecArguments arguments(child::read_terminated_texts("/proc/self/cmdline"),
+                                       std::move(variables));
+  arguments.execute("/proc/self/exe");
+  return file_error("execute", "/proc/self/exe");
+}
+
+bool is_restarted_host() {
+  return std::getenv(child::kRestartVariable) != nullptr;
+}
+
+Result<void> resume_host(HostOptions& options, ClientOptions& client) {
+  const char* const number = std::getenv(child::kRestartVariable);
+  if (number == nullptr) return {};
+  const OwnedDescriptor descriptor(whole_number<int>(number).value_or(-1));
+  std::ifstream file("/proc/self/fd/" + std::to_string(descriptor.get()));
+  RestartHead head;
+  file.read(reinterpret_cast<char*>(&head), sizeof(head));
+  std::getline(file, client.authorization, '\0');
+  for (auto* const path : {&options.directory, &options.cache, &options.working_directory}) {
+    std::string text;
+    std::getline(file, text, '\0');
+    *path = text;
+  }
+  if (!file) return fail(ErrorCode::io_error, "Cannot read the state for standing by again.");
+  options.yields = head.yields;
+  ::prctl(PR_SET_NAME, head.process_name.data());
+  child::SignalRelay::of_process().set_first_blocked(head.first_blocked);
+  return {};
+}
+
+}  // namespace quorate::volume

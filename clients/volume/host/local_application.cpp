@@ -1,0 +1,104 @@
+#include "clients/volume/host/local_application.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <cstdlib>
+
+#include "clients/fuse/mount_point.hpp"
+#include "clients/fuse/process_freezer.hpp"
+#include "clients/volume/host/volume_opening.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr std::chrono::seconds kWatchdogPause{1};
+constexpr std::chrono::seconds kMaxWriteBackTime{25};
+constexpr std::chrono::seconds kMaxKeeperExitTime{2};
+
+}  // namespace
+
+bool LocalApplication::poll_stop_request() {
+  // Writing back waits for a child of its own.
+  if (!is_writing_back_) command_.reap_others();
+  if (mount::Clock::now() >= next_report_) {
+    manager_.report_status(status_);
+    next_report_ = mount::Clock::now() + kWatchdogPause;
+  }
+  return signals_.is_stop_requested() || signals_.has_relayed_stop();
+}
+
+// A standby that runs the application itself is ready, or the machine would never finish booting.
+// Otherwise, the units that are ordered after it must find the directory mounted.
+void LocalApplication::announce(const std::string& status) {
+  if (std::exchange(status_, status) == status) return;
+  spdlog::info("{}", status);
+  if (is_mounted_ || !options_.command.empty()) {
+    manager_.report_ready(status);
+  } else {
+    manager_.report_status(status);
+  }
+}
+
+Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
+                                     std::function<std::chrono::milliseconds()> time_left) {
+  if (auto empty = check_hides_no_files(options_.directory); !empty) return empty;
+  if (!options_.relay.ports.empty()) {
+    Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
+    if (!relay) return fail(relay);
+    relay_ = std::move(*relay);
+  }
+  calls_.emplace(tree, shipper, options_.calls_wait);
+  if (auto mounted = mount_.start(options_.directory, *calls_); !mounted) return mounted;
+  is_mounted_ = true;
+  announce("Mounted on " + options_.directory.string());
+  if (options_.command.empty()) return {};
+  return command_.start({.words = options_.command,
+                         .open_files = open_files_,
+                         .lease_left = [time_left] { return time_left() - child::kFreezeTime; },
+                         .freezes = true,
+                         .fuse_device = mount_.device(),
+                         .directory = options_.working_directory});
+}
+
+Result<std::optional<int>> LocalApplication::poll() {
+  if (!command_.is_started()) {
+    if (is_terminated_ || signals_.is_stop_requested() || mount_.has_ended()) return EXIT_SUCCESS;
+    return std::nullopt;
+  }
+  if (!mount_.has_ended()) return command_.poll();
+  spdlog::error("{} was unmounted, so the command is killed.", options_.directory.string());
+  return EXIT_FAILURE;
+}
+
+void LocalApplication::terminate() {
+  is_terminated_ = true;
+  if (command_.is_started()) command_.terminate();
+}
+
+Result<void> LocalApplication::write_back() {
+  is_writing_back_ = true;
+  if (!is_mounted_ || mount_.has_ended() || mount_.flush(kMaxWriteBackTime)) return {};
+  return fail(ErrorCode::io_error, "The kernel has not written back the files that are mapped.");
+}
+
+bool LocalApplication::has_responses() {
+  return relay_ != nullptr && relay_->has_responses();
+}
+
+void LocalApplication::close() {
+  relay_.reset();
+  command_.wait(kMaxKeeperExitTime);
+  if (!options_.command.empty()) mount_.unmount();
+}
+
+void LocalApplication::prepare_exit(bool is_orderly) {
+  manager_.report_stopping();
+  if (!is_orderly) return;
+  if (!is_mounted_) {
+    mount::remove_dead_mount(options_.directory);
+  } else if (options_.command.empty()) {
+    mount_.unmount();
+  }
+}
+
+}  // namespace quorate::volume

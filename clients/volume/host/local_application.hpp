@@ -1,0 +1,54 @@
+// The HostedApplication of a real machine: a FUSE mount, a command under its keeper, the relay, and
+// reports to systemd.
+//
+// Threads: the main thread. It lives as long as the process.
+#pragma once
+
+#include "clients/fuse/leased_command.hpp"
+#include "clients/volume/host/host_options.hpp"
+#include "clients/volume/host/hosted_application.hpp"
+#include "clients/volume/kernel/volume_mount.hpp"
+#include "common/process/service_manager.hpp"
+
+namespace quorate::volume {
+
+class LocalApplication final : public HostedApplication {
+ public:
+  // The options outlive it. Create it before any other thread.
+  explicit LocalApplication(const HostOptions& options) : options_(options) {}
+
+  bool poll_stop_request() override;
+  void announce(const std::string& status) override;
+  Result<void> start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
+                     std::function<std::chrono::milliseconds()> time_left) override;
+  Result<std::optional<int>> poll() override;
+  void terminate() override;
+  void kill() override { command_.kill(); }
+  bool is_gone() override { return command_.is_gone(); }
+  Result<void> write_back() override;
+  bool has_responses() override;
+  // Without a command, the mount stays. Once it is dead, it keeps applications from continuing in
+  // the directory beneath.
+  void close() override;
+
+  // One of these comes last. Only an orderly exit uncovers the directory.
+  void prepare_exit(bool is_orderly);
+  void prepare_restart() const { ::setrlimit(RLIMIT_NOFILE, &open_files_); }
+
+ private:
+  const HostOptions& options_;
+  const ServiceManager manager_ = ServiceManager::take_from_environment();
+  const rlimit open_files_ = child::raise_open_files();
+  child::SignalRelay& signals_ = child::SignalRelay::of_process();
+  child::LeasedCommand command_{signals_};
+  std::optional<VolumeCalls> calls_;
+  VolumeMount mount_;
+  std::unique_ptr<ResponseRelay> relay_;
+  std::string status_ = "Starting.";
+  SteadyTime next_report_;
+  bool is_mounted_ = false;
+  bool is_terminated_ = false;
+  std::atomic<bool> is_writing_back_ = false;
+};
+
+}  // namespace quorate::volume

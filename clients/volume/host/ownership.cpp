@@ -1,0 +1,169 @@
+#include "clients/volume/host/ownership.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <thread>
+#include <utility>
+
+#include "clients/volume/kernel/wal_mending.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr mount::Millis kSupervisionPause{20};
+constexpr mount::Millis kTransitionPause{5};
+// From SIGTERM to SIGKILL in a move.
+constexpr std::chrono::seconds kMaxTerminationTime{30};
+// For each step of an orderly end.
+constexpr std::chrono::seconds kMaxFlushTime{30};
+// A frozen command cannot answer a request to stop.
+constexpr std::chrono::seconds kMaxFrozenStopTime{8};
+constexpr mount::Millis kMaxDrainTime{400};
+
+}  // namespace
+
+Ownership::Ownership(HostParts host, std::unique_ptr<VolumeTree> tree)
+    : host_(host),
+      tree_(std::move(tree)),
+      shipper_(create_shipper(*tree_, host.link,
+                              {.mount = host.lease.owner().mount,
+                               .on_failure = std::bind_front(&Ownership::note_failure, this)})) {}
+
+Result<OwnershipEnd> Ownership::run() {
+  Result<OwnershipEnd> end = serve();
+  const bool has_exited = end && end->kind == OwnershipEnd::Kind::exited;
+  if (end) {
+    if (const Result<void> flushed = flush(); !flushed) {
+      end = fail(flushed.error().code,
+                 "The last changes could not be committed. " + flushed.error().message);
+    }
+  }
+  abandon();
+  const std::optional<ShippingFailure> failed = failure();
+  host_.application.close();
+  release_volume(host_);
+  if (end || has_exited || !failed || !failed->is_volume_lost ||
+      host_.application.poll_stop_request())
+    return end;
+  spdlog::warn("{}", end.error().message);
+  return OwnershipEnd{.kind = OwnershipEnd::Kind::lost};
+}
+
+Result<OwnershipEnd> Ownership::serve() {
+  const auto mend = [this] { return mend_wals(*tree_); };
+  if (auto mended = run_beside(SteadyTime::max(), mend); !mended) return fail(mended);
+  if (auto valid = wait_until(SteadyTime::max(), [this] { return permit_.is_valid(); }); !valid)
+    return fail(valid);
+  if (host_.application.poll_stop_request()) return OwnershipEnd();
+  const auto time_left = [this] {
+    return obeys(VolumeRule::freeze_in_time) ? permit_.time_left() : mount::Millis(kLongestLeaseMs);
+  };
+  const ResponseGate gate(*shipper_, permit_);
+  if (auto started = host_.application.start(*tree_, *shipper_, gate, time_left); !started)
+    return fail(started);
+  return supervise();
+}
+
+Result<OwnershipEnd> Ownership::supervise() {
+  std::optional<SteadyTime> kill_at;
+  for (bool was_valid = true;; std::this_thread::sleep_for(kSupervisionPause)) {
+    if (auto tended = tend(); !tended) return fail(tended);
+    const Result<std::optional<int>> code = host_.application.poll();
+    if (!code) return fail(code);
+    if (code->has_value()) {
+      if (kill_at) break;
+      return OwnershipEnd{.exit_code = **code};
+    }
+    if (permit_.is_valid() != was_valid) {
+      was_valid = !was_valid;
+      host_.application.announce(was_valid ? "Continuing. This host still owns the volume."
+                                           : "Frozen until the lease is renewed.");
+    }
+    if (!kill_at && shipper_->state().is_move_requested) {
+      host_.application.announce("Moving the volume to another host.");
+      host_.application.terminate();
+      kill_at = mount::Clock::now() + kMaxTerminationTime;
+    } else if (kill_at && mount::Clock::now() >= *kill_at) {
+      spdlog::warn("The command has not ended {} s after SIGTERM, so it is killed.",
+                   kMaxTerminationTime.count());
+      break;
+    }
+  }
+  return OwnershipEnd{.kind = OwnershipEnd::Kind::moved};
+}
+
+Result<void> Ownership::flush() {
+  HostedApplication& application = host_.application;
+  const auto deadline = [] { return mount::Clock::now() + kMaxFlushTime; };
+  application.kill();
+  if (!obeys(VolumeRule::ship_before_release)) return {};
+  if (auto gone = wait_until(deadline(), [&] { return application.is_gone(); }); !gone) return gone;
+  if (auto written = run_beside(deadline(), [&] { return application.write_back(); }); !written)
+    return written;
+  const std::uint64_t ticket = shipper_->request_all();
+  if (auto sent = wait_until(deadline(), [&] { return shipper_->wait_for(ticket, {}); }); !sent)
+    return sent;
+  // A client that is too slow gets a reset.
+  [[maybe_unused]] const Result<void> drained =
+      wait_until(mount::Clock::now() + kMaxDrainTime, [&] { return !application.has_responses(); });
+  return {};
+}
+
+// In this order, neither a failed call nor the end of a connection reaches anybody.
+void Ownership::abandon() {
+  permit_.revoke();
+  host_.application.kill();
+  shipper_->release();
+}
+
+Result<void> Ownership::tend() {
+  if (const std::optional<ShippingFailure> failed = failure()) return fail(failed->error);
+  permit_.update(host_.lease, *shipper_);
+  const SteadyTime now = mount::Clock::now();
+  if (!host_.application.poll_stop_request() || permit_.is_valid()) {
+    give_up_at_.reset();
+  } else if (!give_up_at_) {
+    give_up_at_ = now + kMaxFrozenStopTime;
+  } else if (now >= *give_up_at_) {
+    return fail(ErrorCode::node_unavailable,
+                "The cluster does not respond, so this host stops without a last commit.");
+  }
+  return {};
+}
+
+Result<void> Ownership::wait_until(SteadyTime deadline, const std::function<bool()>& is_met) {
+  Result<void> tended;
+  const auto is_over = [&] {
+    tended = tend();
+    return !tended || is_met();
+  };
+  if (poll_until(deadline, kTransitionPause, is_over)) return tended;
+  return fail(ErrorCode::deadline_exceeded,
+              "The host has waited for them for " + std::to_string(kMaxFlushTime.count()) + " s.");
+}
+
+Result<void> Ownership::run_beside(SteadyTime deadline, const std::function<Result<void>()>& work) {
+  Result<void> result;
+  std::atomic<bool> is_done = false;
+  std::jthread worker([&] {
+    result = work();
+    is_done = true;
+  });
+  const Result<void> waited = wait_until(deadline, [&] { return is_done.load(); });
+  if (!waited) abandon();
+  worker.join();
+  return waited ? result : waited;
+}
+
+void Ownership::note_failure(const ShippingFailure& failure) {
+  permit_.revoke();
+  const std::lock_guard lock(mutex_);
+  failure_ = failure;
+}
+
+std::optional<ShippingFailure> Ownership::failure() const {
+  const std::lock_guard lock(mutex_);
+  return failure_;
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,101 @@
+#include "clients/volume/host/standby.hpp"
+
+#include <algorithm>
+#include <thread>
+
+namespace quorate::volume {
+namespace {
+
+constexpr mount::Millis kStandbyPause{125};
+constexpr mount::Millis kYieldTime{5'000};
+// After this long without the cluster, the shortest lease may have lapsed through no fault of its
+// owner, who then gets some time to renew it.
+constexpr mount::Millis kOutageTime{1'200};
+constexpr mount::Millis kGraceTime{3'000};
+
+}  // namespace
+
+Standby::Standby(HostParts host, Follower& follower, StandbyOptions options)
+    : host_(host),
+      follower_(follower),
+      checked_at_(options.started_at),
+      yields_until_(options.yields ? mount::Clock::now() + kYieldTime : SteadyTime()),
+      current_at_(mount::Clock::now()) {}
+
+Result<bool> Standby::wait_for_volume() {
+  const Result<bool> owns = follow_and_take();
+  if (has_tried_ && !owns.value_or(false)) release_volume(host_);
+  return owns;
+}
+
+Result<bool> Standby::follow_and_take() {
+  while (!host_.application.poll_stop_request()) {
+    const Result<bool> is_current = follower_.advance();
+    if (!is_current) return is_current;
+    note_outage();
+    if (!*is_current) {
+      if (lag() > kOutageTime && !has_announced_)
+        host_.application.announce("Standing by. The cache is catching up.");
+      continue;
+    }
+    current_at_ = mount::Clock::now();
+    // This also finds a takeover whose response was lost.
+    const VolumeState state = follower_.progress().state;
+    if (state.owner.mount == host_.lease.owner().mount) {
+      if (!state.is_importing) return true;
+      release_volume(host_);
+    }
+    const Result<bool> is_taken = try_to_take(state);
+    if (!is_taken || (*is_taken && !obeys(VolumeRule::catch_up_first))) return is_taken;
+    if (*is_taken) continue;
+    announce(state);
+    std::this_thread::sleep_for(kStandbyPause);
+  }
+  return false;
+}
+
+mount::Millis Standby::lag() const {
+  const SteadyTime due = current_at_.load() + kStandbyPause;
+  return std::max(std::chrono::floor<mount::Millis>(mount::Clock::now() - due), mount::Millis(0));
+}
+
+Result<bool> Standby::try_to_take(const VolumeState& state) {
+  if (state.is_importing || !host_.lease.is_valid()) return false;
+  if (state.owner.mount == 0) return mount::Clock::now() < yields_until_ ? false : send_take(false);
+  yields_until_ = {};
+  // A real attempt could wait out an outage in a paused node, and get there before the owner.
+  const Result<bool> has_lapsed = send_take(true);
+  if (!has_lapsed || !*has_lapsed) return has_lapsed;
+  note_outage();
+  return mount::Clock::now() < grace_until_ ? false : send_take(false);
+}
+
+Result<bool> Standby::send_take(bool is_probe) {
+  if (!is_probe) has_tried_ = true;
+  const Result<StepOutcome> outcome =
+      host_.link.try_step({TakeStep{.owner = host_.lease.owner(), .is_probe = is_probe}});
+  if (!outcome && is_final(outcome.error())) return fail(outcome);
+  return outcome && outcome->verdict == StepOutcome::Verdict::done;
+}
+
+void Standby::note_outage() {
+  const SteadyTime now = mount::Clock::now();
+  if (now > std::min(checked_at_, host_.lease.heard_at()) + kOutageTime)
+    grace_until_ = now + kGraceTime;
+  checked_at_ = now;
+}
+
+void Standby::announce(const VolumeState& state) {
+  std::string reason = "The volume has no owner.";
+  if (state.is_importing) {
+    reason =
+        "The volume's import is unfinished. If it was interrupted, repeat it with --import on the "
+        "host that has the files.";
+  } else if (state.owner.mount != 0) {
+    reason = "The volume's owner is on " + state.owner.host + ".";
+  }
+  host_.application.announce("Standing by. " + reason);
+  has_announced_ = true;
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,117 @@
+#include "clients/volume/host/volume_opening.hpp"
+
+#include <cstdlib>
+#include <fstream>
+
+#include "clients/cpp/client_command.hpp"
+#include "clients/fuse/mount_point.hpp"
+#include "clients/volume/copy/directory_import.hpp"
+#include "clients/volume/copy/originals.hpp"
+#include "common/secrets/small_files.hpp"
+#include "core/util/error_reason.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr mount::Millis kOpeningPause{250};
+constexpr std::chrono::seconds kOpeningAttemptTime{2};
+// Another host first creates an empty database, and then makes it a volume.
+constexpr std::chrono::seconds kMaxCreationTime{10};
+// In the cache: the name of the volume that it has held.
+constexpr const char* kHeldVolumeFile = "held-volume";
+
+Result<bool> hides_files(const std::filesystem::path& directory) {
+  return mount::has_dead_mount(directory) ? false : has_files(directory);
+}
+
+}  // namespace
+
+Result<void> check_hides_no_files(const std::filesystem::path& directory) {
+  const Result<bool> hides = hides_files(directory);
+  if (!hides) return fail(hides);
+  if (!*hides) return {};
+  return fail(ErrorCode::precondition_failed,
+              directory.string() +
+                  " is not empty, and the volume would hide its files. Add --import to copy them "
+                  "into a new volume, or move them away.");
+}
+
+Result<void> VolumeOpening::import_files(ApiClient& server) const {
+  const Result<bool> hides = hides_files(options_.directory);
+  if (!hides) return fail(hides);
+  if (!*hides) return {};
+  // This only waits for the cluster. The import has its own errors.
+  if (auto found = find(false); !found && application_.poll_stop_request()) return fail(found);
+  application_.announce("Importing " + options_.directory.string());
+  const std::jthread watch = repeat_in_background([this](const std::stop_token&) {
+    if (application_.poll_stop_request())
+      std::_Exit(report_failure("The import was interrupted. Run the same command to repeat it."));
+    return mount::Clock::now() + kOpeningPause;
+  });
+  return import_directory(server, {.name = options_.name,
+                                   .directory = options_.directory,
+                                   .cache = options_.cache,
+                                   .lease = options_.lease});
+}
+
+Result<VolumeAddress> VolumeOpening::find_or_create() const {
+  const std::filesystem::path note = options_.cache / kHeldVolumeFile;
+  std::string held;
+  std::ifstream(note) >> held;
+  if (held == options_.name) {
+    Result<VolumeAddress> found = find(false);
+    if (found || found.error().reason != ErrorReason::unknown_database) return found;
+    return fail(ErrorCode::not_found,
+                "The volume " + held +
+                    " was deleted, or this is another cluster. Restore it, or remove the cache " +
+                    options_.cache.string() + " to start with an empty volume.");
+  }
+  Result<VolumeAddress> found = options_.imports ? wait_for_import() : find(true);
+  if (!found) return found;
+  if (auto noted = replace_small_file(note, options_.name + '\n'); !noted) return fail(noted);
+  return found;
+}
+
+Result<void> VolumeOpening::persist(const std::function<Result<void>()>& attempt) const {
+  bool is_told = false;
+  return retry_until(SteadyTime::max(), kOpeningPause, attempt, [&](const Error& error) {
+    if (is_final(error) || application_.poll_stop_request()) return false;
+    if (!std::exchange(is_told, true))
+      application_.announce("Waiting for the cluster. " + error.message);
+    return true;
+  });
+}
+
+Result<VolumeAddress> VolumeOpening::find(bool may_create) const {
+  VolumeAddress address;
+  const Result<void> found = persist([&]() -> Result<void> {
+    const SteadyTime deadline = mount::Clock::now() + kOpeningAttemptTime;
+    const Result<FoundVolume> volume =
+        may_create ? find_or_create_volume(cluster_, options_.name, {}, deadline)
+                   : find_volume(cluster_, options_.name, deadline);
+    if (!volume) return fail(volume);
+    address = volume->address;
+    return {};
+  });
+  if (!found) return fail(found);
+  return address;
+}
+
+// An application that started on an empty volume would keep the host with the files from importing.
+Result<VolumeAddress> VolumeOpening::wait_for_import() const {
+  SteadyTime missing_at = mount::Clock::now();
+  const auto may_appear = [&](const Error& error) {
+    if (application_.poll_stop_request()) return false;
+    if (error.reason == ErrorReason::not_a_volume)
+      return mount::Clock::now() < missing_at + kMaxCreationTime;
+    if (error.reason != ErrorReason::unknown_database) return false;
+    missing_at = mount::Clock::now();
+    application_.announce(
+        "Standing by. There are no files to import here, so another host must create the volume. "
+        "To start with an empty one, omit --import.");
+    return true;
+  };
+  return retry_until(SteadyTime::max(), kOpeningPause, [this] { return find(false); }, may_appear);
+}
+
+}  // namespace quorate::volume
