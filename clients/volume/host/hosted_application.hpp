@@ -26,6 +26,8 @@ class HostedApplication {
                              std::function<std::chrono::milliseconds()> time_left) = 0;
   // Returns the exit code once the command has ended.
   virtual Result<std::optional<int>> poll() = 0;
+  // Called on any thread after each commit, so that held responses need not poll their gate.
+  virtual void note_commit() {}
   // Asks the command to end.
   virtual void terminate() = 0;
   // Afterwards, none of its processes runs any more code. May be called at any time, and again.

@@ -45,6 +45,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   if (!options_.relay.ports.empty()) {
     Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
     if (!relay) return fail(relay);
+    const std::lock_guard lock(relay_mutex_);
     relay_ = std::move(*relay);
   }
   calls_.emplace(tree, shipper, options_.calls_wait);
@@ -70,6 +71,11 @@ Result<std::optional<int>> LocalApplication::poll() {
   return EXIT_FAILURE;
 }
 
+void LocalApplication::note_commit() {
+  const std::lock_guard lock(relay_mutex_);
+  if (relay_ != nullptr) relay_->wake();
+}
+
 void LocalApplication::terminate() {
   is_terminated_ = true;
   if (command_.is_started()) command_.terminate();
@@ -86,7 +92,10 @@ bool LocalApplication::has_responses() {
 }
 
 void LocalApplication::close() {
-  relay_.reset();
+  {
+    const std::lock_guard lock(relay_mutex_);
+    relay_.reset();
+  }
   command_.wait(kMaxKeeperExitTime);
   if (!options_.command.empty()) mount_.unmount();
 }

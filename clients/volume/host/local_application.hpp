@@ -4,6 +4,8 @@
 // Threads: the main thread. It lives as long as the process.
 #pragma once
 
+#include <mutex>
+
 #include "clients/fuse/leased_command.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
@@ -22,6 +24,7 @@ class LocalApplication final : public HostedApplication {
   Result<void> start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
                      std::function<std::chrono::milliseconds()> time_left) override;
   Result<std::optional<int>> poll() override;
+  void note_commit() override;
   void terminate() override;
   void kill() override { command_.kill(); }
   bool is_gone() override { return command_.is_gone(); }
@@ -43,6 +46,8 @@ class LocalApplication final : public HostedApplication {
   child::LeasedCommand command_{signals_};
   std::optional<VolumeCalls> calls_;
   VolumeMount mount_;
+  // Guards changes of the pointer, and its use by other threads.
+  std::mutex relay_mutex_;
   std::unique_ptr<ResponseRelay> relay_;
   std::string status_ = "Starting.";
   SteadyTime next_report_;

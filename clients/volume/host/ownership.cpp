@@ -27,7 +27,8 @@ Ownership::Ownership(HostParts host, std::unique_ptr<VolumeTree> tree)
       tree_(std::move(tree)),
       shipper_(create_shipper(*tree_, host.link,
                               {.mount = host.lease.owner().mount,
-                               .on_failure = std::bind_front(&Ownership::note_failure, this)})) {}
+                               .on_failure = std::bind_front(&Ownership::note_failure, this),
+                               .on_commit = [this] { host_.application.note_commit(); }})) {}
 
 Result<OwnershipEnd> Ownership::run() {
   Result<OwnershipEnd> end = serve();

@@ -38,7 +38,7 @@ class RelayedConnection {
 
   bool is_over() const;
   bool has_responded() const { return responses_.is_over(); }
-  std::optional<std::uint64_t> held_ticket() const { return responses_.held_ticket(); }
+  bool is_held() const { return responses_.is_held(); }
 
  private:
   static constexpr std::uint64_t kApplicationBit = 1ULL << 63;

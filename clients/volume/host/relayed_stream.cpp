@@ -23,7 +23,7 @@ RelayedStream::RelayedStream(RelayEndpoint& source, RelayEndpoint& target, const
 }
 
 bool RelayedStream::advance() {
-  held_ticket_.reset();
+  is_held_ = false;
   if (target_.is_broken) return false;
   const bool has_read = read();
   return write() || has_read;
@@ -52,7 +52,7 @@ bool RelayedStream::write() {
   if (chunks_.empty() || !target_.is_writable) return false;
   Chunk& chunk = chunks_.front();
   if (gate_ != nullptr && !gate_->lets_pass(chunk.ticket)) {
-    held_ticket_ = chunk.ticket;
+    is_held_ = true;
     return false;
   }
   if (chunk.bytes.empty()) {

@@ -32,8 +32,8 @@ class RelayedStream {
   bool advance();
   // Whether its end has passed. If the source was reset, closing the target passes that on.
   bool is_over() const { return has_read_end_ && chunks_.empty(); }
-  // Returns the ticket that the gate has refused in the last call.
-  std::optional<std::uint64_t> held_ticket() const { return held_ticket_; }
+  // Whether the gate was closed in the last call.
+  bool is_held() const { return is_held_; }
 
  private:
   struct Chunk {
@@ -50,7 +50,7 @@ class RelayedStream {
   const ResponseGate* const gate_;
   std::deque<Chunk> chunks_;
   std::size_t buffered_bytes_;
-  std::optional<std::uint64_t> held_ticket_;
+  bool is_held_ = false;
   bool has_read_end_ = false;
 };
 

@@ -6,9 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <condition_variable>
 #include <map>
-#include <mutex>
 #include <set>
 #include <thread>
 
@@ -22,9 +20,8 @@ constexpr std::size_t kMaxRelayEvents = 128;
 // Of the listeners and the wake-up. Connections have the keys after these.
 constexpr std::uint64_t kListenerKey = 0;
 constexpr std::uint64_t kWakeKey = 1;
-constexpr int kAcceptPauseMs = 50;
-constexpr std::chrono::milliseconds kGateWaitTime{100};
-constexpr std::chrono::milliseconds kClosedGatePause{10};
+// No event tells of a renewed lease, or of free descriptors.
+constexpr std::chrono::milliseconds kRelayRetryPause{20};
 
 // Each takes two descriptors, and half of all are left for the cache and the cluster.
 std::size_t max_relayed_connections() {
@@ -46,20 +43,22 @@ class EpollRelay final : public ResponseRelay {
       listeners_.push_back(std::move(*listener));
     }
     if (!is_watching) return fail(ErrorCode::io_error, "The relay cannot use epoll.");
-    gate_thread_ = std::jthread(std::bind_front(&EpollRelay::watch_gate, this));
-    socket_thread_ = std::jthread(std::bind_front(&EpollRelay::serve, this));
+    thread_ = std::jthread(std::bind_front(&EpollRelay::serve, this));
     return {};
   }
 
   bool has_responses() const override { return responding_ != 0; }
+  void wake() const override { ::eventfd_write(wake_.get(), 1); }
 
  private:
-  void wake() const { ::eventfd_write(wake_.get(), 1); }
-
   void serve(const std::stop_token& stop) {
     const std::stop_callback on_stop(stop, [this] { wake(); });
     while (!stop.stop_requested()) {
       wait_for_events();
+      if (const SteadyTime now = SteadyTime::clock::now(); now >= retry_at_) {
+        active_.merge(std::exchange(held_, {}));
+        retry_at_ = now + kRelayRetryPause;
+      }
       for (const std::uint64_t key : std::exchange(active_, {})) advance(key);
       if (std::exchange(has_backlog_, false)) {
         for (std::size_t port = 0; port < listeners_.size(); ++port) accept_clients(port);
@@ -69,7 +68,8 @@ class EpollRelay final : public ResponseRelay {
 
   void wait_for_events() {
     std::array<epoll_event, kMaxRelayEvents> events{};
-    const int idle_ms = has_backlog_ ? kAcceptPauseMs : -1;
+    const int idle_ms =
+        has_backlog_ || !held_.empty() ? static_cast<int>(kRelayRetryPause.count()) : -1;
     const int count =
         ::epoll_wait(poller_.get(), events.data(), events.size(), active_.empty() ? idle_ms : 0);
     for (const epoll_event& event :
@@ -80,7 +80,7 @@ class EpollRelay final : public ResponseRelay {
       } else if (key == kWakeKey) {
         eventfd_t wakes = 0;
         ::eventfd_read(wake_.get(), &wakes);
-        active_.merge(std::exchange(held_, {}));
+        retry_at_ = {};
       } else if (const auto found = connections_.find(key); found != connections_.end()) {
         found->second.note(event);
         active_.insert(key);
@@ -116,27 +116,8 @@ class EpollRelay final : public ResponseRelay {
       connections_.erase(key);
     } else if (has_more) {
       active_.insert(key);
-    } else if (const std::optional<std::uint64_t> ticket = connection.held_ticket()) {
+    } else if (connection.is_held()) {
       held_.insert(key);
-      const std::lock_guard lock(mutex_);
-      awaited_ = std::min(*ticket, awaited_.value_or(*ticket));
-      has_ticket_.notify_one();
-    }
-  }
-
-  void watch_gate(const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
-    while (has_ticket_.wait(lock, stop, [this] { return awaited_.has_value(); }) &&
-           !stop.stop_requested()) {
-      const std::uint64_t ticket = *awaited_;
-      lock.unlock();
-      const bool has_passed = gate_.lets_pass(ticket, kGateWaitTime);
-      if (!has_passed) std::this_thread::sleep_for(kClosedGatePause);
-      lock.lock();
-      if (!has_passed && awaited_ == ticket) continue;
-      // The connections that are still held then name their tickets again.
-      awaited_.reset();
-      wake();
     }
   }
 
@@ -147,21 +128,16 @@ class EpollRelay final : public ResponseRelay {
   const OwnedDescriptor wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   std::atomic<std::size_t> responding_ = 0;
 
-  // Only the sockets' thread uses these.
+  // Only the thread uses these.
   std::vector<OwnedDescriptor> listeners_;
   std::map<std::uint64_t, RelayedConnection> connections_;
   std::set<std::uint64_t> active_;
   std::set<std::uint64_t> held_;
   std::uint64_t last_key_ = kWakeKey;
   bool has_backlog_ = false;
+  SteadyTime retry_at_;
 
-  std::mutex mutex_;
-  std::condition_variable_any has_ticket_;
-  // The earliest ticket that is held. Guarded by the mutex.
-  std::optional<std::uint64_t> awaited_;
-
-  std::jthread gate_thread_;
-  std::jthread socket_thread_;
+  std::jthread thread_;
 };
 
 }  // namespace

@@ -1,6 +1,5 @@
 // Relays TCP connections to the application, and passes its responses through a ResponseGate. One
-// thread serves all connections, and another waits for the gate. Clients beyond the limit wait in
-// the kernel's backlog.
+// thread serves all connections. Clients beyond the limit wait in the kernel's backlog.
 //
 // Threads: any.
 #pragma once
@@ -22,6 +21,8 @@ class ResponseRelay {
   // Closes the ports, and resets the connections.
   virtual ~ResponseRelay() = default;
 
+  // Makes it try the gate again at once.
+  virtual void wake() const = 0;
   // Whether any client has yet to get the end of its stream.
   virtual bool has_responses() const = 0;
 };

@@ -68,7 +68,8 @@ Result<VolumeAddress> VolumeOpening::find_or_create() const {
   }
   Result<VolumeAddress> found = options_.imports ? wait_for_import() : find(true);
   if (!found) return found;
-  if (auto noted = replace_small_file(note, options_.name + '\n'); !noted) return fail(noted);
+  ::unlink(note.c_str());
+  if (auto noted = write_new_file(note, options_.name + '\n'); !noted) return fail(noted);
   return found;
 }
 
