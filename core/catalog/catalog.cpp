@@ -18,12 +18,14 @@ void fields(auto& visit, Like<DatabaseRecord> auto& m) {
 namespace {
 
 constexpr std::uint8_t kCatalogVersion = 1;
+// Written only where there is a volume, because release 0.4 refuses it.
+constexpr std::uint8_t kCatalogVersionOfVolumes = 2;
 
 template <typename... T>
-std::string encode_versioned(const T&... values) {
+std::string encode_versioned(bool has_volumes, const T&... values) {
   Encoder out;
-  wire::Writer writer(out);
-  writer(kCatalogVersion, values...);
+  wire::Writer writer(out, has_volumes ? wire::kVersionOfVolumes : 0);
+  writer(has_volumes ? kCatalogVersionOfVolumes : kCatalogVersion, values...);
   return out.take();
 }
 
@@ -31,13 +33,13 @@ template <typename... T>
 Result<void> decode_versioned(std::string_view bytes, T&... values) {
   Decoder in(bytes);
   const auto version = in.get<std::uint8_t>();
-  if (version > kCatalogVersion) {
+  if (version > kCatalogVersionOfVolumes) {
     return fail(ErrorCode::corrupt,
                 "The catalog of databases is of a later release of Quorate. Upgrade this node.");
   }
-  wire::Reader reader(in);
+  wire::Reader reader(in, version == kCatalogVersionOfVolumes ? wire::kVersionOfVolumes : 0);
   reader(values...);
-  if (version == kCatalogVersion && !in.failed() && in.at_end()) return {};
+  if (version >= kCatalogVersion && !in.failed() && in.at_end()) return {};
   return fail(ErrorCode::corrupt, "The catalog of databases is damaged.");
 }
 
@@ -67,8 +69,9 @@ DatabasePage Catalog::page(const DatabaseFilter& filter) const {
   } else if (!filter.name.empty()) {
     take(find(filter.name));
   } else {
-    for (auto name = names_.upper_bound(filter.after);
-         name != names_.end() && page.databases.size() <= limit; ++name)
+    const auto& names = filter.only_volumes ? volumes_ : names_;
+    for (auto name = names.upper_bound(filter.after);
+         name != names.end() && page.databases.size() <= limit; ++name)
       take(find(name->second));
   }
   page.has_more = page.databases.size() > limit;
@@ -115,7 +118,8 @@ Result<void> Catalog::create(const CatalogChange& change) {
                 .created_index = position_.index,
                 .created_ms = change.clock_ms,
                 .max_bytes = change.max_bytes.value_or(0),
-                .has_webhooks = change.has_webhooks.value_or(false)},
+                .has_webhooks = change.has_webhooks.value_or(false),
+                .is_volume = change.is_volume.value_or(false)},
        .created = position_,
        .last = position_});
   return {};
@@ -134,12 +138,18 @@ Result<void> Catalog::update(const CatalogChange& change) {
   }
   info.max_bytes = change.max_bytes.value_or(info.max_bytes);
   info.has_webhooks = change.has_webhooks.value_or(info.has_webhooks);
+  info.is_volume = change.is_volume.value_or(info.is_volume);
+  volumes_.erase(info.name);
+  if (info.is_volume && !info.name.empty()) volumes_.emplace(info.name, info.id);
   return {};
 }
 
 // An unknown id is remembered too, because its creation may still be on its way.
 void Catalog::drop(DatabaseId id) {
-  if (auto record = records_.extract(id)) names_.erase(record.mapped().info.name);
+  if (auto record = records_.extract(id)) {
+    names_.erase(record.mapped().info.name);
+    volumes_.erase(record.mapped().info.name);
+  }
   if (dropped_.insert(id).second) drop_order_.push_back(id);
   if (drop_order_.size() <= kMaxDropped) return;
   dropped_.erase(drop_order_.front());
@@ -157,11 +167,15 @@ Result<void> Catalog::check_free(const std::string& name) const {
 void Catalog::add(DatabaseRecord record) {
   const DatabaseId id = record.info.id;
   if (!record.info.name.empty()) names_.emplace(record.info.name, id);
+  if (record.info.is_volume && !record.info.name.empty()) volumes_.emplace(record.info.name, id);
   records_.emplace(id, std::move(record));
 }
 
 std::string Catalog::encode() const {
-  return encode_versioned(position_, records_, std::vector(drop_order_.begin(), drop_order_.end()));
+  const bool has_volumes =
+      std::ranges::any_of(records_, [](const auto& each) { return each.second.info.is_volume; });
+  return encode_versioned(has_volumes, position_, records_,
+                          std::vector(drop_order_.begin(), drop_order_.end()));
 }
 
 Result<Catalog> Catalog::decode(std::string_view bytes) {
@@ -176,7 +190,7 @@ Result<Catalog> Catalog::decode(std::string_view bytes) {
 }
 
 std::string encode(const CatalogChange& change) {
-  return encode_versioned(change);
+  return encode_versioned(change.is_volume.has_value(), change);
 }
 
 Result<CatalogChange> decode_catalog_change(std::string_view bytes) {

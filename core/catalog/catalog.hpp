@@ -64,6 +64,8 @@ class Catalog {
   Position position_;
   std::map<DatabaseId, DatabaseRecord> records_;
   std::map<std::string, DatabaseId, std::less<>> names_;
+  // Those of them that are volumes.
+  std::map<std::string, DatabaseId, std::less<>> volumes_;
   std::unordered_set<DatabaseId> dropped_;
   // The same ids, oldest first.
   std::deque<DatabaseId> drop_order_;

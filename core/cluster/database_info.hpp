@@ -24,12 +24,14 @@ struct DatabaseInfo {
   std::uint64_t created_index = 0;
   // Unix time.
   std::int64_t created_ms = 0;
-  // The size that writes must not exceed. 0: no limit.
+  // The size that writes must not exceed. 0: no limit. For a volume, it counts the files' bytes.
   std::uint64_t max_bytes = 0;
   // Whether a new leader has to look for webhooks in it.
   bool has_webhooks = false;
   // Its size on the leader. Set only in a DatabasePage.
   std::uint64_t bytes = 0;
+  // Set before the file gets a volume's mark, so that lists need not open it.
+  bool is_volume = false;
 
   bool operator==(const DatabaseInfo&) const = default;
 };
@@ -53,6 +55,8 @@ struct CatalogChange {
   std::optional<bool> has_webhooks = {};
   // Unix time, set by the leader.
   std::int64_t clock_ms = 0;
+  // The first one upgrades the cluster's format. A leader of release 0.4 ignores it.
+  std::optional<bool> is_volume = {};
 };
 
 // Selects databases other than `main`, in the order of their names.
@@ -65,6 +69,8 @@ struct DatabaseFilter {
   std::uint32_t limit = 1;
   // Only these, unless this is nullopt.
   std::optional<std::vector<DatabaseId>> ids = {};
+  // Not with `name` or `ids`. A leader of release 0.4 ignores it.
+  bool only_volumes = false;
 };
 
 struct DatabasePage {
@@ -73,6 +79,9 @@ struct DatabasePage {
   // The size of `main` on the leader.
   std::uint64_t main_bytes = 0;
 };
+
+// Returns how large the database's file may become; 0 for no limit.
+std::uint64_t max_file_bytes(const DatabaseInfo& info);
 
 // Accepts 1 to 128 letters, digits, '.', '_' and '-' that can be the name of a database file in any
 // directory, `main` included. Error: malformed_request, which says what is wrong.

@@ -47,6 +47,7 @@ std::string to_text(Instance instance) {
 }
 
 constexpr std::string_view kDatabasesLine = "databases\n";
+constexpr std::string_view kVolumesLine = "databases volumes\n";
 
 std::string to_text(const Membership& membership) {
   std::string text;
@@ -57,7 +58,7 @@ std::string to_text(const Membership& membership) {
     if (member.out) text += ",out";
     text += ' ' + (member.peer.empty() ? "-" : member.peer) + '\n';
   }
-  if (membership.has_databases) text += kDatabasesLine;
+  if (membership.has_databases) text += membership.has_volumes ? kVolumesLine : kDatabasesLine;
   return text;
 }
 
@@ -98,7 +99,8 @@ bool parse_flags(std::string flags, Member& member) {
 Result<Membership> parse_membership(std::string_view text) {
   Membership membership;
   while (!text.empty()) {
-    if (text == kDatabasesLine) {
+    if (text == kDatabasesLine || text == kVolumesLine) {
+      membership.has_volumes = text == kVolumesLine;
       membership.has_databases = true;
       break;
     }

@@ -41,6 +41,8 @@ struct Membership {
   // The log may have entries of other databases than `main`, which release 0.3 cannot read. Never
   // taken back. It is kept here because witnesses and new members also get the membership.
   bool has_databases = false;
+  // The same for volumes and release 0.4. Set only together with `has_databases`.
+  bool has_volumes = false;
   bool operator==(const Membership&) const = default;
 
   const Member* find(const NodeId& id) const;
@@ -55,7 +57,7 @@ struct Membership {
 // Formats one line per member: `id instance flags peer`. The instance is hexadecimal, the flags are
 // words joined by commas (voter or learner, witness, preferred, out), and - stands for no peer
 // address. This form is used in log entries, in _cluster_meta and on the wire. A last line
-// `databases` stands for Membership::has_databases.
+// `databases` stands for Membership::has_databases, and `databases volumes` for both flags.
 std::string to_text(const Membership& membership);
 // Errors: corrupt.
 Result<Membership> parse_membership(std::string_view text);

@@ -33,6 +33,8 @@ enum class QueryKind : std::uint8_t {
   history,
   // Reads pages for a mount: see core/pages/page_query.hpp.
   pages,
+  // Reads a volume: see core/volumes/volume_results.hpp. Only once all members know volumes.
+  volume,
 };
 
 // Shows these tables as they were at an earlier index, from their history. The statement must read

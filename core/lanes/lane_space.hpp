@@ -15,7 +15,7 @@ class LaneSpace final : public SpaceForWrites {
  public:
   LaneSpace(SpaceKeeper& disks, const EngineReplica& engine) : disks_(disks), engine_(engine) {}
 
-  // [any] See DatabaseInfo::max_bytes.
+  // [any] See max_file_bytes().
   void set_limit(std::uint64_t max_bytes) { max_bytes_ = max_bytes; }
 
   bool is_full() const override { return disks_.is_full(); }

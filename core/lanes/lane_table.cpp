@@ -347,7 +347,7 @@ void LaneTable::attach(DatabaseId id, std::unique_ptr<Lane> lane) {
   slot.used_us = host_.node.now_us();
   // From here on, the node passes each change of these on to the lane.
   opened.set_mode(host_.cluster.mode);
-  if (const auto record = host_.catalog.find(id)) opened.set_limit(record->info.max_bytes);
+  if (const auto record = host_.catalog.find(id)) opened.set_limit(max_file_bytes(record->info));
   if (const Index awaited = host_.checkpoints.awaited_of(id)) opened.flush_through(awaited);
   if (slot.is_dropped) opened.drop();
   const Index given = slot.given;

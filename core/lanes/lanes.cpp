@@ -154,7 +154,7 @@ void Lanes::change_catalog(const Entry& entry) {
   const bool has_existed = catalog_.last_of(id) != 0;
   Result<void> result = catalog_.apply(entry);
   if (const auto record = catalog_.find(id)) {
-    if (const auto lane = table_.find(id, false)) (*lane)->set_limit(record->info.max_bytes);
+    if (const auto lane = table_.find(id, false)) (*lane)->set_limit(max_file_bytes(record->info));
   } else if (has_existed) {
     table_.drop(id);
     checkpoints_.forget(id);

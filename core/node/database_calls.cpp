@@ -135,6 +135,7 @@ void DatabaseCalls::change_catalog(CatalogChange change, std::int64_t deadline_u
         fail(ErrorCode::malformed_request, "The database main cannot be changed or deleted."));
   if (!lanes_.has_databases() && change.kind != CatalogChange::Kind::create)
     return done(fail(database_gone()));
+  const bool with_volumes = change.is_volume.has_value();
   auto propose = [this, change = std::move(change),
                   done = std::move(done)](Result<WriteReceipt> upgraded) mutable {
     if (!upgraded) return done(fail(upgraded));
@@ -144,21 +145,24 @@ void DatabaseCalls::change_catalog(CatalogChange change, std::int64_t deadline_u
                                done(DatabasePage{.databases = {std::move(*database)}});
                              });
   };
-  lanes_.has_databases() ? propose(WriteReceipt{}) : upgrade(deadline_us, std::move(propose));
+  if (lanes_.has_databases() && !with_volumes) return propose(WriteReceipt{});
+  upgrade(with_volumes, deadline_us, std::move(propose));
 }
 
-void DatabaseCalls::upgrade(std::int64_t deadline_us,
+void DatabaseCalls::upgrade(bool with_volumes, std::int64_t deadline_us,
                             std::move_only_function<void(Result<WriteReceipt>)> done) {
-  node_.post([this, deadline_us, done = std::move(done)]() mutable {
+  node_.post([this, with_volumes, deadline_us, done = std::move(done)]() mutable {
     if (main_.format() == ContentFormat::rows) {
       return done(
           fail(ErrorCode::node_unavailable,
                "The cluster still has the format of release 0.2. Finish its upgrade first."));
     }
-    router_.submit({.kind = EntryKind::membership,
-                    .change = MemberCall{.member = {}, .allows_databases = true},
-                    .deadline_us = deadline_us,
-                    .done = std::move(done)});
+    router_.submit(
+        {.kind = EntryKind::membership,
+         .change =
+             MemberCall{.member = {}, .allows_databases = true, .allows_volumes = with_volumes},
+         .deadline_us = deadline_us,
+         .done = std::move(done)});
   });
 }
 

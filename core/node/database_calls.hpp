@@ -1,5 +1,5 @@
 // Answers the calls about the catalog, mounts and databases other than `main`, as leader. Only the
-// upgrade before the first creation involves the writer thread of `main`.
+// upgrade before the first creation, or before a volume, involves the writer thread of `main`.
 //
 // Threads: any. All members return immediately.
 #pragma once
@@ -37,7 +37,8 @@ class DatabaseCalls {
   Result<void> check_permission(const Call& call) const;
   void serve_in_lane(Lane& lane, Call call, std::int64_t deadline_us, Answer done) const;
   void change_catalog(CatalogChange change, std::int64_t deadline_us, Answer done);
-  void upgrade(std::int64_t deadline_us, std::move_only_function<void(Result<WriteReceipt>)> done);
+  void upgrade(bool with_volumes, std::int64_t deadline_us,
+               std::move_only_function<void(Result<WriteReceipt>)> done);
   void list(DatabaseFilter filter, Answer done);
 
   const NodeRuntime& node_;

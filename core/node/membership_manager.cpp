@@ -7,7 +7,7 @@
 namespace quorate {
 Result<Membership> MembershipManager::changed(const Membership& before,
                                               const MemberCall& change) const {
-  if (change.allows_databases) return with_databases(before);
+  if (change.allows_databases) return with_databases(before, change.allows_volumes);
   Membership next = before;
   const Member* present = before.find(change.member.id);
   if (change.remove) {
@@ -56,24 +56,30 @@ Result<Membership> MembershipManager::changed(const Membership& before,
 }
 
 // A member that is away may come back with an earlier release, and could not read the log then.
-Result<Membership> MembershipManager::with_databases(Membership membership) const {
-  if (std::exchange(membership.has_databases, true)) return membership;
+Result<Membership> MembershipManager::with_databases(Membership membership,
+                                                     bool with_volumes) const {
+  if (with_volumes ? membership.has_volumes : membership.has_databases) return membership;
+  membership.has_databases = true;
+  membership.has_volumes = with_volumes;
+  const auto knows = with_volumes ? &AppliedReport::knows_volumes : &AppliedReport::knows_databases;
+  const std::string novelty = with_volumes ? "volume" : "database besides main";
   for (const Member& member : membership.members) {
     if (member.id == node_.id() || !node_.keeps(Rule::databases_need_all_members)) continue;
     const auto report = cluster_.reports.find(member.id);
     const bool has_reported = report != cluster_.reports.end();
     const bool is_here = node_.reaches(member.id);
-    if (is_here && has_reported && report->second.knows_databases) continue;
+    if (is_here && has_reported && report->second.*knows) continue;
     // A new leader gets the reports within a moment.
     const bool is_early = is_here && !has_reported;
-    return fail(Error{
-        .code = is_early ? ErrorCode::no_leader : ErrorCode::node_unavailable,
-        .message = "The first database besides main changes the cluster's format, so every node "
-                   "must run a release that knows it. Node " +
-                   member.id +
-                   (is_here && has_reported ? " runs an earlier one. Upgrade it first."
-                                            : " does not respond. Start it, or remove it."),
-        .node = member.id});
+    return fail(
+        Error{.code = is_early ? ErrorCode::no_leader : ErrorCode::node_unavailable,
+              .message = "The first " + novelty +
+                         " changes the cluster's format, so every node "
+                         "must run a release that knows it. Node " +
+                         member.id +
+                         (is_here && has_reported ? " runs an earlier one. Upgrade it first."
+                                                  : " does not respond. Start it, or remove it."),
+              .node = member.id});
   }
   return membership;
 }

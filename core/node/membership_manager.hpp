@@ -72,7 +72,7 @@ class MembershipManager final : public MemberChanges {
 
  private:
   void submit_change(Member member);
-  Result<Membership> with_databases(Membership membership) const;
+  Result<Membership> with_databases(Membership membership, bool with_volumes) const;
   bool has_live_majority(const Membership& membership) const;
   bool is_caught_up(const NodeId& member_id, const Raft::PeerView& peer, Index last_index) const;
   // Whether a data node's writer thread has sent no report for so long that its disk probably

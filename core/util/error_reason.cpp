@@ -8,10 +8,26 @@ namespace quorate {
 namespace {
 
 // In the order of ErrorReason.
-constexpr auto kReasonNames = std::to_array<std::string_view>(
-    {"", "syntax", "several_statements", "no_statement", "unknown_column", "datatype_mismatch",
-     "read_only", "cancelled", "", "", "unknown_database", "database_exists", "database_full", "",
-     "pages_stale", "pages_interrupted", "database_replaced", "database_owned"});
+constexpr auto kReasonNames = std::to_array<std::string_view>({"",
+                                                               "syntax",
+                                                               "several_statements",
+                                                               "no_statement",
+                                                               "unknown_column",
+                                                               "datatype_mismatch",
+                                                               "read_only",
+                                                               "cancelled",
+                                                               "",
+                                                               "",
+                                                               "unknown_database",
+                                                               "database_exists",
+                                                               "database_full",
+                                                               "",
+                                                               "pages_stale",
+                                                               "pages_interrupted",
+                                                               "database_replaced",
+                                                               "database_owned",
+                                                               "not_a_volume",
+                                                               "database_is_volume"});
 
 std::string line_prefix(std::size_t line) {
   return "Line " + std::to_string(line) + ": ";

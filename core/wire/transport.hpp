@@ -93,6 +93,8 @@ struct AppliedReport {
   bool fetches_databases = false;
   // It has no usable copy of some database other than `main`.
   bool lacks_databases = false;
+  // Like `knows_databases`.
+  bool knows_volumes = true;
 };
 
 // From the leader to a data node whose copy differs from the majority's: re-sync from a snapshot.
@@ -210,6 +212,8 @@ struct MemberCall {
   bool remove = false;
   // Sets Membership::has_databases instead. Only a leader makes such a call, for itself.
   bool allows_databases = false;
+  // With that, also sets Membership::has_volumes.
+  bool allows_volumes = false;
 };
 struct RestoreEnd {
   // Unique. A restore that is retried with the same token happens only once.

@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 20};
+const WireVersions kWireVersions{.oldest = 13, .newest = 21};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -113,6 +113,8 @@ void fields(auto& visit, Like<ReleaseBatch> auto& m) {
 void fields(auto& visit, Like<AppliedReport> auto& m) {
   visit(m.applied, m.durable, m.digest, m.state, m.doubt, m.is_short_of_space, m.free_bytes,
         m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>)
+    m.knows_volumes = visit.version() >= kVersionOfVolumes;
   if (visit.version() >= 20) {
     return visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases,
                  m.lacks_databases);
@@ -202,10 +204,12 @@ void fields(auto& visit, Like<CatalogCall> auto& m) {
 }
 void fields(auto& visit, Like<DatabasesCall> auto& m) {
   visit(m.filter.name, m.filter.after, m.filter.limit, m.filter.ids);
+  if (visit.version() >= kVersionOfVolumes) visit(m.filter.only_volumes);
 }
 void fields(auto& visit, Like<MountReport> auto& m) {
   visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,
         m.silent_ms);
+  if (visit.version() >= kVersionOfVolumes) visit(m.volume);
 }
 void fields(auto& visit, Like<MountsCall> auto& m) {
   visit(m.report, m.id);

@@ -46,7 +46,7 @@ inline constexpr ErrorCode kLast<ErrorCode> = ErrorCode::internal;
 template <>
 inline constexpr ErrorReason kLast<ErrorReason> = ErrorReason{UINT8_MAX};
 template <>
-inline constexpr QueryKind kLast<QueryKind> = QueryKind::pages;
+inline constexpr QueryKind kLast<QueryKind> = QueryKind::volume;
 template <>
 inline constexpr NodeState kLast<NodeState> = NodeState::removed;
 template <>
@@ -257,12 +257,16 @@ void fields(auto& visit, Like<Entry> auto& m) {
   visit(m.payload);
 }
 
+inline constexpr std::uint8_t kVersionOfVolumes = 21;
+
 void fields(auto& visit, Like<DatabaseInfo> auto& m) {
   visit(m.id, m.name, m.created_index, m.created_ms, m.max_bytes, m.has_webhooks, m.bytes);
+  if (visit.version() >= kVersionOfVolumes) visit(m.is_volume);
 }
 
 void fields(auto& visit, Like<CatalogChange> auto& m) {
   visit(m.kind, m.id, m.name, m.max_bytes, m.has_webhooks, m.clock_ms);
+  if (visit.version() >= kVersionOfVolumes) visit(m.is_volume);
 }
 
 }  // namespace quorate::wire

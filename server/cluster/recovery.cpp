@@ -241,7 +241,8 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
     if (auto done = (*log)->set_identity(identity); !done) return done;
     const Membership membership{
         .members = {member},
-        .has_databases = kept.further.has_value() || kept.meta.membership.has_databases};
+        .has_databases = kept.further.has_value() || kept.meta.membership.has_databases,
+        .has_volumes = kept.meta.membership.has_volumes};
     if (auto done = (*log)->install(kept.meta.applied, membership); !done) return done;
     return without_log || kept.further ? Result<void>() : copy_entries(kept.log, **log);
   };

@@ -1,5 +1,5 @@
-// Keeps processes of earlier releases out of a cluster that has further databases: they could read
-// neither its log nor its messages. Thread-safe.
+// Keeps processes of earlier releases out of a cluster that has further databases or volumes: they
+// could read neither its log nor its messages. Thread-safe.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@ namespace quorate {
 
 class ReleaseGate {
  public:
-  // Closes the gate for good if the membership has further databases.
+  // Closes the gate for good if the membership has either.
   void follow(const Membership& membership);
 
   // Error: identity_mismatch, which says what to do.
@@ -27,6 +27,7 @@ class ReleaseGate {
   // Guards all members below.
   mutable std::mutex mutex_;
   bool is_closed_ = false;
+  bool has_volumes_ = false;
   std::map<NodeId, Result<void>> candidates_;
 };
 

@@ -57,7 +57,7 @@ std::uint64_t number_in(SQLite::Database& database, const char* sql) {
 std::uint64_t checked_id(SQLite::Database& database) {
   const std::uint64_t format = number_in(database, "PRAGMA user_version");
   const bool is_confirmed = format == number_in(database, "PRAGMA application_id");
-  if (format > kDatabasesFormat && is_confirmed) throw_later_format(database, as_signed(format));
+  if (format > kVolumesFormat && is_confirmed) throw_later_format(database, as_signed(format));
   if (!is_format_of_pages(as_signed(format)) || !is_confirmed)
     throw_damage("it is not a state database");
   return number_in(database, "SELECT id FROM state");

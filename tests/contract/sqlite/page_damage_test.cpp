@@ -49,9 +49,9 @@ TEST_CASE("sqlite: a database of a later release is refused, and left as it was"
   const TemporaryDirectory directory;
   const fs::path file = closed_copy(directory);
   SQLite::Database(file.string(), SQLite::OPEN_READWRITE)
-      .exec("UPDATE _cluster_meta SET format = 5");
+      .exec("UPDATE _cluster_meta SET format = 6");
   SQLite::Database(file.string() + "-state", SQLite::OPEN_READWRITE)
-      .exec("PRAGMA user_version = 5; PRAGMA application_id = 5");
+      .exec("PRAGMA user_version = 6; PRAGMA application_id = 6");
   const std::string before = bytes_of(file);
   const Error error = open_engine("sqlite", {.uri = file.string()}).error();
   CHECK(error.code == ErrorCode::identity_mismatch);
