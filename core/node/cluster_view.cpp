@@ -96,7 +96,7 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   node.engine = report.engine;
   node.engine_version = report.engine_version;
   node.applied_index = follower.applied.value_or(report.applied.index);
-  node.digest = is_known ? to_string(report.digest) : "";
+  node.digest = is_known ? to_string(follower.applied ? follower.digest : report.digest) : "";
   node.url = report.api_url;
   node.lag = view.commit - std::min(view.commit, is_known ? node.applied_index : node.match_index);
   const bool has_reported = is_viewer || (is_known && follower.applied);

@@ -388,7 +388,7 @@ void DbNode::receive(Message message) {
       std::holds_alternative<CatalogCopy>(message.body))
     return lanes_.receive(std::move(message));
   if (const auto* report = std::get_if<AppliedReport>(&message.body)) {
-    followers_.note_report(message.from, report->applied.index, report->is_stopping,
+    followers_.note_report(message.from, report->applied.index, report->digest, report->is_stopping,
                            node_.now_us());
   }
   auto* reply = std::get_if<CallReply>(&message.body);

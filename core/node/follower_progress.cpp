@@ -13,13 +13,14 @@ void FollowerProgress::note_commit(Index commit, std::int64_t now_us) {
     commits_.pop_front();
 }
 
-void FollowerProgress::note_report(const NodeId& follower, Index applied, bool is_stopping,
-                                   std::int64_t now_us) {
+void FollowerProgress::note_report(const NodeId& follower, Index applied, Digest digest,
+                                   bool is_stopping, std::int64_t now_us) {
   const std::lock_guard lock(mutex_);
   const auto [found, is_first] = followers_.try_emplace(follower);
   Follower& known = found->second;
   if (!is_first && !known.applied && !commits_.empty()) known.goal = commits_.back().commit;
   known.applied = applied;
+  known.digest = digest;
   known.reported_us = now_us;
   known.is_stopping = is_stopping;
 }

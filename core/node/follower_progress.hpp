@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "core/consensus/types.hpp"
+#include "core/util/digest.hpp"
 
 namespace quorate {
 
@@ -21,7 +22,8 @@ class FollowerProgress {
 
   // Call this periodically, in any role.
   void note_commit(Index commit, std::int64_t now_us);
-  void note_report(const NodeId& follower, Index applied, bool is_stopping, std::int64_t now_us);
+  void note_report(const NodeId& follower, Index applied, Digest digest, bool is_stopping,
+                   std::int64_t now_us);
   // Its connection has closed, so its process may have been replaced by one that has less.
   void note_gone(const NodeId& follower);
 
@@ -31,6 +33,8 @@ class FollowerProgress {
     // From its latest report, which may be lower than an earlier one. nullopt: it has sent none on
     // its present connection.
     std::optional<Index> applied = {};
+    // As of `applied`.
+    Digest digest = {};
     std::int64_t reported_us = 0;
     bool is_stopping = false;
   };
