@@ -15,6 +15,7 @@
 #include "core/history/history_commands.hpp"
 #include "core/history/undo_commands.hpp"
 #include "core/pages/page_step.hpp"
+#include "core/volumes/volume_step.hpp"
 
 namespace quorate {
 
@@ -32,7 +33,7 @@ struct UnreadableCommand {
 // A struct, so that transaction.hpp can declare it without including every command.
 struct Command {
   using Body = std::variant<SettingsCommand, NoteCommand, StageUndoCommand, UndoCommand, PageStep,
-                            UnreadableCommand>;
+                            volume::VolumeStep, UnreadableCommand>;
   Body body;
 };
 

@@ -5,16 +5,6 @@
 namespace quorate {
 namespace {
 
-void put_owner(Encoder& out, const PageOwner& owner) {
-  out.put(owner.mount);
-  out.put(owner.lease_ms);
-  out.put(std::string_view(owner.host));
-}
-
-PageOwner get_owner(Decoder& in) {
-  return {.mount = in.get<MountId>(), .lease_ms = in.get<std::uint32_t>(), .host = in.get_string()};
-}
-
 Digest get_progress(Decoder& in) {
   return {.high = in.get<std::uint64_t>(), .low = in.get<std::uint64_t>()};
 }
@@ -61,6 +51,16 @@ std::string_view first_blob_in(const std::vector<Value>& values) {
 }
 
 }  // namespace
+
+void put_owner(Encoder& out, const PageOwner& owner) {
+  out.put(owner.mount);
+  out.put(owner.lease_ms);
+  out.put(std::string_view(owner.host));
+}
+
+PageOwner get_owner(Decoder& in) {
+  return {.mount = in.get<MountId>(), .lease_ms = in.get<std::uint32_t>(), .host = in.get_string()};
+}
 
 std::string encode(const PageOwner& owner) {
   Encoder out;

@@ -96,6 +96,9 @@ Result<PageStep> decode_page_step(std::string_view bytes);
 // Error: io_error.
 Result<PageOutcome> decode_page_outcome(std::string_view bytes);
 
+void put_owner(Encoder& out, const PageOwner& owner);
+PageOwner get_owner(Decoder& in);
+
 // Appends what encode() returns.
 void put_page_step(Encoder& out, const PageStep& step);
 // Returns the size of that, without copying the pages.

@@ -48,6 +48,7 @@ Result<QueryResult> read_with(Reader& reader, const Query& query) {
   if (query.kind == QueryKind::statement) return reader.query(query);
   if (query.kind == QueryKind::history) return read_history_with(reader, query);
   if (query.kind == QueryKind::pages) return reader.read_pages(query);
+  if (query.kind == QueryKind::volume) return reader.read_volume(query);
   Result<SchemaDescription> schema = reader.describe_tables(query.sql, query.deadline);
   if (!schema) return fail(schema);
   if (auto permitted = keep_readable(reader, *schema, query); !permitted) return fail(permitted);

@@ -61,6 +61,11 @@ class Reader {
     return fail(ErrorCode::not_supported, "This engine has no pages that could be mounted.");
   }
 
+  // The same for the kind `volume`. Additional error: precondition_failed (not_a_volume).
+  virtual Result<QueryResult> read_volume(const Query&) {
+    return fail(ErrorCode::not_supported, "This engine has no volumes.");
+  }
+
   // Freezes what this reader sees at the current committed position until unpin(), and returns that
   // position.
   virtual Result<Position> pin() {

@@ -37,7 +37,7 @@ struct InodeRow {
   std::int64_t accessed_ns = 0;
   std::int64_t modified_ns = 0;
   std::int64_t changed_ns = 0;
-  // In a WAL of SQLite, the offset at which its last commit frame ends; otherwise 0.
+  // In a WAL of SQLite with blank checksums, where its last commit frame ends; otherwise 0.
   std::uint64_t wal_commit_end = 0;
   // Of a symbolic link.
   std::string target = {};

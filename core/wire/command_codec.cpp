@@ -15,7 +15,7 @@ namespace quorate {
 namespace {
 
 // Each command has a spell(), which passes its arguments to `out`, a function that reads them, and
-// a line in kCommandFormats. An argument is a Value, or a view or PageStep that stands for a BLOB.
+// a line in kCommandFormats. An argument is a Value, or a view or step that stands for a BLOB.
 // A reader may move from the arguments only if it succeeds.
 using DecodedCommand = std::optional<Command::Body>;
 
@@ -114,6 +114,18 @@ DecodedCommand read_page_command(std::vector<Value>& arguments) {
   return std::move(*step);
 }
 
+void spell(auto& out, const volume::VolumeStep& step) {
+  out(step);
+}
+
+DecodedCommand read_volume_command(std::vector<Value>& arguments) {
+  const Blob* const blob = argument_at<Blob>(arguments, 0);
+  if (blob == nullptr) return std::nullopt;
+  Result<volume::VolumeStep> step = volume::decode_volume_step(blob->bytes);
+  if (!step) return std::nullopt;
+  return std::move(*step);
+}
+
 void spell(auto& out, const UnreadableCommand& command) {
   out.verbatim(command.arguments);
 }
@@ -131,6 +143,7 @@ constexpr auto kCommandFormats = std::to_array<CommandFormat>({
     {"stage_undo", read_stage_undo_command},
     {"undo", read_undo_command},
     {"write_pages", read_page_command, UnreadableCommand::Topic::pages},
+    {"write_volume", read_volume_command},
 });
 static_assert(kCommandFormats.size() + 1 == std::variant_size_v<Command::Body>);
 
@@ -161,6 +174,7 @@ class ArgumentWriter {
     out_.put(static_cast<std::uint32_t>(page_step_bytes(step)));
     put_page_step(out_, step);
   }
+  void write(const volume::VolumeStep& step) { write(std::string_view(encode(step))); }
 
   Encoder& out_;
 };
@@ -175,6 +189,13 @@ class ArgumentCounter {
   void count(const Value& value) { bytes_ += size_of(value); }
   void count(std::string_view blob) { bytes_ += sizeof(Value) + blob.size(); }
   void count(const PageStep& step) { bytes_ += sizeof(Value) + page_step_bytes(step); }
+  void count(const volume::VolumeStep& step) {
+    bytes_ += sizeof(step);
+    if (const auto* const commit = std::get_if<volume::CommitStep>(&step.action)) {
+      for (const volume::Change& change : commit->changes)
+        bytes_ += sizeof(change) + change_bytes(change);
+    }
+  }
 
   std::size_t bytes_ = 0;
 };

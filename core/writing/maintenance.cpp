@@ -47,7 +47,8 @@ bool is_maintenance(const Transaction& transaction) {
   if (is_continuation(transaction)) return false;
   const std::vector<Statement>& statements = transaction.statements;
   if (has_commands(transaction)) {
-    return statements.size() == 1 && is_undo(transaction) &&
+    return statements.size() == 1 &&
+           (is_undo(transaction) || first_command<volume::VolumeStep>(transaction) != nullptr) &&
            (!transaction.rights || transaction.rights->everywhere(Access::write));
   }
   if (statements.empty() || statements.size() > 2 || statements.back().repetition) return false;

@@ -19,6 +19,7 @@
 #include "engines/sqlite/read/checked_reader.hpp"
 #include "engines/sqlite/read/sqlite_cursor.hpp"
 #include "engines/sqlite/schema/schema.hpp"
+#include "engines/sqlite/volumes/volume_schema.hpp"
 #include "engines/sqlite/write/writer.hpp"
 
 namespace quorate {
@@ -290,7 +291,13 @@ Result<Position> SqliteEngine::backup(const std::filesystem::path& target) {
 }
 
 Result<void> SqliteEngine::accept(const std::filesystem::path& file) {
-  return guarded([&] { return accept_database(file, file_->is_plain); });
+  return guarded([&] {
+    if (volume::is_volume_file(file)) {
+      SQLite::Database database = open_without_log(file);
+      throw_if_failed(volume::check_volume_schema(database));
+    }
+    return accept_database(file, file_->is_plain);
+  });
 }
 
 Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,

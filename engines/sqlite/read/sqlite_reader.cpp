@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/runtime/task_end.hpp"
+#include "core/util/error_reason.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/footprint.hpp"
@@ -22,6 +23,7 @@
 #include "engines/sqlite/read/page_reader.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/schema/table_descriptions.hpp"
+#include "engines/sqlite/volumes/volume_reader.hpp"
 
 namespace quorate {
 namespace {
@@ -156,6 +158,7 @@ struct SqliteReader::Session {
   std::optional<int> known_version;
   // Some table descriptions of that version, keyed by the requested name.
   std::map<std::string, TableDescription> descriptions = {};
+  std::optional<volume::VolumeReader> volume_reader = {};
 };
 
 void DatabaseFile::note_inode() {
@@ -426,6 +429,32 @@ Result<QueryResult> SqliteReader::read_pages(const Query& query) {
       pages_ = std::make_unique<PageReader>(std::move(copy));
     }
     return pages_->read(*asked);
+  });
+}
+
+Result<QueryResult> SqliteReader::read_volume(const Query& query) {
+  if (query.rights && !query.rights->everywhere(Access::read))
+    return fail(ErrorCode::not_permitted, "A volume requires the permission to read all tables.");
+  const Result<volume::VolumeRead> asked = volume::volume_read_in(query);
+  if (!asked) return fail(asked);
+  return guarded([&]() -> Result<QueryResult> {
+    Session& reading = session();
+    const GuardedRequest request(reading.connection.guard(), file_->limits_of(query));
+    const Session::ReadTransaction transaction(reading);
+    const std::uint64_t index = reading.position().index;
+    const std::shared_ptr<CommittedCopy> copy = file_->committed;
+    if (copy && !reading.volume_reader)
+      reading.volume_reader.emplace(reading.connection.database(), *copy);
+    // The rows from before a restore must not go out with the epoch after it.
+    if (!copy || file_->generation != generation_) {
+      return fail(ErrorCode::node_unavailable, ErrorReason::database_not_open,
+                  "The volume is being replaced. Retry shortly.");
+    }
+    auto result = guarded([&]() -> Result<QueryResult> {
+      return to_rows(reading.volume_reader->read(*asked), index);
+    });
+    if (const auto& refusal = reading.connection.guard().refusal()) return fail(*refusal);
+    return result;
   });
 }
 

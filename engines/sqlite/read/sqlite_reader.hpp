@@ -69,6 +69,7 @@ class SqliteReader : public ContentReader {
   std::optional<SchemaDescription> try_cached_description(const std::string& table) override;
   Result<HistoryPage> read_history(const HistoryQuery& query) override;
   Result<QueryResult> read_pages(const Query& query) override;
+  Result<QueryResult> read_volume(const Query& query) override;
   Result<Position> pin() override;
   void unpin() override;
   Result<ContentDigest> content_digest() override;

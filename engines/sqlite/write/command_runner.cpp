@@ -103,6 +103,13 @@ Result<StatementResult> handle_command(const UndoCommand& command, const Command
   return result;
 }
 
+Result<StatementResult> handle_command(const volume::VolumeStep& step,
+                                       const CommandContext& context) {
+  if (context.rights)
+    return fail(ErrorCode::not_permitted, "Only an admin of the database may write to a volume.");
+  return to_result(context.volume_writer.run(step));
+}
+
 Result<StatementResult> handle_command(const UnreadableCommand& command,
                                        const CommandContext& context) {
   if (context.is_applications && command.topic != UnreadableCommand::Topic::history)

@@ -8,6 +8,7 @@
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/pages/history_store.hpp"
+#include "engines/sqlite/volumes/volume_writer.hpp"
 
 namespace quorate {
 
@@ -23,6 +24,7 @@ struct CommandContext {
   ResultBudget& budget;
   // Lasts from one step of a transaction to the next. Null when a transaction begins.
   std::shared_ptr<NetChanges>& staged;
+  volume::VolumeWriter& volume_writer;
   // See kApplicationsSqlite.
   bool is_applications = false;
 };

@@ -6,7 +6,10 @@
 #include "core/data/turn_step.hpp"
 #include "core/pages/mount_rules.hpp"
 #include "core/util/error_reason.hpp"
+#include "core/volumes/volume_results.hpp"
+#include "core/writing/maintenance.hpp"
 #include "engines/sqlite/pages/mount_notes.hpp"
+#include "engines/sqlite/volumes/volume_schema.hpp"
 
 namespace quorate {
 namespace {
@@ -18,6 +21,11 @@ std::unexpected<Error> owned_by(const PageOwner& owner) {
                   "run `quorate db release`.");
 }
 
+std::unexpected<Error> only_for_volume_owner() {
+  return fail(ErrorCode::precondition_failed, ErrorReason::database_is_volume,
+              "The database is a volume, so only `quorate run` may write to it.");
+}
+
 }  // namespace
 
 MountWrites::MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history)
@@ -25,9 +33,29 @@ MountWrites::MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history)
   if (!copy.layout().is_plain()) return;
   epoch_ = stored_epoch(copy.history().store(), copy.row().cluster_id);
   owner_ = stored_owner(copy.history().store());
+  may_be_volume_ = true;
 }
 
-Result<void> MountWrites::admit(const Transaction& transaction) const {
+bool MountWrites::is_volume() {
+  if (!may_be_volume_) return false;
+  std::string first_page;
+  draft_.read(1, first_page);
+  may_be_volume_ = volume::has_volume_mark(first_page);
+  return may_be_volume_;
+}
+
+Result<void> MountWrites::admit(const Transaction& transaction) {
+  if (first_command<volume::VolumeStep>(transaction) != nullptr) {
+    may_be_volume_ = draft_.layout().is_plain();
+    if (may_be_volume_ && (owner_.mount == 0 || is_volume())) return {};
+    return fail(volume::not_a_volume("The database is not a volume, and is in use."));
+  }
+  if (!transaction.statements.empty() && is_volume()) {
+    const bool keeps_rows = has_commands(transaction)
+                                ? first_command<NoteCommand>(transaction) != nullptr
+                                : is_maintenance(transaction);
+    return keeps_rows ? Result<void>() : only_for_volume_owner();
+  }
   // Commands only change notes, because a database with an owner has no history.
   if (owner_.mount == 0 || has_commands(transaction) || transaction.statements.empty()) return {};
   return owned_by(owner_);
@@ -42,6 +70,7 @@ Result<TransactionResult> MountWrites::run(const Transaction& command,
   const PageStep* const step = page_step_in(command);
   if (step == nullptr) return fail(malformed_page_step());
   if (is_continuation(command) != open_.has_value()) return fail(transaction_not_open());
+  if (!open_ && is_volume()) return only_for_volume_owner();
   Open& open = open_ ? *open_ : open_.emplace(PageIntake(draft_));
   const PageStepHead& head = step->head;
   PageOutcome outcome{.digest = draft_.digest(), .owner = owner_};

@@ -24,8 +24,9 @@ class MountWrites {
   // If the open batch has such steps, ends it and returns the SQLite version to seal it with.
   std::optional<std::uint32_t> seal();
 
-  // Error: database_owned, unless the transaction may run although it is not a mount's.
-  Result<void> admit(const Transaction& transaction) const;
+  // Error: database_owned or database_is_volume, unless the transaction may run although it is not
+  // a mount's.
+  Result<void> admit(const Transaction& transaction);
 
  private:
   struct Open {
@@ -39,12 +40,15 @@ class MountWrites {
   Result<void> take_pages(Open& open, const PageStep& step, const PrepareLimits& limits);
   Result<void> change_owner(Open& open, const PageStepHead& head, const Transaction& command);
   Result<void> check_no_history() const;
+  bool is_volume();
 
   Draft& draft_;
   BatchHistory& history_;
   std::uint64_t epoch_ = 0;
-  // As of the last sealed batch.
+  // As of the last sealed batch. It has no meaning in a volume.
   PageOwner owner_;
+  // Spares other databases from reading their mark for each transaction.
+  bool may_be_volume_ = false;
   std::optional<Open> open_;
 };
 

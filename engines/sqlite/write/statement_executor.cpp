@@ -33,7 +33,8 @@ StatementExecutor::StatementExecutor(Connection& connection, PageCopy& copy, Row
       session_(session),
       schema_memory_(connection.handle()),
       settle_(connection.database(), "SAVEPOINT _cluster_settle"),
-      settled_(connection.database(), "RELEASE _cluster_settle") {}
+      settled_(connection.database(), "RELEASE _cluster_settle"),
+      volume_writer_(connection.database(), copy, recorder.history()) {}
 
 void StatementExecutor::begin_transaction() {
   inserted_before_undone_.reset();
@@ -98,6 +99,7 @@ Result<StatementResult> StatementExecutor::run_recorded(const Statement& stateme
                                              .rights = transaction.rights,
                                              .budget = budget,
                                              .staged = staged_,
+                                             .volume_writer = volume_writer_,
                                              .is_applications = application_indexes_.has_value()})
           : run_statement(statement, transaction.rights, limits, budget);
   if (result) {

@@ -92,6 +92,7 @@ class StatementExecutor {
   RowWatch::Mark rows_before_undone_;
   // See CommandContext.
   std::shared_ptr<NetChanges> staged_;
+  volume::VolumeWriter volume_writer_;
 };
 
 }  // namespace quorate

@@ -129,11 +129,8 @@ Result<BatchOutcome> Writer::prepare_step(const Transaction& step, const Prepare
   if (goes_on && !has_open_turn_) return fail(ErrorCode::internal, "No transaction is open.");
   if (is_page_command(step)) return attempt([&] { return prepare_pages(step, limits); });
   if (goes_on && !session_) return fail(transaction_not_open());
-  if (auto admitted = mounts_.admit(step); !admitted) {
-    discard_batch();
-    return fail(admitted);
-  }
   return attempt([&]() -> Result<BatchOutcome> {
+    if (auto admitted = mounts_.admit(step); !admitted) return fail(admitted);
     if (!goes_on) begin(limits);
     Result<TransactionResult> done = session_->runner().run_step(step, limits);
     if (!done) done.error() = own_damage(std::move(done.error()));

@@ -1,0 +1,89 @@
+#include "engines/sqlite/volumes/volume_schema.hpp"
+
+#include <SQLiteCpp/Database.h>
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "core/storage/disk.hpp"
+#include "core/volumes/volume_results.hpp"
+#include "engines/sqlite/pages/page_layout.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// "Qvol", as the file's application id.
+constexpr std::uint32_t kVolumeMark = 0x5176'6f6c;
+constexpr std::size_t kApplicationIdField = 68;
+// As its user version. Any change of the texts below needs a new one.
+constexpr int kVolumeSchemaVersion = 1;
+
+// A block's bytes have a table of their own. So the keys stay dense, and SQLite overwrites a block
+// in place, which leaves only the bytes that differ for the log.
+constexpr auto kVolumeSchema = std::to_array<const char*>({
+    "CREATE TABLE volume (id INTEGER PRIMARY KEY, version INT, horizon INT, last_inode INT, files "
+    "INT, bytes INT, is_importing INT, epoch INT, owner BLOB, is_move_requested INT, last_commit "
+    "INT) STRICT",
+    "CREATE TABLE inodes (id INTEGER PRIMARY KEY, version INT, mode INT, uid INT, gid INT, size "
+    "INT, accessed_ns INT, modified_ns INT, changed_ns INT, wal_commit_end INT, target BLOB, "
+    "attributes BLOB) STRICT",
+    "CREATE INDEX inodes_by_version ON inodes (version)",
+    "CREATE TABLE names (directory INT, name BLOB, version INT, inode INT, PRIMARY KEY (directory, "
+    "name)) STRICT, WITHOUT ROWID",
+    "CREATE INDEX names_by_version ON names (version)",
+    "CREATE TABLE blocks (inode INT, number INT, version INT, checksum INT, content INT, PRIMARY "
+    "KEY (inode, number)) STRICT, WITHOUT ROWID",
+    "CREATE INDEX blocks_by_version ON blocks (version)",
+    "CREATE TABLE contents (id INTEGER PRIMARY KEY, bytes BLOB) STRICT",
+    "CREATE TABLE cuts (version INTEGER PRIMARY KEY, inode INT, start INT, stop INT) STRICT",
+    "CREATE INDEX cuts_by_place ON cuts (inode, start, stop)",
+    "CREATE TABLE tombstones (version INTEGER PRIMARY KEY, change BLOB) STRICT",
+});
+
+bool has_exact_schema(SQLite::Database& database) {
+  SQLite::Statement definitions(database, "SELECT sql FROM main.sqlite_master");
+  std::size_t count = 0;
+  for (; definitions.executeStep(); ++count) {
+    const std::string sql = definitions.getColumn(0).getString();
+    if (std::ranges::find(kVolumeSchema, sql) == kVolumeSchema.end()) return false;
+  }
+  return count == kVolumeSchema.size();
+}
+
+}  // namespace
+
+bool has_volume_mark(std::string_view first_page) {
+  return first_page.size() >= kHeaderBytes &&
+         field_at(first_page, kApplicationIdField) == kVolumeMark;
+}
+
+bool is_volume_file(const std::filesystem::path& file) {
+  const auto opened = system_disk().open(file, Disk::Access::read);
+  std::string header;
+  return opened && (*opened)->read(0, kHeaderBytes, header) && has_volume_mark(header);
+}
+
+bool has_no_schema(SQLite::Database& database) {
+  return database.execAndGet("SELECT count(*) FROM main.sqlite_master").getInt() == 0;
+}
+
+void create_volume_schema(SQLite::Database& database) {
+  for (const char* sql : kVolumeSchema) database.exec(sql);
+  database.exec("PRAGMA main.application_id = " + std::to_string(kVolumeMark));
+  database.exec("PRAGMA main.user_version = " + std::to_string(kVolumeSchemaVersion));
+}
+
+Result<void> check_volume_schema(SQLite::Database& database) {
+  if (database.execAndGet("PRAGMA main.application_id").getUInt() != kVolumeMark)
+    return fail(not_a_volume("The database is not a volume."));
+  const int version = database.execAndGet("PRAGMA main.user_version").getInt();
+  if (version != kVolumeSchemaVersion) {
+    return fail(not_a_volume("The volume has format " + std::to_string(version) +
+                             ", which this release of Quorate does not know."));
+  }
+  if (has_exact_schema(database)) return {};
+  return fail(not_a_volume("Another program has changed the schema of the volume."));
+}
+
+}  // namespace quorate::volume
