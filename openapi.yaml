@@ -159,9 +159,9 @@ tags:
   - name: Databases
     description: Create, fork, import and delete the databases of a cluster
   - name: Pages
-    description: Read and write a database's pages, as `quorate mount` does for an application's own SQLite
+    description: Read and write a database's pages or a volume's files, as `quorate mount` and `quorate run` do
   - name: Mounts
-    description: See the running mounts, and renew their leases
+    description: See the running mounts and the hosts of volumes, and renew their leases
   - name: Access
     description: Decide who may use the cluster, and for what
   - name: Cluster
@@ -1880,6 +1880,8 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/MountConflict'
         '412':
           $ref: '#/components/responses/HistoryOrMount'
         '413':
@@ -3848,6 +3850,240 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/volume/query:
+    post:
+      tags: [Pages]
+      operationId: postVolumeQuery
+      x-permission: all_tables
+      summary: Read a volume
+      description: |
+        Returns a volume's state, and with it changes, checksums, blocks or a directory. The read is linearizable, and
+        all of it is as of one index. A response holds about 2 MiB.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseId'
+        - $ref: '#/components/parameters/PagesTimeoutMs'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        description: The query, encoded as in `docs/internals/formats.md`.
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: The reply, encoded as in `docs/internals/formats.md`.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NotAVolume'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/volume:
+    get:
+      tags: [Pages]
+      operationId: getVolume
+      x-permission: database_admin
+      summary: Describe a volume
+      description: Returns the volume's size, its owner and its standbys.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The volume.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/VolumeInfo'
+              example:
+                name: wiki
+                id: 9f3c51d07be2a441
+                files: 1204
+                bytes: 73400320
+                max_bytes: null
+                version: 52110
+                is_importing: false
+                is_move_requested: false
+                owner: {id: 5f3a9c0e7b21d846, host: web1, directory: /var/lib/wiki, lag_ms: 0, is_silent: false}
+                standbys: []
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NotAVolume'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+    post:
+      tags: [Pages]
+      operationId: postVolume
+      x-permission: database_admin
+      summary: Write to a volume
+      description: |
+        Runs one step of `quorate run`: it makes a volume of a database without tables, takes it, commits up to 4 MiB of
+        changes, releases it, asks its owner to leave, or frees space. Each step is safe to repeat. A step with the wrong
+        owner, epoch or version also gets 200: its outcome has the verdict.
+
+        The first volume changes the cluster's format. It gets 503 until every member runs a release that has volumes.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseId'
+        - $ref: '#/components/parameters/PagesTimeoutMs'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        description: The step, encoded as in `docs/internals/formats.md`.
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: The outcome, encoded as in `docs/internals/formats.md`.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NotAVolume'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/SqlRefused'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/volumes:
+    get:
+      tags: [Mounts]
+      operationId: getVolumes
+      x-permission: admin
+      summary: List the volumes
+      description: Returns up to 100 volumes by name, each with its size, its owner and its standbys.
+      parameters:
+        - name: after
+          in: query
+          description: Only volumes whose names come after this one. Pass the `next` of the previous page.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The volumes.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/VolumePage'
+              example:
+                volumes:
+                  - name: wiki
+                    id: 9f3c51d07be2a441
+                    files: 1204
+                    bytes: 73400320
+                    max_bytes: null
+                    version: 52110
+                    is_importing: false
+                    is_move_requested: false
+                    owner: {id: 5f3a9c0e7b21d846, host: web1, directory: /var/lib/wiki, lag_ms: 0, is_silent: false}
+                    standbys: []
+                next: null
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/users:
     get:
       tags: [Access]
@@ -5761,6 +5997,7 @@ components:
         `version_conflict`: an UPDATE or DELETE touched no row, so somebody else changed or removed it. Read it again and
         decide what to do. `row_count_mismatch`: `expect_rows` was not met. The whole transaction was rolled back.
         `precondition_failed` with the reason `database_owned`: an exclusive mount is the only writer.
+        With `database_is_volume`, only `quorate run` writes.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -5784,7 +6021,20 @@ components:
       description: |
         `precondition_failed`, and nothing was applied. The `reason` is `database_owned` if an exclusive mount is the only
         writer, or the sender no longer is. For pages, it is `pages_stale` if the database has changed since they were
-        read, and `database_replaced` if it was restored.
+        read, and `database_replaced` if it was restored. A volume gives `database_is_volume`.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+    NotAVolume:
+      description: |
+        `precondition_failed` with the reason `not_a_volume`: the database is no volume, or another program has changed
+        it. Nothing was applied.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -7502,6 +7752,9 @@ components:
           format: date-time
           nullable: true
           description: When it was created; null for `main`.
+        is_volume:
+          type: boolean
+          description: True for a volume, whose limit counts the bytes of its files. Absent otherwise.
     DatabasePage:
       type: object
       description: Some databases, by name.
@@ -7605,6 +7858,10 @@ components:
         leaving:
           type: boolean
           description: It has stopped writing for good, so the leader forgets it.
+        volume:
+          type: string
+          pattern: '^[0-9A-Fa-f]{16}$'
+          description: For a host of a volume, that database's id, which is not 0. It is then listed with the volume.
     MountReceipt:
       type: object
       description: The response to a mount's report.
@@ -7664,6 +7921,86 @@ components:
           description: The mounts, by id.
           items:
             $ref: '#/components/schemas/MountInfo'
+    VolumeHost:
+      type: object
+      nullable: true
+      description: A host that runs `quorate run`. As an owner, it is null if there is none.
+      required: [id, host, directory, lag_ms, is_silent]
+      properties:
+        id:
+          type: string
+          description: The id of its lease.
+        host:
+          type: string
+          description: Its name.
+        directory:
+          type: string
+          description: Where it shows the volume. Empty if the leader has not heard from it.
+        lag_ms:
+          type: integer
+          format: int64
+          description: The age of the oldest change that it may not have sent or fetched.
+        is_silent:
+          type: boolean
+          description: Whether it has not reported for 2 s.
+    VolumeInfo:
+      type: object
+      description: A volume. It has either `error` or all other fields.
+      required: [name, id]
+      properties:
+        name:
+          type: string
+          description: The name of its database.
+        id:
+          type: string
+          description: The id of its database.
+        error:
+          type: string
+          description: In a list, why this volume could not be read.
+        files:
+          type: integer
+          format: int64
+          description: Its files, directories and symbolic links.
+        bytes:
+          type: integer
+          format: int64
+          description: The size of its files.
+        max_bytes:
+          type: integer
+          format: int64
+          nullable: true
+          description: The limit of `bytes`, or null.
+        version:
+          type: integer
+          format: int64
+          description: Counts its changes.
+        is_importing:
+          type: boolean
+          description: Whether an import has begun and not ended.
+        is_move_requested:
+          type: boolean
+          description: Whether its owner has been asked to leave it to a standby.
+        owner:
+          $ref: '#/components/schemas/VolumeHost'
+        standbys:
+          type: array
+          items:
+            $ref: '#/components/schemas/VolumeHost'
+          description: Those that have reported within the last minute.
+    VolumePage:
+      type: object
+      description: Some of the volumes.
+      required: [volumes, next]
+      properties:
+        volumes:
+          type: array
+          items:
+            $ref: '#/components/schemas/VolumeInfo'
+          description: The volumes, by name.
+        next:
+          type: string
+          nullable: true
+          description: The `after` of the next page, or null.
     Users:
       type: object
       description: All users.
@@ -8366,7 +8703,8 @@ components:
             Tells apart errors of one code, for programs. Absent if the code says all that is known. Later releases
             may add values. For SQL: `syntax`, `several_statements`, `no_statement`, `unknown_column`,
             `datatype_mismatch` and `read_only`. For databases: `unknown_database` (404), `database_exists` (409) and
-            `database_full` (413). For mounts: `database_owned`, `database_replaced` and `pages_stale` (409). These six are
+            `database_full` (413). For mounts: `database_owned`, `database_replaced` and `pages_stale` (409). For volumes:
+            `not_a_volume` and `database_is_volume` (409). These eight are
             explained at `/problems/REASON`. With `pages_interrupted` (503), retry a commit of pages from its first part.
         retryable:
           type: boolean

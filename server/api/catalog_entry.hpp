@@ -22,8 +22,10 @@ class CatalogEntry {
     directory_->verify(id_, std::move(options), std::move(done));
   }
 
-  // The next three are not for `main`. Error: database_gone().
+  // The others are not for `main`. Error: database_gone().
 
+  // What this process knows, which may lag. Cheap.
+  std::optional<DatabaseInfo> known() const { return directory_->known_database(id_); }
   // Linearizable.
   void describe(WriteOptions options, Database::Callback<DatabaseInfo> done) const {
     directory_->list_databases({.ids = std::vector{id_}}, std::move(options),
@@ -40,7 +42,7 @@ class CatalogEntry {
     change.id = id_;
     directory_->change_catalog(std::move(change), std::move(options), std::move(done));
   }
-  // Asks the leader about the mount that owns the database.
+  // Asks the leader about the mount that owns the database, or with 0 about all.
   void find_mount(MountId mount, WriteOptions options, Database::Callback<MountList> done) const {
     directory_->call_mounts({.id = mount}, std::move(options), std::move(done));
   }

@@ -48,14 +48,22 @@ boost::asio::awaitable<Result<MountList>> call_mounts(const ClusterServices& ser
 
 boost::asio::awaitable<Result<std::vector<MountReport>>> list_mounts(
     const ClusterServices& services, std::chrono::milliseconds time) {
-  Result<MountList> list = co_await call_mounts(services, {}, time);
+  const Result<MountList> list = co_await call_mounts(services, {}, time);
   if (!list) co_return fail(list);
-  drop_replaced_mounts(list->mounts);
+  co_return reports_of(*list, 0);
+}
+
+std::vector<MountReport> reports_of(const MountList& list, DatabaseId volume) {
+  std::vector<MountReport> mounts;
+  for (const MountReport& mount : list.mounts) {
+    if (mount.volume == volume) mounts.push_back(mount);
+  }
+  drop_replaced_mounts(mounts);
   // The leader takes a lock back unless it is renewed.
-  for (MountReport& mount : list->mounts) {
+  for (MountReport& mount : mounts) {
     if (is_silent(mount)) mount.locks.clear();
   }
-  co_return std::move(list->mounts);
+  return mounts;
 }
 
 }  // namespace quorate

@@ -28,4 +28,7 @@ boost::asio::awaitable<Result<MountList>> call_mounts(const ClusterServices& ser
 boost::asio::awaitable<Result<std::vector<MountReport>>> list_mounts(
     const ClusterServices& services, std::chrono::milliseconds time);
 
+// Returns those of the reports that are of this volume, or with 0 of mounts, in the same way.
+std::vector<MountReport> reports_of(const MountList& list, DatabaseId volume);
+
 }  // namespace quorate

@@ -24,6 +24,7 @@
 #include "server/history/feeds/feed_services.hpp"
 #include "server/history/webhooks/webhook_control.hpp"
 #include "server/tls/tls_context.hpp"
+#include "server/volumes/volume_metrics.hpp"
 
 namespace quorate {
 namespace {
@@ -310,6 +311,7 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
   if (std::ranges::any_of(counts.nodes, &NodeCounts::leads) && health.can_read.is_ok()) {
     const bool is_admin = !request.context.rights;
     out += co_await mount_metrics(services, is_admin);
+    out += co_await volume_metrics(services, is_admin);
   }
   append_statements(out, main.activity.statements, request.context.rights);
   append_certificates(out, services.certificates);

@@ -17,6 +17,7 @@
 #include "server/mounts/mount_handlers.hpp"
 #include "server/rows/row_handlers.hpp"
 #include "server/scripts/script_handlers.hpp"
+#include "server/volumes/volume_handlers.hpp"
 
 namespace quorate {
 namespace {
@@ -116,6 +117,12 @@ std::span<const Route> api_routes() {
       {HttpMethod::del, "/v1/owner", delete_owner, RouteBody::none, Permission::database_admin},
       {HttpMethod::get, "/v1/mounts", get_mounts, RouteBody::none, Permission::admin},
       {HttpMethod::put, "/v1/mounts/{id}", put_mount, RouteBody::json, Permission::login},
+      {HttpMethod::post, "/v1/volume/query", post_volume_query, RouteBody::bytes,
+       Permission::all_tables},
+      {HttpMethod::post, "/v1/volume", post_volume, RouteBody::bytes, Permission::database_admin,
+       RouteAudit::never},
+      {HttpMethod::get, "/v1/volume", get_volume, RouteBody::none, Permission::database_admin},
+      {HttpMethod::get, "/v1/volumes", get_volumes, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/users", get_users, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/users/{name}", get_user, RouteBody::none, Permission::admin},
       {HttpMethod::put, "/v1/users/{name}", put_user, RouteBody::json, Permission::admin},

@@ -7,7 +7,8 @@ import { formatBytes } from "./values.js";
 
 /**
  * @import { Session } from "./schema.js"
- * @typedef {{name: string, bytes: number, max_bytes: number | null, created_at: string | null}} Database
+ * @typedef {{name: string, bytes: number, max_bytes: number | null, created_at: string | null,
+ *            is_volume?: boolean}} Database
  * @typedef {{databases: Database[], next: string | null}} DatabasePage
  * @typedef {{kind: "create" | "fork" | "delete", database?: Database}} Change
  */
@@ -97,6 +98,7 @@ function Line({ database, onChange }) {
     <tr>
       <th scope="row">
         <a href=${addressIn(name, "tables")}>${name}</a>${" "}
+        ${database.is_volume && html`<span class="badge">volume</span>${" "}`}
         ${name === chosen && html`<span class="badge">current</span>`}
       </th>
       <td class="is-number">${formatBytes(bytes)}</td>

@@ -1,9 +1,7 @@
 // The mounts, their lag and their write locks, from GET /v1/mounts.
-import { useEffect, useState } from "./preact_hooks.js";
-import { get } from "./api.js";
+import { timeText, useLeaderList } from "./leader_list.js";
 import { html } from "./ui.js";
 
-const REFRESH_MS = 2_000;
 const MOST_ROWS = 200;
 
 /**
@@ -13,36 +11,6 @@ const MOST_ROWS = 200;
 
 /** @param {Mount} mount */
 const placeOf = (mount) => `${mount.host}:${mount.directory}`;
-
-/** @param {number} time_ms */
-const timeText = (time_ms) => (time_ms < 1000 ? `${time_ms} ms` : `${Math.round(time_ms / 1000)} s`);
-
-// It polls by itself, because its request waits for a leader, and the nodes must be seen without one.
-function useMounts() {
-  const [mounts, setMounts] = useState(/** @type {Mount[]} */ ([]));
-  const [isStale, setStale] = useState(false);
-  useEffect(() => {
-    const abort = new AbortController();
-    /** @type {ReturnType<typeof setTimeout> | undefined} */
-    let timer;
-    const refresh = async () => {
-      if (!document.hidden) {
-        const overdue = setTimeout(() => setStale(true), REFRESH_MS);
-        const listed = await get("/v1/mounts", abort.signal).catch(() => null);
-        clearTimeout(overdue);
-        setStale(!listed);
-        if (listed) setMounts(listed.mounts);
-      }
-      if (!abort.signal.aborted) timer = setTimeout(refresh, REFRESH_MS);
-    };
-    refresh();
-    return () => {
-      abort.abort();
-      clearTimeout(timer);
-    };
-  }, []);
-  return { mounts, isStale };
-}
 
 /** @param {{ mount: Mount }} props */
 function MountRow({ mount }) {
@@ -61,7 +29,8 @@ function MountRow({ mount }) {
 }
 
 export function Mounts() {
-  const { mounts, isStale } = useMounts();
+  const { list, isStale } = useLeaderList("/v1/mounts");
+  const mounts = list?.mounts ?? [];
   if (mounts.length === 0) return null;
   /** @type {Mount[]} */
   const sorted = [...mounts].sort((one, other) => placeOf(one).localeCompare(placeOf(other), "en", { numeric: true }));

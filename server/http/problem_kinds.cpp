@@ -179,6 +179,12 @@ const auto& reason_kinds() {
       {to_string(ErrorReason::pages_stale), 409, "Pages are stale",
        "The commit was built on other pages than the database has now. Nothing was applied. Fetch "
        "the changed pages, and run the transaction again."},
+      {to_string(ErrorReason::not_a_volume), 409, "Not a volume",
+       "The database or file is not a volume, or another program has changed it. Nothing was "
+       "applied. Only a database without tables can become a volume."},
+      {to_string(ErrorReason::database_is_volume), 409, "Database is a volume",
+       "The database stores a directory, and only its owner writes to it. Nothing was applied. "
+       "Change its files through `quorate run`."},
   });
   return kinds;
 }

@@ -32,6 +32,11 @@ Result<std::vector<std::string>> expect_locks(const JsonPointer& place, JsonValu
   return names;
 }
 
+Result<DatabaseId> expect_volume_id(const JsonPointer& place, JsonValue& value) {
+  const Result<std::string> text = expect_string(place, value);
+  return text ? parse_mount_id(*text, "/volume") : fail(text);
+}
+
 Result<MountReport> decode_mount_report(const JsonLimits& limits, const HttpRequest& request) {
   const Result<MountId> id = parse_mount_id(request.path_arguments.front(), "The id of a mount");
   if (!id) return fail(id);
@@ -56,10 +61,13 @@ Result<MountReport> decode_mount_report(const JsonLimits& limits, const HttpRequ
       store(expect_count(place, value), report.lag_ms, error);
     } else if (name == "locks") {
       store(expect_locks(place, value), report.locks, error);
+    } else if (name == "volume") {
+      store(expect_volume_id(place, value), report.volume, error);
     } else if (name == "leaving") {
       store(expect_boolean(place, value), report.is_leaving, error);
     } else {
-      return unknown_field(root, name, "host, directory, mode, databases, lag_ms, locks, leaving");
+      return unknown_field(root, name,
+                           "host, directory, mode, databases, lag_ms, locks, leaving, volume");
     }
   }
   if (error) return fail(std::move(*error));

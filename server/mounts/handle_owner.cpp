@@ -7,7 +7,6 @@
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/write_lock_client.hpp"
-#include "server/http/await_result.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/mounts/mount_handlers.hpp"
 #include "server/mounts/mount_requests.hpp"
@@ -35,15 +34,9 @@ class OwnerChange {
 
   // A mount stops for good before its lease ends.
   awaitable<Result<void>> check_has_stopped(PageOwner owner) {
-    if (owner.mount == 0) co_return Result<void>();
-    auto start = [&](Database::Callback<MountList> done) {
-      served_.entry.find_mount(owner.mount, {.deadline = deadline_}, std::move(done));
-    };
-    const Result<MountList> list = co_await await_result<MountList>(deadline_, std::move(start));
-    if (!list) co_return fail(list);
-    const std::int64_t silent_ms =
-        list->mounts.empty() ? list->others_silent_ms : list->mounts.front().silent_ms;
-    if (silent_ms > owner.lease_ms || !obeys(MountRule::wait_out_lease)) co_return Result<void>();
+    const Result<bool> has_ended = co_await has_lease_ended(served_, owner, deadline_);
+    if (!has_ended) co_return fail(has_ended);
+    if (*has_ended || !obeys(MountRule::wait_out_lease)) co_return Result<void>();
     co_return is_owned_by(owner);
   }
 

@@ -7,7 +7,6 @@
 #include "core/data/turn_step.hpp"
 #include "core/pages/mount_rules.hpp"
 #include "core/pages/page_query.hpp"
-#include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/write_lock_client.hpp"
 #include "server/mounts/mount_handlers.hpp"
@@ -21,19 +20,6 @@ constexpr std::chrono::minutes kPageKeyRetention{10};
 // A commit of many gigabytes may take longer than any SQL is allowed to.
 constexpr std::chrono::milliseconds kLongestPageStep = std::chrono::hours(1);
 
-Result<Deadline> deadline_of_pages(const ServedDatabase& served, const HttpRequest& request,
-                                   std::chrono::milliseconds longest) {
-  if (auto known = check_query_parameters(request, {"id", "timeout_ms"}); !known)
-    return fail(known);
-  if (auto mountable = check_mountable(served, request); !mountable) return fail(mountable);
-  const std::string* const text = request.find_query("timeout_ms");
-  if (text == nullptr) return deadline_after(served.limits.core.default_timeout);
-  const std::optional<std::uint32_t> ms = whole_number<std::uint32_t>(*text);
-  if (!ms || *ms == 0)
-    return fail(ErrorCode::malformed_request, "?timeout_ms must be a number above 0.");
-  return deadline_after(std::min(longest, std::chrono::milliseconds(*ms)));
-}
-
 // A commit and its settlement are the same request, so the later one gets the outcome of the first.
 IdempotencyKey key_of_pages(const PageStepHead& head) {
   return {.key = commit_key("mount-" + database_id_text(head.mount) + "-" +
@@ -42,15 +28,11 @@ IdempotencyKey key_of_pages(const PageStepHead& head) {
           .keep_us = std::chrono::microseconds(kPageKeyRetention).count()};
 }
 
-HttpResponse response_with_bytes(std::string bytes) {
-  return {.content_type = "application/octet-stream", .body = std::move(bytes)};
-}
-
 }  // namespace
 
 HandlerResult post_pages_query(const ServedDatabase& served, const HttpRequest& request) {
   const Result<Deadline> deadline =
-      deadline_of_pages(served, request, served.limits.core.max_timeout);
+      deadline_of_binary(served, request, served.limits.core.max_timeout);
   if (!deadline) co_return fail(deadline);
   const Result<PageQuery> query = decode_page_query(request.body);
   if (!query) co_return fail(query);
@@ -63,7 +45,7 @@ HandlerResult post_pages_query(const ServedDatabase& served, const HttpRequest& 
 }
 
 HandlerResult post_pages(const ServedDatabase& served, const HttpRequest& request) {
-  const Result<Deadline> deadline = deadline_of_pages(served, request, kLongestPageStep);
+  const Result<Deadline> deadline = deadline_of_binary(served, request, kLongestPageStep);
   if (!deadline) co_return fail(deadline);
   Result<PageStep> step = decode_page_step(request.body);
   if (!step) co_return fail(step);

@@ -4,6 +4,9 @@
 #include <charconv>
 
 #include "core/util/error_reason.hpp"
+#include "core/util/whole_number.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/http/await_result.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {
@@ -19,6 +22,36 @@ Result<void> check_mountable(const ServedDatabase& served, const HttpRequest& re
   // The API then asks the leader whether the name has passed to another database.
   return fail(ErrorCode::not_found, ErrorReason::unknown_database,
               "The database " + served.name + " has been deleted, and another one has its name.");
+}
+
+Result<Deadline> deadline_of_binary(const ServedDatabase& served, const HttpRequest& request,
+                                    std::chrono::milliseconds longest) {
+  if (auto known = check_query_parameters(request, {"id", "timeout_ms"}); !known)
+    return fail(known);
+  if (auto mountable = check_mountable(served, request); !mountable) return fail(mountable);
+  const std::string* const text = request.find_query("timeout_ms");
+  if (text == nullptr) return deadline_after(served.limits.core.default_timeout);
+  const std::optional<std::uint32_t> ms = whole_number<std::uint32_t>(*text);
+  if (!ms || *ms == 0)
+    return fail(ErrorCode::malformed_request, "?timeout_ms must be a number above 0.");
+  return deadline_after(std::min(longest, std::chrono::milliseconds(*ms)));
+}
+
+HttpResponse response_with_bytes(std::string bytes) {
+  return {.content_type = "application/octet-stream", .body = std::move(bytes)};
+}
+
+boost::asio::awaitable<Result<bool>> has_lease_ended(const ServedDatabase& served, PageOwner owner,
+                                                     Deadline deadline) {
+  if (owner.mount == 0) co_return true;
+  auto start = [&](Database::Callback<MountList> done) {
+    served.entry.find_mount(owner.mount, {.deadline = deadline}, std::move(done));
+  };
+  const Result<MountList> list = co_await await_result<MountList>(deadline, std::move(start));
+  if (!list) co_return fail(list);
+  const std::int64_t silent_ms =
+      list->mounts.empty() ? list->others_silent_ms : list->mounts.front().silent_ms;
+  co_return silent_ms > owner.lease_ms;
 }
 
 Result<MountId> parse_mount_id(std::string_view text, std::string_view what) {

@@ -1,11 +1,13 @@
-// What the requests of mounts have in common.
+// What the requests of mounts and volumes have in common.
 #pragma once
 
+#include <boost/asio/awaitable.hpp>
 #include <string>
 #include <string_view>
 
 #include "common/json/json_value.hpp"
 #include "core/cluster/mount_report.hpp"
+#include "core/pages/page_step.hpp"
 #include "server/api/served_database.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_pointer.hpp"
@@ -15,6 +17,15 @@ namespace quorate {
 // Errors: not_supported, for `main`; not_found, if the parameter `id` names another
 // database.
 Result<void> check_mountable(const ServedDatabase& served, const HttpRequest& request);
+
+// Checks that for a route with a binary body, and reads its parameter `timeout_ms`.
+Result<Deadline> deadline_of_binary(const ServedDatabase& served, const HttpRequest& request,
+                                    std::chrono::milliseconds longest);
+HttpResponse response_with_bytes(std::string bytes);
+
+// Asks the leader. Returns true if there is no owner.
+boost::asio::awaitable<Result<bool>> has_lease_ended(const ServedDatabase& served, PageOwner owner,
+                                                     Deadline deadline);
 
 // Decodes 16 hexadecimal digits, which the error calls `what`. Error: malformed_request.
 Result<MountId> parse_mount_id(std::string_view text, std::string_view what);

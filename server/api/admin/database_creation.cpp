@@ -7,6 +7,7 @@
 #include "core/util/digest.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/admin/pending_base.hpp"
+#include "server/api/database_description.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/backup/restoring/past_database.hpp"
 #include "server/http/await_result.hpp"
@@ -72,9 +73,12 @@ class DatabaseCreation {
   }
 
  private:
-  awaitable<Result<DatabaseInfo>> create(std::string name) {
+  awaitable<Result<DatabaseInfo>> create(std::string name, bool is_volume = false) {
     return change_catalog(services_, request_,
-                          {.id = id_, .name = std::move(name), .max_bytes = wanted_.max_bytes});
+                          {.id = id_,
+                           .name = std::move(name),
+                           .max_bytes = wanted_.max_bytes,
+                           .is_volume = is_volume ? std::optional(true) : std::nullopt});
   }
 
   awaitable<Result<DatabaseInfo>> create_from_base() {
@@ -84,7 +88,9 @@ class DatabaseCreation {
         services_.process, request_, target, deadline_after(services_.limits.core.default_timeout));
     if (!base) co_return fail(base);
     if (auto made = co_await make_base(*base); !made) co_return fail(made);
-    Result<DatabaseInfo> created = co_await create("");
+    const bool is_volume = base->is_volume();
+    Result<DatabaseInfo> created = co_await create("", is_volume);
+    if (is_volume) created = expect_volume(std::move(created));
     if (created)
       created = co_await fill_and_name(*created, *base);
     else

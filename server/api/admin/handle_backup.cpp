@@ -8,6 +8,7 @@
 #include "core/storage/file.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/pending_base.hpp"
+#include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/http/async_waiting.hpp"
@@ -86,17 +87,12 @@ boost::asio::awaitable<void> wait_for_nodes(Cluster& cluster, const std::set<std
   }
 }
 
-// Returns 0 if there is none.
-boost::asio::awaitable<Result<std::uint64_t>> size_limit_of(const ServedDatabase& served,
-                                                            const HttpRequest& request) {
-  if (served.is_main()) co_return 0;
-  const Deadline deadline = deadline_after(served.limits.core.default_timeout);
-  auto start = [&](Database::Callback<DatabaseInfo> done) {
-    served.entry.describe({.deadline = deadline, .context = request.context}, std::move(done));
-  };
-  const Result<DatabaseInfo> info = co_await await_result<DatabaseInfo>(deadline, std::move(start));
-  if (!info) co_return fail(info);
-  co_return info->max_bytes;
+Result<void> check_same_kind(const DatabaseInfo& target, const PendingBase& base) {
+  if (target.is_volume == base.is_volume()) return {};
+  return fail(ErrorCode::malformed_request,
+              std::string(target.is_volume ? "The database is a volume, and the file is not."
+                                           : "The file is a volume, and the database is not.") +
+                  " Nothing was changed. Import the file as a new database.");
 }
 
 }  // namespace
@@ -151,15 +147,18 @@ HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& requ
     const Result<std::uint64_t> taken = co_await drop_chunks(served.access, request);
     if (!taken) co_return fail(taken);
   }
-  const Result<std::uint64_t> max_bytes = co_await size_limit_of(served, request);
-  if (!max_bytes) co_return fail(max_bytes);
+  const WriteOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
+                             .context = request.context};
+  const Result<DatabaseInfo> info = co_await describe_served(served, options);
+  if (!info) co_return fail(info);
   const RequestSlot turn(served.restores, 1);
   if (!turn.is_acquired())
     co_return fail(ErrorCode::overloaded, "A restore is already in progress.");
   Result<PendingBase> base = PendingBase::for_restore(
-      served.process, request, {.id = served.access.id, .max_bytes = *max_bytes});
+      served.process, request, {.id = served.access.id, .max_bytes = info->max_bytes});
   if (!base) co_return fail(base);
   if (auto received = co_await base->receive(); !received) co_return fail(received);
+  if (auto same = check_same_kind(*info, *base); !same) co_return fail(same);
   std::set<std::string> restarting;
   if (served.is_main()) restarting = co_await nodes_at(served.process.cluster, 0);
   const Result<std::uint64_t> index = co_await base->send(served.access);

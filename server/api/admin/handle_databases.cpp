@@ -22,12 +22,14 @@ constexpr std::uint64_t kDefaultDatabasesInPage = 100;
 constexpr std::int64_t kLargestSizeLimit = std::numeric_limits<std::int64_t>::max();
 
 JsonTree database_json(const DatabaseInfo& info) {
-  return {
+  JsonTree json{
       {"name", info.name},
       {"id", database_id_text(info.id)},
       {"bytes", info.bytes},
       {"max_bytes", info.max_bytes == 0 ? JsonTree() : JsonTree(info.max_bytes)},
       {"created_at", info.id == kMainDatabase ? JsonTree() : JsonTree(time_text(info.created_ms))}};
+  if (info.is_volume) json["is_volume"] = true;
+  return json;
 }
 
 // Returns `absent` if the request has no such query parameter.

@@ -93,6 +93,8 @@ awaitable<Result<PendingBase>> PendingBase::for_creation(ServerProcess& process,
 
 Result<void> PendingBase::check_size(std::uint64_t bytes) const {
   if (target_.max_bytes == 0 || bytes <= target_.max_bytes) return {};
+  if (bytes <= max_file_bytes({.max_bytes = target_.max_bytes, .is_volume = is_volume()}))
+    return {};
   return fail(ErrorCode::limit_exceeded, ErrorReason::database_full,
               "The data is larger than the database's max_bytes of " +
                   std::to_string(target_.max_bytes) + ". Nothing was changed.");
@@ -103,8 +105,8 @@ awaitable<Result<void>> PendingBase::receive() {
     const Result<std::string> bytes = co_await request_.upload->next();
     if (!bytes) co_return fail(bytes);
     if (bytes->empty()) break;
-    if (auto fits = check_size(file_->received() + bytes->size()); !fits) co_return fits;
     if (auto written = file_->append(*bytes); !written) co_return written;
+    if (auto fits = check_size(file_->received()); !fits) co_return fits;
   }
   if (file_->received() == 0)
     co_return fail(ErrorCode::malformed_request, "The body must be a database file; it is empty.");

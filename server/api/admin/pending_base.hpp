@@ -47,6 +47,8 @@ class PendingBase {
 
   // The size of the file that it was made from.
   std::uint64_t source_bytes() const { return source_bytes_; }
+  // Only before send().
+  bool is_volume() const { return file_->is_volume(); }
 
   // Replaces the data of the target with the base. Returns the index at which that has happened.
   boost::asio::awaitable<Result<std::uint64_t>> send(const DatabaseAccess& access);

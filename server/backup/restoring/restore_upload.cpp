@@ -5,6 +5,7 @@
 
 #include "core/storage/space_reserve.hpp"
 #include "engines/registry.hpp"
+#include "engines/sqlite/volumes/volume_schema.hpp"
 
 namespace quorate {
 namespace {
@@ -71,6 +72,10 @@ std::uint64_t RestoreUpload::size() const {
   std::error_code missing;
   const std::uintmax_t bytes = fs::file_size(path(), missing);
   return missing ? 0 : bytes;
+}
+
+bool RestoreUpload::is_volume() const {
+  return volume::is_volume_file(path());
 }
 
 // An engine of its own does the work, because a witness has none, and a node may be reopened

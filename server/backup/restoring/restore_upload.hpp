@@ -37,6 +37,8 @@ class RestoreUpload {
   std::filesystem::path vacate();
   // The size of the file as it is now.
   std::uint64_t size() const;
+  // Whether the file, or as much as has arrived, has a volume's mark.
+  bool is_volume() const;
 
   // Turns the file into a base, see EngineFiles::accept() and EngineOptions::is_plain. Slow.
   // Errors: malformed_request (the file cannot be used), io_error, disk_full.

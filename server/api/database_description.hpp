@@ -1,0 +1,29 @@
+// Asks the leader what the catalog says of a served database.
+#pragma once
+
+#include <utility>
+
+#include "server/api/served_database.hpp"
+#include "server/http/await_result.hpp"
+
+namespace quorate {
+
+// `main` has the defaults. `served` must outlive the coroutine. Error: database_gone().
+inline boost::asio::awaitable<Result<DatabaseInfo>> describe_served(const ServedDatabase& served,
+                                                                    WriteOptions options) {
+  if (served.is_main()) co_return DatabaseInfo();
+  auto start = [&](Database::Callback<DatabaseInfo> done) {
+    served.entry.describe(options, std::move(done));
+  };
+  co_return co_await await_result<DatabaseInfo>(options.deadline, std::move(start));
+}
+
+// Error: not_supported, if the leader has ignored CatalogChange::is_volume.
+inline Result<DatabaseInfo> expect_volume(Result<DatabaseInfo> changed) {
+  if (!changed || changed->is_volume) return changed;
+  return fail(ErrorCode::not_supported,
+              "The leader runs an earlier release of Quorate, which has no volumes. Upgrade all "
+              "nodes first.");
+}
+
+}  // namespace quorate

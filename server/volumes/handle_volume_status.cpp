@@ -1,0 +1,76 @@
+// GET /v1/volume and /v1/volumes
+#include <utility>
+
+#include "common/json/json_tree.hpp"
+#include "core/volumes/volume_results.hpp"
+#include "server/api/handler_tools.hpp"
+#include "server/api/mount_list.hpp"
+#include "server/http/await_result.hpp"
+#include "server/volumes/volume_handlers.hpp"
+#include "server/volumes/volume_status.hpp"
+
+namespace quorate {
+namespace {
+
+JsonTree volume_host_json(const MountReport& host) {
+  return {{"id", database_id_text(host.id)},
+          {"host", host.host},
+          {"directory", host.directory},
+          {"lag_ms", host.lag_ms},
+          {"is_silent", is_silent(host)}};
+}
+
+JsonTree volume_json(const volume::VolumeStatus& status) {
+  JsonTree json{{"name", status.name}, {"id", database_id_text(status.id)}};
+  if (!status.state) {
+    json["error"] = status.state.error().message;
+    return json;
+  }
+  const volume::VolumeState& state = *status.state;
+  json["files"] = state.files;
+  json["bytes"] = state.bytes;
+  json["max_bytes"] = state.max_bytes == 0 ? JsonTree() : JsonTree(state.max_bytes);
+  json["version"] = state.version;
+  json["is_importing"] = state.is_importing;
+  json["is_move_requested"] = state.is_move_requested;
+  json["owner"] = status.owner ? volume_host_json(*status.owner) : JsonTree();
+  json["standbys"] = JsonTree::array();
+  for (const MountReport& host : status.standbys)
+    json["standbys"].push_back(volume_host_json(host));
+  return json;
+}
+
+}  // namespace
+
+HandlerResult get_volume(const ServedDatabase& served, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
+  if (served.is_main()) co_return fail(volume::not_a_volume("The database main is not a volume."));
+  const WriteOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
+                             .context = request.context};
+  auto start = [&](Database::Callback<MountList> done) {
+    served.entry.find_mount(0, {.deadline = options.deadline}, std::move(done));
+  };
+  const Result<MountList> reports =
+      co_await await_result<MountList>(options.deadline, std::move(start));
+  if (!reports) co_return fail(reports);
+  const volume::VolumeStatus status =
+      co_await volume::read_volume_status(served, *reports, options);
+  if (!status.state) co_return fail(status.state);
+  co_return HttpResponse{.body = to_text(volume_json(status))};
+}
+
+HandlerResult get_volumes(const ClusterServices& services, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {"after"}); !known) co_return fail(known);
+  const std::string* const given = request.find_query("after");
+  const std::string after = given == nullptr ? "" : *given;
+  const Result<volume::VolumeStatusPage> page =
+      co_await volume::list_volume_statuses(services, after, services.limits.core.default_timeout);
+  if (!page) co_return fail(page);
+  JsonTree body{{"volumes", JsonTree::array()},
+                {"next", page->has_more ? JsonTree(page->volumes.back().name) : JsonTree()}};
+  for (const volume::VolumeStatus& status : page->volumes)
+    body["volumes"].push_back(volume_json(status));
+  co_return HttpResponse{.body = to_text(body)};
+}
+
+}  // namespace quorate

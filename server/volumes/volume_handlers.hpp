@@ -1,0 +1,14 @@
+// The routes of volumes: binary steps and queries for their hosts, and JSON for everybody else.
+#pragma once
+
+#include "server/api/router.hpp"
+
+namespace quorate {
+
+HandlerResult post_volume_query(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult post_volume(const ServedDatabase& served, const HttpRequest& request);
+
+HandlerResult get_volume(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_volumes(const ClusterServices& services, const HttpRequest& request);
+
+}  // namespace quorate

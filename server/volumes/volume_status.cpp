@@ -1,0 +1,61 @@
+#include "server/volumes/volume_status.hpp"
+
+#include <utility>
+
+#include "server/api/handler_tools.hpp"
+#include "server/api/mount_list.hpp"
+#include "server/http/await_result.hpp"
+#include "server/volumes/volume_access.hpp"
+
+namespace quorate::volume {
+
+boost::asio::awaitable<VolumeStatus> read_volume_status(const ServedDatabase& served,
+                                                        const MountList& reports,
+                                                        WriteOptions options) {
+  VolumeAccess access(served, std::move(options));
+  Result<VolumeState> state = co_await access.read_state();
+  VolumeStatus status{.name = served.name, .id = served.access.id, .state = std::move(state)};
+  if (!status.state) co_return status;
+  const PageOwner& owner = status.state->owner;
+  if (owner.mount != 0)
+    status.owner =
+        MountReport{.id = owner.mount, .host = owner.host, .silent_ms = reports.others_silent_ms};
+  for (MountReport& host : reports_of(reports, status.id)) {
+    if (host.id == owner.mount) {
+      status.owner = std::move(host);
+    } else if (host.mode == "standby") {
+      status.standbys.push_back(std::move(host));
+    }
+  }
+  co_return status;
+}
+
+boost::asio::awaitable<Result<VolumeStatusPage>> list_volume_statuses(
+    const ClusterServices& services, std::string after, std::chrono::milliseconds time) {
+  constexpr std::uint32_t kMaxVolumesInPage = 100;
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  if (!directory) co_return fail(directory);
+  const WriteOptions options{.deadline = deadline_after(time)};
+  auto start = [&](Database::Callback<DatabasePage> done) {
+    (*directory)
+        ->list_databases({.after = after, .limit = kMaxVolumesInPage, .only_volumes = true},
+                         options, std::move(done));
+  };
+  const Result<DatabasePage> listed =
+      co_await await_result<DatabasePage>(options.deadline, std::move(start));
+  if (!listed) co_return fail(listed);
+  // A leader of release 0.4 lists other databases, and there are no volumes then.
+  if (listed->databases.empty() || !listed->databases.front().is_volume)
+    co_return VolumeStatusPage();
+  const Result<MountList> reports = co_await call_mounts(services, {}, time);
+  if (!reports) co_return fail(reports);
+  VolumeStatusPage page{.volumes = {}, .has_more = listed->has_more};
+  for (const DatabaseInfo& info : listed->databases) {
+    const ServedDatabases::Handle served = services.databases.serve(info);
+    VolumeStatus status = co_await read_volume_status(*served, *reports, options);
+    page.volumes.push_back(std::move(status));
+  }
+  co_return page;
+}
+
+}  // namespace quorate::volume
