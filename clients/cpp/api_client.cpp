@@ -122,7 +122,8 @@ Result<JsonTree> ApiClient::put_file(const std::string& path, const std::string&
 }
 
 std::string ApiClient::path_in_database(std::string_view path) const {
-  const bool is_plain = options.database.empty() || is_route_of_cluster(path);
+  const bool is_plain =
+      options.database.empty() || is_route_of_cluster(path) || path.starts_with("/db/");
   return (is_plain ? "" : "/db/" + url_encoded(options.database)) + std::string(path);
 }
 

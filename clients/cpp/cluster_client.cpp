@@ -34,7 +34,8 @@ Error error_in(const FetchedResponse& response, const std::string& url) {
             .outcome = Outcome::unknown};
   }
   const bool is_unapplied = problem.value("outcome", JsonTree()) == "not_applied";
-  const bool is_busy = response.status == 429 || response.status == 503;
+  // A client that was paused in the middle of a request gets 408.
+  const bool is_busy = response.status == 408 || response.status == 429 || response.status == 503;
   Error error{.code = code_of(problem, response.status),
               .message = problem["detail"].get<std::string>(),
               .outcome = is_unapplied ? Outcome::not_applied : Outcome::unknown};
@@ -69,8 +70,8 @@ bool may_pass(const Error& error) {
 }
 
 bool is_route_of_cluster(std::string_view path) {
-  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/mounts", "/v1/tokens",
-                              "/v1/users"};
+  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/mounts",
+                              "/v1/tokens",  "/v1/users",     "/v1/volumes"};
   return std::ranges::any_of(kRoots, [path](const char* root) { return path.starts_with(root); });
 }
 

@@ -34,7 +34,8 @@ Result<ListedDatabase> described_database(const Result<JsonTree>& response) {
                         .id = text("id"),
                         .bytes = number("bytes").value_or(0),
                         .max_bytes = number("max_bytes"),
-                        .created_at = text("created_at")};
+                        .created_at = text("created_at"),
+                        .is_volume = response->value("is_volume", JsonTree()) == true};
 }
 
 Result<std::vector<ListedDatabase>> list_databases(ApiClient& server) {

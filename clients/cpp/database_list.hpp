@@ -18,6 +18,7 @@ struct ListedDatabase {
   std::optional<std::uint64_t> max_bytes = {};
   // RFC 3339. Empty for `main`.
   std::string created_at = {};
+  bool is_volume = false;
 };
 
 // Returns the path at which a database is created, described and deleted.

@@ -70,9 +70,12 @@ Result<MountDirectory::Entry> MountDirectory::find(const std::string& name, bool
   if (entry && !has_ended && (database || trusts_memory)) return entry;
   const Result<ListedDatabase> listed =
       described_database(ask({.method = "GET", .path = path_of_database(name)}));
-  const bool is_another = listed ? entry && listed->id != entry->client().id()
-                                 : listed.error().code == ErrorCode::not_found;
+  const bool is_another = listed
+                              ? listed->is_volume || (entry && listed->id != entry->client().id())
+                              : listed.error().code == ErrorCode::not_found;
   if (entry && (has_ended || is_another)) remove(entry);
+  if (listed && listed->is_volume)
+    return fail(ErrorCode::not_found, name + " is a volume, which only `quorate run` can mount.");
   if (listed) return add(*listed);
   if (Entry seen = may_pass(listed.error()) ? recall(name) : nullptr) return seen;
   return fail(listed);
@@ -99,7 +102,7 @@ Result<std::vector<std::string>> MountDirectory::list_names() {
   const std::lock_guard lock(mutex_);
   last_listing_.clear();
   for (const ListedDatabase& database : *databases) {
-    if (!shows(database.name)) continue;
+    if (!shows(database.name) || database.is_volume) continue;
     names.push_back(database.name);
     last_listing_.emplace(database.name, database);
   }

@@ -15,6 +15,7 @@
 
 #include "clients/cli/shell/printing/result_printer.hpp"
 #include "clients/cli/terminal/progress.hpp"
+#include "clients/cli/terminal/rounded_size.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/database_export.hpp"
@@ -44,15 +45,6 @@ struct DatabaseFlags : ServerFlags {
   bool is_for_mount = false;
   bool is_forced = false;
 };
-
-std::string rounded_size(std::uint64_t bytes) {
-  constexpr std::array kSizeUnits{"KiB", "MiB", "GiB", "TiB"};
-  constexpr double kStep = 1024;
-  double size = static_cast<double>(bytes) / kStep;
-  std::size_t unit = 0;
-  for (; size >= kStep && unit + 1 < kSizeUnits.size(); ++unit) size /= kStep;
-  return fmt::format("{:.1f} {}", size, kSizeUnits.at(unit));
-}
 
 JsonTree max_bytes_of(const DatabaseFlags& flags) {
   const Parsed<std::size_t> bytes = parse_bytes(flags.max_size);

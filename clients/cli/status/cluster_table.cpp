@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "clients/cli/status/mount_table.hpp"
+#include "clients/cli/status/volume_table.hpp"
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
@@ -161,8 +162,11 @@ int show_status(Flags& flags) {
     else
       std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
     // Only a leader knows them.
-    if (cluster && !flags.is_json && verdict_of(*cluster, "can_commit").value("ok", false))
+    if (cluster && !flags.is_json && verdict_of(*cluster, "can_commit").value("ok", false)) {
       std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
+      const Result<JsonTree> volumes = list_volumes(flags.server);
+      if (volumes && !volumes->empty()) std::cout << volume_table(*volumes) << std::flush;
+    }
     if (!flags.watches) {
       const bool is_healthy = is_whole && (flags.wait_s != 0 || has_sound_backup(*cluster));
       return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -52,7 +52,7 @@ class ClusterVolume final : public VolumeLink {
 
   const ClusterClient& cluster_;
   const VolumeAddress address_;
-  // In a row. Each gives the next attempt more time.
+  // Those in a row that have run out of time. Each gives the next attempt more time.
   std::atomic<unsigned> failed_queries_ = 0;
   std::atomic<unsigned> failed_steps_ = 0;
 };

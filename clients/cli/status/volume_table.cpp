@@ -1,0 +1,81 @@
+#include "clients/cli/status/volume_table.hpp"
+
+#include <cstdint>
+
+#include "clients/cli/terminal/rounded_size.hpp"
+#include "clients/cli/terminal/terminal.hpp"
+#include "clients/cli/terminal/text_table.hpp"
+#include "clients/cpp/database_list.hpp"
+
+namespace quorate {
+namespace {
+
+// For a user who is no admin of the cluster.
+Result<JsonTree> list_granted_volumes(ApiClient& server) {
+  const Result<std::vector<ListedDatabase>> databases = list_databases(server);
+  if (!databases) return fail(databases);
+  JsonTree all = JsonTree::array();
+  for (const ListedDatabase& each : *databases) {
+    if (!each.is_volume) continue;
+    const Result<JsonTree> one = server.send("GET", "/db/" + url_encoded(each.name) + "/v1/volume");
+    if (one) {
+      all.push_back(*one);
+    } else if (one.error().code != ErrorCode::not_permitted) {
+      all.push_back({{"name", each.name}, {"id", each.id}, {"error", one.error().message}});
+    }
+  }
+  return all;
+}
+
+std::string volume_host_text(const JsonTree& host) {
+  const std::string lag = "lag " + std::to_string(host.value("lag_ms", std::int64_t{0})) + " ms";
+  return on_one_line(host.value("host", "")) + " (" +
+         (host.value("is_silent", false) ? "silent" : lag) + ")";
+}
+
+std::vector<TextCell> volume_cells(const JsonTree& listed) {
+  const TextCell name{.text = on_one_line(listed.value("name", "")) +
+                              (listed.value("is_importing", false) ? " (importing)" : "")};
+  if (listed.contains("error"))
+    return {name, {.text = on_one_line(listed.value("error", ""))}, {}, {}, {}, {}};
+  const JsonTree owner = listed.value("owner", JsonTree());
+  const JsonTree limit = listed.value("max_bytes", JsonTree());
+  std::string standbys;
+  for (const JsonTree& host : listed.value("standbys", JsonTree::array()))
+    standbys += (standbys.empty() ? "" : ", ") + volume_host_text(host);
+  return {
+      name,
+      {.text = owner.is_null() ? "none" : volume_host_text(owner)},
+      {.text = standbys.empty() ? "none" : standbys},
+      {.text = std::to_string(listed.value("files", std::uint64_t{0})), .is_number = true},
+      {.text = rounded_size(listed.value("bytes", std::uint64_t{0})), .is_number = true},
+      {.text = limit.is_null() ? "" : rounded_size(limit.get<std::uint64_t>()), .is_number = true}};
+}
+
+}  // namespace
+
+Result<JsonTree> list_volumes(ApiClient& server) {
+  JsonTree all = JsonTree::array();
+  for (std::string after;;) {
+    const Result<JsonTree> page =
+        server.send("GET", "/v1/volumes" + (after.empty() ? "" : "?after=" + url_encoded(after)));
+    if (!page && page.error().code == ErrorCode::not_permitted) return list_granted_volumes(server);
+    if (!page) return fail(page);
+    if (!page->contains("volumes"))
+      return fail(ErrorCode::io_error, "The response is not a list of volumes.");
+    for (const JsonTree& each : page->at("volumes")) all.push_back(each);
+    const JsonTree next = page->value("next", JsonTree());
+    if (!next.is_string()) return all;
+    if (next.get<std::string>() <= after)
+      return fail(ErrorCode::io_error, "The server has sent the same page twice.");
+    after = next.get<std::string>();
+  }
+}
+
+std::string volume_table(const JsonTree& volumes) {
+  TextTable table{.columns = {"volume", "owner", "standbys", "files", "size", "limit"}};
+  for (const JsonTree& each : volumes) table.rows.push_back(volume_cells(each));
+  return draw(table, terminal_width());
+}
+
+}  // namespace quorate
