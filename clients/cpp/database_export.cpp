@@ -2,12 +2,12 @@
 
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdio>
 #include <string>
 #include <string_view>
 
 #include "clients/cpp/problem_particulars.hpp"
+#include "clients/cpp/whole_write.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate {
@@ -16,15 +16,6 @@ namespace {
 // The server copies the whole database before it sends the first byte.
 constexpr std::chrono::hours kLongestCopy{2};
 constexpr std::string_view kSqliteHeader = "SQLite format 3";
-
-bool write_whole(const File& file, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t count = ::write(file.descriptor(), bytes.data(), bytes.size());
-    if (count < 0 && errno != EINTR) return false;
-    if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
-  }
-  return true;
-}
 
 std::unexpected<Error> refused_export(const ApiClient& server, const FetchedResponse& response) {
   const JsonTree problem = JsonTree::parse(response.body, nullptr, false);

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <utility>
 
+#include "clients/cli/commands/database_requests.hpp"
 #include "clients/cli/shell/printing/result_printer.hpp"
 #include "clients/cli/terminal/progress.hpp"
 #include "clients/cli/terminal/rounded_size.hpp"
@@ -24,14 +25,11 @@
 #include "config/setting_values.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/storage/file.hpp"
-#include "core/text/line_ends.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {
 
-// A fork or an import sends the whole database through the log.
-constexpr std::chrono::hours kCopyPatience{12};
 constexpr std::string_view kNoLimit = "none";
 
 struct DatabaseFlags : ServerFlags {
@@ -49,24 +47,6 @@ struct DatabaseFlags : ServerFlags {
 JsonTree max_bytes_of(const DatabaseFlags& flags) {
   const Parsed<std::size_t> bytes = parse_bytes(flags.max_size);
   return bytes ? JsonTree(*bytes) : JsonTree();
-}
-
-// Returns the server's message with options and commands in place of fields and routes. Each term
-// has a character that the name of a database cannot have.
-std::string in_terms_of_commands(const Error& error) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kTerms{
-      {{"GET /v1/databases", "`quorate db list`"},
-       {"\"at\":", "--at"},
-       {"\"at\"", "--at"},
-       {"/at must", "--at must"},
-       {"the database's max_bytes", "the --max-size"}}};
-  std::string message = error.message;
-  for (const auto& [of_http, of_command] : kTerms) {
-    for (std::size_t at = message.find(of_http); at != std::string::npos;
-         at = message.find(of_http, at + of_command.size()))
-      message.replace(at, of_http.size(), of_command);
-  }
-  return on_one_line(message);
 }
 
 // These changes have no idempotency key, so the user has to look.
@@ -95,10 +75,7 @@ Result<JsonTree> import_database(DatabaseFlags& flags) {
 Result<JsonTree> create_or_fork(DatabaseFlags& flags) {
   JsonTree body = JsonTree::object();
   if (!flags.from.empty()) body["from"] = flags.from;
-  if (!flags.at.empty()) {
-    const auto index = parse_number(flags.at, 0, INT64_MAX);
-    body["at"] = index ? JsonTree(*index) : JsonTree(flags.at);
-  }
+  if (!flags.at.empty()) body["at"] = point_in_time(flags.at);
   if (const JsonTree limit = max_bytes_of(flags); !limit.is_null()) body["max_bytes"] = limit;
   return flags.server.send("PUT", path_of_database(flags.name), body);
 }
@@ -175,12 +152,9 @@ int run_db_export(DatabaseFlags& flags) {
 }
 
 bool confirm_deletion(const ListedDatabase& database) {
-  std::cerr << "This deletes the database " << database.name << " (" << rounded_size(database.bytes)
-            << ") on all nodes. Type its name to confirm: " << std::flush;
-  std::string line;
-  std::getline(std::cin, line);
-  std::string_view typed = line;
-  return take_line(typed).text == database.name;
+  return confirm_by_name("This deletes the database " + database.name + " (" +
+                             rounded_size(database.bytes) + ") on all nodes.",
+                         database.name);
 }
 
 int run_db_delete(DatabaseFlags& flags) {
@@ -216,11 +190,6 @@ int run_db_release(DatabaseFlags& flags) {
 std::string size_limit_problem(const std::string& text) {
   const Parsed<std::size_t> bytes = parse_bytes(text);
   return bytes || text == kNoLimit ? "" : bytes.error();
-}
-
-// Perhaps from a variable that is not set.
-std::string emptiness_problem(const std::string& text) {
-  return text.empty() ? "It is empty." : "";
 }
 
 void add_database_name(CLI::App& command, DatabaseFlags& flags) {

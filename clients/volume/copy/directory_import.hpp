@@ -14,7 +14,7 @@ struct ImportOptions {
   std::string name;
   // Canonical. No volume is mounted on it.
   std::filesystem::path directory;
-  // The directory for a VolumeTree's files. The caller has locked it, and has no tree on it yet.
+  // As for VolumeCache::open(). The caller does not have it open.
   std::filesystem::path cache;
   std::chrono::milliseconds lease;
 };

@@ -1,0 +1,25 @@
+// The arguments of `quorate volume`, and the work of its commands. Each blocks, and prints its
+// result.
+#pragma once
+
+#include <string>
+
+#include "clients/cpp/client_command.hpp"
+#include "clients/volume/link/cluster_volume.hpp"
+
+namespace quorate::volume {
+
+struct VolumeCall : ServerFlags {
+  std::string name;
+  // In the volume for `ls`, and on this machine for `export`.
+  std::string path;
+  // A time or an index, or empty.
+  std::string at;
+  bool is_confirmed = false;
+};
+
+Result<void> list_files(VolumeCall& call, const FoundVolume& volume);
+Result<void> move_volume(VolumeCall& call, const FoundVolume& volume);
+Result<void> restore_volume(VolumeCall& call, const FoundVolume& volume);
+
+}  // namespace quorate::volume

@@ -1,0 +1,47 @@
+#include "clients/volume/cli/volume_fork.hpp"
+
+#include <fmt/chrono.h>
+
+#include <ctime>
+
+#include "clients/cli/commands/database_requests.hpp"
+#include "clients/cpp/client_command.hpp"
+#include "clients/cpp/database_list.hpp"
+#include "clients/volume/copy/patient_link.hpp"
+#include "core/util/random_number.hpp"
+
+namespace quorate::volume {
+
+VolumeFork::VolumeFork(const ApiClient& server, const std::string& volume, std::string_view purpose)
+    : volume_(volume),
+      name_(fmt::format("{:.90}.{}-{:%Y%m%d}-{:08x}", volume, purpose,
+                        fmt::gmtime(std::time(nullptr)),
+                        static_cast<std::uint32_t>(random_number()))) {
+  server_.continue_from(server);
+}
+
+VolumeFork::~VolumeFork() {
+  if (!must_delete_) return;
+  constexpr std::chrono::milliseconds kDeletionPause{200};
+  const Result<JsonTree> deleted = retry_until(
+      end_of_patience(), kDeletionPause,
+      [&] { return server_.send("DELETE", path_of_database(name_)); },
+      [](const Error& error) { return is_server_failure(error.code); });
+  if (!deleted && deleted.error().code != ErrorCode::not_found)
+    report_failure(deleted.error().message + " A fork may be left: quorate db delete " + name_);
+}
+
+Result<FoundVolume> VolumeFork::create(const std::string& at) {
+  // A read is retried on all nodes, and so finds one that serves.
+  if (auto found = server_.send("GET", "/v1/databases?limit=1"); !found) return fail(found);
+  JsonTree body{{"from", volume_}};
+  if (!at.empty()) body["at"] = point_in_time(at);
+  const auto usual_time = std::exchange(server_.options.time, kCopyPatience);
+  const Result<JsonTree> created = server_.send("PUT", path_of_database(name_), body);
+  server_.options.time = usual_time;
+  must_delete_ = created || created.error().outcome != Outcome::not_applied;
+  if (!created) return fail(created);
+  return find_volume(server_.cluster(), name_, end_of_patience());
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,54 @@
+#include "clients/volume/copy/patient_link.hpp"
+
+#include "clients/fuse/patience.hpp"
+#include "core/util/waiting.hpp"
+
+namespace quorate::volume {
+namespace {
+
+template <typename Attempt>
+auto with_patience(const Attempt& attempt) {
+  return retry_until(end_of_patience(), mount::kRetryPause, attempt,
+                     [](const Error& error) { return !is_final(error); });
+}
+
+}  // namespace
+
+SteadyTime end_of_patience() {
+  return SteadyTime::clock::now() + mount::kPatience;
+}
+
+Result<VolumeReply> PatientLink::query(const VolumeQuery& query) {
+  return with_patience([&] { return link_.try_query(query); });
+}
+
+Result<StepOutcome> PatientLink::step(const VolumeStep& step) {
+  return with_patience([&] { return link_.try_step(step); });
+}
+
+Result<VolumeState> PatientLink::state() {
+  const Result<VolumeReply> reply = query({StateQuery{}});
+  if (!reply) return fail(reply);
+  return reply->state;
+}
+
+Result<void> PatientLink::list(DirectoryQuery wanted, const EntryVisitor& visit) {
+  while (true) {
+    const Result<VolumeReply> reply = query({wanted});
+    if (!reply) return fail(reply);
+    const std::vector<Change>& rows = reply->changes;
+    for (std::size_t i = 0; i < rows.size(); i += 2) {
+      const auto* const name = std::get_if<NameRow>(&rows[i]);
+      const auto* const inode = i + 1 < rows.size() ? std::get_if<InodeRow>(&rows[i + 1]) : nullptr;
+      if (name == nullptr || inode == nullptr)
+        return fail(ErrorCode::corrupt, "The volume has a name without a file.");
+      if (!visit(name->name, *inode)) return {};
+    }
+    if (reply->is_complete) return {};
+    if (reply->next_name <= wanted.from)
+      return fail(ErrorCode::corrupt, "The listing of a directory does not advance.");
+    wanted.from = reply->next_name;
+  }
+}
+
+}  // namespace quorate::volume

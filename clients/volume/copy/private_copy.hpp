@@ -1,0 +1,41 @@
+// A tree that has a volume as of one instant, and whose changes go nowhere. So an export can mend
+// WALs as the next owner would, and remove the files that it has saved.
+//
+// Threads: one calls it, besides its own shipper.
+#pragma once
+
+#include <mutex>
+#include <optional>
+
+#include "clients/volume/copy/copy_shipper.hpp"
+#include "clients/volume/copy/patient_link.hpp"
+#include "clients/volume/tree/volume_cache.hpp"
+
+namespace quorate::volume {
+
+class PrivateCopy final : public VolumeLink {
+ public:
+  // The link outlives it, and only gets queries.
+  explicit PrivateCopy(PatientLink& link) : link_(link) {}
+
+  // Blocks. Call it once.
+  Result<VolumeState> fetch(const VolumeCache& cache);
+  // These two require that fetch() has succeeded.
+  VolumeTree& tree() { return *tree_; }
+  CopyShipper& shipper() { return *shipper_; }
+
+ private:
+  Result<VolumeReply> try_query(const VolumeQuery& query) override;
+  Result<StepOutcome> try_step(const VolumeStep& step) override;
+
+  PatientLink& link_;
+  // Guards the next two.
+  std::mutex mutex_;
+  std::optional<Error> failure_;
+  // Set once the copy is complete.
+  std::optional<VolumeState> state_;
+  std::unique_ptr<VolumeTree> tree_;
+  std::optional<CopyShipper> shipper_;
+};
+
+}  // namespace quorate::volume
