@@ -27,6 +27,7 @@ RELEASES = {
     "fde1d31b": {},
 }
 EXCEPTIONS = Path("tests/released_exceptions.toml")
+PLUGIN = Path("tests/live_directories.py")
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
 # A test of 661975b stops the commits of the PostgreSQL server that all share.
@@ -50,6 +51,7 @@ def unpack(release: str, tree: Path) -> None:
     archive = subprocess.run(["git", "archive", release], stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
     (tree / "build/tools").symlink_to(Path("build/tools").resolve())
+    shutil.copy(PLUGIN, tree)
     contract = tree / "tests/api/contract.py"
     contract.write_text(contract.read_text().replace(CLOSES_SCHEMAS, "pass"))
 
@@ -118,7 +120,7 @@ def check_release(release: str, files: list[str], only_changed: bool, binary: Pa
     tests = [f"tests/api/{file}" for file in files] or ["tests/api"]
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--rootdir=.", f"--junitxml={report}"]
     command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={WORKERS[release]}"]
-    command += ["--dist=loadfile", "--durations=20"]
+    command += ["--dist=loadfile", "--durations=20", "-p", PLUGIN.stem]
     command += [f"--deselect=tests/api/{name}" for name in read_exceptions(release, is_skipped=True)]
     environment = {**os.environ, "QUORATE_BINARY": str(with_settings(binary, RELEASES[release], tree))}
     environment.pop("CI", None)  # with it, pytest takes minutes to show how two large documents differ

@@ -58,7 +58,8 @@ run_pytest() {
   local workers=()
   if [[ -n ${WORKERS[$1]:-} && ($suite != usual || $1 == api) ]]; then workers=(-n "${WORKERS[$1]}" --dist loadfile); fi
   timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider -p tests.suites --suite="$suite" \
-    -r fEsx --durations 20 --junitxml="$2" --timeout "$TEST_TIMEOUT_S" "${workers[@]}" "tests/$1"
+    -p tests.live_directories -r fEsx --durations 20 --junitxml="$2" --timeout "$TEST_TIMEOUT_S" \
+    "${workers[@]}" "tests/$1"
 }
 
 # run_group PRESET GROUP: runs one built group and prints its line, below what failed or was skipped.
