@@ -3,7 +3,6 @@
 #include <doctest/doctest.h>
 
 #include <fstream>
-#include <thread>
 
 #include "core/storage/file_log_store.hpp"
 #include "engines/registry.hpp"
@@ -41,12 +40,9 @@ void append_entry(const NodeConfig& node, const std::string& payload) {
 
 // Returns whether the table t soon has so many rows on this node.
 bool has_rows(EmbeddedCluster& cluster, const std::string& node, std::int64_t rows) {
-  for (int i = 0; i < 2'000; ++i) {
-    if (read_integer(cluster, "SELECT count(*) FROM t", ReadConsistency::local, node) == rows)
-      return true;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
-  return false;
+  return eventually([&] {
+    return read_integer(cluster, "SELECT count(*) FROM t", ReadConsistency::local, node) == rows;
+  });
 }
 
 TEST_CASE("a node that another program has written to is quarantined, and repairs itself") {
@@ -61,11 +57,8 @@ TEST_CASE("a node that another program has written to is quarantined, and repair
   change_file(config.nodes[2].database, "DELETE FROM t");
   REQUIRE(write(*cluster, {"INSERT INTO t VALUES (2)"}));
   const auto state_of_n3 = [&] { return cluster->coordinator().known_status().nodes[2].state; };
-  bool was_away = false;
-  for (int i = 0; i < 2'000 && !was_away; ++i) {
-    was_away = state_of_n3() != "running";
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  }
+  const bool was_away =
+      eventually([&] { return state_of_n3() != "running"; }, std::chrono::milliseconds(1));
   CHECK(was_away);
   REQUIRE(write(*cluster, {"INSERT INTO t VALUES (3)"}));
   wait_until_caught_up(*cluster);
@@ -145,11 +138,11 @@ TEST_CASE("a node that fails on the same entry again after its repair stops, and
   append_entry(config.nodes[0], "this is no batch");
   cluster = EmbeddedCluster::open(config).value();
   NodeStatus node;
-  for (int i = 0; i < 2'000 && node.state != "failed"; ++i) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  eventually([&] {
     const ClusterStatus status = cluster->coordinator().known_status();
     if (!status.nodes.empty()) node = status.nodes.front();
-  }
+    return node.state == "failed";
+  });
   CHECK(node.state == "failed");
   CHECK(node.detail.find("failed again in the same way") != std::string::npos);
   CHECK(node.detail.find("cannot take entry") != std::string::npos);

@@ -76,6 +76,7 @@ TEST_CASE(
   auto cluster = open_cluster(config_in(directory));
   REQUIRE(write(*cluster, {kCreate}));
   std::atomic<bool> stop = false;
+  std::atomic<int> acknowledged = 0;
   struct Client {
     std::vector<std::int64_t> applied;
     std::vector<std::int64_t> not_applied;
@@ -88,7 +89,10 @@ TEST_CASE(
         const std::int64_t id = n * 100 + static_cast<std::int64_t>(i);
         const auto receipt = write(
             *cluster, {"INSERT INTO item (id, value) VALUES (" + std::to_string(id) + ", 0)"});
-        if (receipt) clients[i].applied.push_back(id);
+        if (receipt) {
+          clients[i].applied.push_back(id);
+          ++acknowledged;
+        }
         if (!receipt && receipt.error().outcome == Outcome::not_applied)
           clients[i].not_applied.push_back(id);
       }
@@ -96,6 +100,8 @@ TEST_CASE(
   }
   for (int round = 0; round < 6; ++round) {
     std::this_thread::sleep_for(std::chrono::milliseconds(300));
+    const bool has_progress = eventually([&] { return acknowledged >= 10 * (round + 1); });
+    CHECK(has_progress);
     std::string leader = leader_of(*cluster);
     if (leader.empty()) leader = "n1";
     cluster->stop_node(leader);

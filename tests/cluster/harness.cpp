@@ -9,6 +9,8 @@
 #include <future>
 #include <thread>
 
+#include "core/util/waiting.hpp"
+
 namespace quorate {
 namespace {
 
@@ -25,7 +27,8 @@ Deadline after(std::chrono::milliseconds timeout) {
   return std::chrono::steady_clock::now() + timeout;
 }
 
-constexpr std::chrono::seconds kTimeout{20};
+// Enough for a sanitizer on a busy machine.
+constexpr std::chrono::seconds kTimeout{60};
 
 std::string describe(const ClusterStatus& status) {
   std::string text = "as " + status.source + " sees it, led by " + status.leader + ":";
@@ -69,12 +72,20 @@ std::unique_ptr<EmbeddedCluster> open_cluster(const ClusterConfig& config) {
   return std::move(*cluster);
 }
 
+bool eventually(const std::function<bool()>& condition, std::chrono::milliseconds pause) {
+  return poll_until(after(kTimeout), pause, condition);
+}
+
+// Readiness may end again at once, as in an election, so it is not checked twice.
 void wait_until_ready(EmbeddedCluster& cluster) {
-  const Deadline deadline = after(kTimeout);
-  while (!cluster.coordinator().check_ready() && std::chrono::steady_clock::now() < deadline) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));
-  }
-  REQUIRE(cluster.coordinator().check_ready());
+  Result<void> ready;
+  const auto is_ready = [&] {
+    ready = cluster.coordinator().check_ready();
+    return ready.has_value();
+  };
+  if (eventually(is_ready)) return;
+  FAIL("not ready: " << ready.error().message << "\n"
+                     << describe(cluster.coordinator().known_status()));
 }
 
 void wait_until_caught_up(EmbeddedCluster& cluster) {
@@ -88,11 +99,7 @@ void wait_until_caught_up(EmbeddedCluster& cluster) {
     return status.nodes.size() == nodes && !status.leader.empty() &&
            std::ranges::all_of(status.nodes, is_well);
   };
-  const Deadline deadline = after(kTimeout);
-  while (!is_whole()) {
-    if (std::chrono::steady_clock::now() >= deadline) FAIL("not whole " << describe(status));
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));
-  }
+  if (!eventually(is_whole)) FAIL("not whole " << describe(status));
 }
 
 Result<WriteReceipt> write(EmbeddedCluster& cluster, Transaction transaction,

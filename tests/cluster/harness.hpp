@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -20,6 +21,10 @@ struct TemporaryDirectory {
 // Returns a configuration with the nodes n1, n2, ..., which keep their databases and logs in the
 // directory.
 ClusterConfig config_in(const TemporaryDirectory& directory, std::size_t nodes = 3);
+
+// Returns whether the condition is met once, within a generous time.
+bool eventually(const std::function<bool()>& condition,
+                std::chrono::milliseconds pause = std::chrono::milliseconds(5));
 
 // Opens a cluster and waits until it is ready. Fails the test if that takes too long.
 std::unique_ptr<EmbeddedCluster> open_cluster(const ClusterConfig& config);
