@@ -44,7 +44,11 @@ def wait_for_commits(host):
 
 def has_pending_kill(pid):
     """A process cannot end while the mount has one of its requests."""
-    status = dict(line.split(":\t", 1) for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines())
+    try:
+        lines = pathlib.Path(f"/proc/{pid}/status").read_text().splitlines()
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+    status = dict(line.split(":\t", 1) for line in lines)
     return int(status["ShdPnd"], 16) >> (signal.SIGKILL - 1) & 1
 
 
@@ -76,7 +80,7 @@ def test_an_owner_that_was_paused_commits_nothing_more(cluster, name, instance):
     standby = instance()
     owner.process.send_signal(signal.SIGSTOP)
     wait_for_commits(standby)
-    assert not is_alive(owner.pid()) or has_pending_kill(owner.pid())
+    assert has_pending_kill(owner.pid()) or not is_alive(owner.pid())
     owner.process.send_signal(signal.SIGCONT)
     assert owner.process.wait(PATIENCE_S) == 1
     assert wait_until(lambda: not is_alive(owner.pid()), PATIENCE_S)

@@ -1,5 +1,6 @@
 """The applications on mounts that deploy/*-mount.yaml and docs/operating/mount-deploy.md describe."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -43,8 +44,10 @@ def check_nothing_is_lost(node, applications, **environment):
 def kill_whole(container):
     """As an engine does. Without its fusermount3, nothing unmounts the directory."""
     for children in pathlib.Path(f"/proc/{container.process.pid}/task").glob("*/children"):
-        for child in children.read_text().split():
-            os.kill(int(child), signal.SIGKILL)
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # that thread has ended
+            for child in children.read_text().split():
+                with contextlib.suppress(ProcessLookupError):  # it has ended with another child
+                    os.kill(int(child), signal.SIGKILL)
     container.process.kill()
     container.process.wait(PATIENCE_S)
 
