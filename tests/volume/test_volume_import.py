@@ -1,0 +1,163 @@
+"""`quorate run --import`."""
+
+import contextlib
+import fcntl
+import os
+import signal
+import sqlite3
+import stat
+import struct
+import subprocess
+import sys
+
+import pytest
+import sample_files
+from sample_files import describe
+from volumes import PATIENCE_S, SHORT_LEASE_MS, quorate
+
+WITHOUT_OVERRIDE = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
+
+
+@pytest.fixture
+def data(tmp_path):
+    return sample_files.create(tmp_path / "data")
+
+
+@pytest.fixture
+def refusal(host):
+    """Returns the log of an import that fails, and leaves the directory as it was."""
+    def run(path, **options):
+        before = describe(path)
+        refused = host("--import", path=path, waits=False, **options)
+        assert refused.wait_ended() == 1, refused.log()
+        assert describe(path) == before
+        return refused.log()
+    return run
+
+
+def mounted_files(owner):
+    return owner.run(sys.executable, sample_files.__file__).stdout.splitlines()
+
+
+def test_every_kind_of_file_moves_in_and_out(cluster, name, host, data, tmp_path):
+    before = describe(data)
+    data.chmod(0o751)
+    owner = host("--import", path=data)
+    assert owner.log().count("points outside") == 1 and "outside points outside" in owner.log()
+    assert describe(tmp_path / "data.before-quorate") == before
+    assert mounted_files(owner) == before
+    quorate(cluster, "volume", "export", name, tmp_path / "out")
+    assert describe(tmp_path / "out") == before
+    assert stat.S_IMODE((tmp_path / "out").stat().st_mode) == 0o751
+    assert (tmp_path / "out/sparse").stat().st_blocks * 512 < 1_000_000
+    owner.stop()
+    assert mounted_files(owner.start()) == before
+
+
+def test_a_killed_application_keeps_its_wal_but_no_pipe(host, connect, tmp_path):
+    (data := tmp_path / "data").mkdir()
+    os.mkfifo(data / "pipe")
+    writer = connect(data / "app.db")
+    writer.run("PRAGMA journal_mode=WAL", "CREATE TABLE t AS SELECT 7")
+    writer.process.kill()
+    writer.process.wait(PATIENCE_S)
+    assert (data / "app.db-shm").exists()
+    owner = host("--import", path=data)
+    assert "pipe is a socket or a pipe" in owner.log()
+    assert connect(owner / "app.db").value("SELECT * FROM t") == 7
+
+
+def test_what_cannot_work_is_refused_before_a_volume_exists(cluster, name, refusal, data, tmp_path):
+    with contextlib.closing(sqlite3.connect(data / "app.db")):
+        assert f"app.db is in use by process {os.getpid()}" in refusal(data)
+    # As in another container, no visible descriptor has this path.
+    os.link(data / "a", tmp_path / "alias")
+    with (tmp_path / "alias").open("r+b") as file:
+        fcntl.fcntl(file, fcntl.F_OFD_SETLK, struct.pack("hhqqi", fcntl.F_RDLCK, 0, 0, 0, 0))
+        assert "/a is in use" in refusal(data)
+    assert "read-only directory" in refusal(data, prefix=WITHOUT_OVERRIDE)
+    data.chmod(0o555)
+    assert "move the originals out" in refusal(data, prefix=WITHOUT_OVERRIDE)
+    assert f'"{name}"' not in quorate(cluster, "db", "list", "--format", "json").stdout
+
+
+def test_an_existing_volume_is_accepted_only_if_it_is_equal(host, refusal, data, tmp_path):
+    before = describe(data)
+    host("--import", path=data).stop()
+    # As after a kill between the last commit and the first move.
+    subprocess.run(["cp", "-aT", tmp_path / "data.before-quorate", data], check=True)
+
+    def put(path, offset, content):
+        status = path.stat()
+        with path.open("r+b") as file:
+            os.pwrite(file.fileno(), content, offset)
+        os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))
+
+    for offset, wrong, right in [(5_000_001, b"I", b"i"), (5_000_001, bytes(6), b"island"), (8_000_000, b"x", b"\0")]:
+        put(data / "sparse", offset, wrong)
+        assert f"never overwrites one. {data}/sparse has other bytes" in refusal(data)
+        put(data / "sparse", offset, right)
+    (data / "z").touch()
+    assert "z is missing in the volume" in refusal(data)
+    (data / "z").unlink()
+    assert mounted_files(host("--import", path=data)) == before
+    assert describe(tmp_path / "data.before-quorate-2") == describe(tmp_path / "data.before-quorate") == before
+
+
+def test_an_interrupted_move_of_the_originals_is_completed(host, refusal, data, tmp_path):
+    before = describe(data)
+    host("--import", path=data).stop()
+    (tmp_path / "data.before-quorate").rename(data / ".quorate-moving")
+    (data / ".quorate-moving/sub").rename(data / "sub")
+    assert "An earlier import" in refusal(data, volume="mistyped")
+    host("--import", path=data)
+    assert describe(tmp_path / "data.before-quorate") == before
+
+
+def test_an_unfinished_import_serves_nobody_and_is_replaced(cluster, name, host, refusal, data, tmp_path):
+    (data / "sub/closed/too-large").write_bytes(b"x" * 12_000_000)
+    quorate(cluster, "db", "create", name, "--max-size", "18MiB")
+    assert "too-large does not fit" in refusal(data)
+    assert "not complete" in quorate(cluster, "volume", "export", name, tmp_path / "out", check=False).stderr
+    assert not (tmp_path / "out").exists()
+    (data / "sub/closed/too-large").unlink()
+    (data / "a").rename(data / "renamed")
+    before = describe(data)
+    assert mounted_files(host("--import", path=data)) == before
+
+
+def test_a_change_during_the_import_is_noticed(cluster, host, data):
+    # The import waits for the paused cluster after its scan, whose last file causes this warning.
+    (data / "sub/closed/z").symlink_to("/")
+    for node in cluster:
+        node.pause()
+    importing = host("--import", path=data, waits=False)
+    importing.wait_log("z points outside")
+    (data / "sub/late").touch()
+    for node in cluster:
+        node.resume()
+    assert importing.wait_ended() == 1 and "sub has changed during the import" in importing.log()
+    assert importing.start().shell("ls sub").split() == ["closed", "late"]
+
+
+def test_a_killed_import_is_repeated(host, data, tmp_path):
+    (data / "big").write_bytes(os.urandom(6_000_000))
+    before = describe(data)
+    importing = host("--import", path=data, waits=False, lease_ms=SHORT_LEASE_MS)
+    importing.wait_log("Importing ")
+    importing.process.send_signal(signal.SIGKILL)
+    importing.wait_ended()
+    assert mounted_files(importing.start()) == before
+    assert describe(tmp_path / "data.before-quorate") == before
+
+
+def test_the_originals_of_a_mount_point_stay_within_it(host, refusal, data, tmp_path):
+    before = describe(data)
+    (data / "lost+found").mkdir()
+    (point := tmp_path / "parent/point").mkdir(parents=True)
+    bound = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" "$1"; shift; exec "$@"', data, point]
+    assert "point is a mount point" in refusal(point.parent, prefix=bound)
+    for flags in (["--import"], []):
+        owner = host(*flags, path=point, prefix=bound, command=["test", "-f", "{dir}/twin"], waits=False)
+        assert owner.wait_ended() == 0, owner.log()
+    assert describe(data / ".before-quorate") == before
