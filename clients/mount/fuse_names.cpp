@@ -171,8 +171,8 @@ void refuse_other_file(fuse_req_t request, const char* name) {
   static std::atomic_flag is_told;
   if (!is_told.test_and_set()) {
     spdlog::warn(
-        "{}: a mount has no directories, and no files but databases. Give the application a local "
-        "directory, with a link for each database.",
+        "{}: a mount has no directories, and no files but databases. For an application's whole "
+        "directory, use a volume: quorate run.",
         name);
   }
   fuse_reply_err(request, EPERM);

@@ -135,7 +135,7 @@ def test_only_sqlite_changes_the_files(cluster, name, mount, connect, tmp_path, 
 def test_other_files_are_refused_with_advice(mount, command):
     host = mount()
     assert "not permitted" in shell(command.format(host.path)).stderr
-    host.wait_log("local directory, with a link for each database")
+    host.wait_log("use a volume: quorate run")
     assert ".htaccess" not in shell(f"ls -a {host.path}").stdout
 
 
