@@ -32,7 +32,7 @@ command_run() {
 command_demo() {
   install_packages python3 fuse3
   build release quorate
-  /usr/bin/python3 tools/mount_demo.py build/release/quorate
+  /usr/bin/python3 tools/volume_demo.py build/release/quorate
   exec build/release/quorate demo "$@"
 }
 

@@ -218,6 +218,7 @@ install_for_group() {
       install_sqlite_builds
       ;;
     volume)
+      install_proxies
       install_packages "${CHAOS_PACKAGES[@]}"
       install_sqlite_builds
       ;;

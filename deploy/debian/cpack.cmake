@@ -40,7 +40,7 @@ function(add_unit UNIT COMMAND CONFIG DESCRIPTION)
 endfunction()
 add_unit(quorate serve /etc/quorate/quorate.toml "SQL database")
 add_unit(quorate-witness witness /etc/quorate/witness.toml "witness, a vote without data")
-install(FILES debian/quorate-mount@.service DESTINATION lib/systemd/system)
+install(FILES debian/quorate-mount@.service debian/quorate-run@.service DESTINATION lib/systemd/system)
 
 install(FILES ${FILES}/components.tsv ${FILES}/changelog.gz ${FILES}/changelog.Debian.gz
         DESTINATION share/doc/quorate)

@@ -6,7 +6,7 @@ import subprocess
 
 import yaml
 
-from containers import BINARY, ROOT
+from containers import BINARY, ROOT, image
 from chaos.hosts import wait_until
 
 PATIENCE_S = 60
@@ -75,6 +75,16 @@ def follow_docker(guide, words, folder, logs):
     docker = 'docker() { [[ " $* " != *" logs "* ]] || eval "$LOGS"; }\n'
     return subprocess.run(["bash", "-euo", "pipefail", "-c", docker + script], cwd=folder, check=True, text=True,
                           stdout=subprocess.PIPE, env={"PATH": os.environ["PATH"], "LOGS": logs}).stdout
+
+
+def create_login(guide, node, **environment):
+    """Follows the guide, and returns the application's token."""
+    assert wait_until(lambda: node.run(*image()["health"]) is not None, PATIENCE_S), node.log()
+    commands = commands_in(guide, "quorate token create")
+    file = re.search(r"> (\S+-token)", commands)[1]
+    token = node.run("sh", "-ec", f"cd /data\n{{\n{commands}}} >&2\ncat {file}", **environment)
+    assert token, node.log()
+    return token
 
 
 def stop(containers):

@@ -7,16 +7,21 @@ import yaml
 
 from containers import ROOT, USER, Container, image
 
+# This machine's programs stand in for theirs.
+IMAGES = ("quorate", "python:3.13-slim")
 
-def compose(name, folder):
-    """The containers that deploy/NAME describes, by the names of their services."""
+
+def compose(name, folder, host_paths=None):
+    """The containers that deploy/NAME describes, by the names of their services. `host_paths` has a stand-in for
+    each absolute path that it mounts."""
     description = yaml.safe_load((ROOT / "deploy" / name).read_text(encoding="utf-8"))
     volumes = {volume: folder / "volumes" / volume for volume in description["volumes"]}
     for path in volumes.values():
         path.mkdir(parents=True)
+    volumes |= host_paths or {}
     containers = {}
     for service, settings in description["services"].items():
-        assert settings.get("image") == "quorate" or settings["build"]["dockerfile_inline"].startswith("FROM quorate\n")
+        assert settings.get("image") in IMAGES or settings["build"]["dockerfile_inline"].startswith("FROM quorate\n")
         command = settings.get("command", [] if "entrypoint" in settings else image()["command"])
         command = [*settings.get("entrypoint", image()["entrypoint"]), *command]
         mounts = {}
@@ -88,18 +93,23 @@ def mount_pods(folder, sources):
     pods = []
     for number in range(deployment["replicas"]):
         name = f"app-{number}"
-        volumes = {}
-        for volume in pod["volumes"]:
-            if "emptyDir" in volume:
-                volumes[volume["name"]] = folder / "volumes" / name / volume["name"]
-                volumes[volume["name"]].mkdir(parents=True)
-                volumes[volume["name"]].chmod(0o777)
-            else:
-                source = volume["secret"]["secretName"] if "secret" in volume else volume["configMap"]["name"]
-                volumes[volume["name"]] = sources / source
+        volumes = pod_volumes(name, pod, folder, sources)
         pods.append((pod_container(name, sidecar, volumes, sources), sidecar["startupProbe"]["exec"]["command"],
                      pod_container(name, application, volumes, sources)))
     return pods
+
+
+def pod_volumes(name, pod, folder, sources):
+    volumes = {}
+    for volume in pod["volumes"]:
+        if "emptyDir" in volume:
+            volumes[volume["name"]] = folder / "volumes" / name / volume["name"]
+            volumes[volume["name"]].mkdir(parents=True)
+            volumes[volume["name"]].chmod(0o777)
+        else:
+            source = volume["secret"]["secretName"] if "secret" in volume else volume["configMap"]["name"]
+            volumes[volume["name"]] = sources / source
+    return volumes
 
 
 def pod_container(pod, settings, volumes, sources):

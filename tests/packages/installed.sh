@@ -158,6 +158,16 @@ inside systemctl stop quorate-mount@standby
 within 10 inside systemctl is-active quorate-mount@plain
 inside systemctl stop quorate-mount@plain
 
+echo "- an application on a volume keeps its files when its host is killed"
+echo 'RUN_COMMAND=sh -c "echo started >>/var/lib/wiki/starts; exec sleep infinity"' >"$system/etc/quorate/run-wiki.env"
+has_lines() { inside grep -c started /var/lib/wiki/starts | grep -x "$1"; }
+inside systemctl start quorate-run@wiki
+within 30 inside bash -c 'quorate volume ls wiki | grep " 8 .* starts"'
+inside systemctl kill --signal KILL quorate-run@wiki
+within 60 has_lines 2
+inside systemctl stop quorate-run@wiki
+[[ $(inside systemctl is-active quorate-run@wiki) == inactive ]]
+
 echo "- a mistake in the configuration stops it for good"
 inside bash -c 'echo "nothing = 1" >> /etc/quorate/quorate.toml'
 if inside systemctl restart quorate 2>/dev/null; then exit 1; fi

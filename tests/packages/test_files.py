@@ -14,8 +14,9 @@ FILES = BINARY.parent / "deploy"  # as CMake wrote them
 
 @pytest.mark.parametrize("unit, source", [("quorate", FILES / "quorate.service"),
                                           ("quorate-witness", FILES / "quorate-witness.service"),
-                                          ("quorate-mount@app", ROOT / "deploy/debian/quorate-mount@.service")],
-                         ids=["server", "witness", "mount"])
+                                          ("quorate-mount@app", ROOT / "deploy/debian/quorate-mount@.service"),
+                                          ("quorate-run@app", ROOT / "deploy/debian/quorate-run@.service")],
+                         ids=["server", "witness", "mount", "volume"])
 def test_systemd_understands_the_units(tmp_path, unit, source):
     text = source.read_text(encoding="utf-8")
     assert "ExecStart=/usr/bin/quorate " in text

@@ -9,19 +9,12 @@ import signal
 
 import pytest
 
-from containers import ROOT, image, run
-from deployments import PATIENCE_S, cluster_secret, commands_in, follow_docker, follow_kubectl, printed_token, stop
+from containers import ROOT, run
+from deployments import PATIENCE_S, cluster_secret, create_login, follow_docker, follow_kubectl, printed_token, stop
 from descriptions import compose, kubernetes, mount_pods
 from chaos.hosts import wait_until
 
-
-def create_login(node, **environment):
-    """Follows the guide, and returns the application's token."""
-    assert wait_until(lambda: node.run(*image()["health"]) is not None, PATIENCE_S), node.log()
-    commands = commands_in("operating/mount-deploy.md", "quorate token create")
-    token = node.run("sh", "-ec", f"cd /data\n{{\n{commands}}} >&2\ncat app-token", **environment)
-    assert token, node.log()
-    return token
+GUIDE = "operating/mount-deploy.md"
 
 
 def commits(application):
@@ -56,8 +49,8 @@ def test_docker_compose(start, tmp_path):
     nodes = compose("compose.yaml", tmp_path)
     applications = list(compose("compose-mount.yaml", tmp_path).values())
     start({"certificates": nodes.pop("certificates"), **nodes}, later=applications)
-    (tmp_path / "app-token").write_text(create_login(nodes["n1"], QUORATE_TOKEN=printed_token(nodes)), encoding="utf-8")
-    token = follow_docker("operating/mount-deploy.md", "docker compose", tmp_path, logs="printenv APP_TOKEN").strip()
+    (tmp_path / "app-token").write_text(create_login(GUIDE, nodes["n1"], QUORATE_TOKEN=printed_token(nodes)))
+    token = follow_docker(GUIDE, "docker compose", tmp_path, logs="printenv APP_TOKEN").strip()
     for application in applications:
         assert application.environment["QUORATE_TOKEN"].startswith("${APP_TOKEN:")
         application.environment["QUORATE_TOKEN"] = token
@@ -95,11 +88,11 @@ def test_kubernetes(start, tmp_path):
     # The pods need their places in the network before the cluster can give out the token.
     (tmp_path / "app-token").touch()
     (tmp_path / "deploy").symlink_to(ROOT / "deploy")
-    pods = mount_pods(tmp_path, follow_kubectl("operating/mount-deploy.md", tmp_path))
+    pods = mount_pods(tmp_path, follow_kubectl(GUIDE, tmp_path))
     start(nodes, later=[each for sidecar, _, application in pods for each in (sidecar, application)])
     node = nodes["quorate-0"]
     client = {"QUORATE_URL": "https://quorate-0.quorate-nodes:8080", "QUORATE_CA": "/secret/ca.crt"}
-    token = create_login(node, QUORATE_TOKEN=(secret / "admin-token").read_text(encoding="utf-8"), **client)
+    token = create_login(GUIDE, node, QUORATE_TOKEN=(secret / "admin-token").read_text(encoding="utf-8"), **client)
 
     def start_pod(sidecar, probe, application):
         assert sidecar.run(*probe) is None

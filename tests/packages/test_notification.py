@@ -19,6 +19,7 @@ from processes import PATIENT, Cluster
 
 SERVER_UNIT = (BINARY.parent / "deploy/quorate.service").read_text(encoding="utf-8")
 MOUNT_UNIT = (ROOT / "deploy/debian/quorate-mount@.service").read_text(encoding="utf-8")
+RUN_UNIT = (ROOT / "deploy/debian/quorate-run@.service").read_text(encoding="utf-8")
 LEASH = ["setpriv", "--pdeathsig", "KILL"]
 
 
@@ -125,10 +126,11 @@ def mount(cluster, manager, tmp_path):
     cluster.wait_ready(node)
     started = []
 
-    def start(name, options):
-        command = re.search("^ExecStart=/usr/bin/quorate (.*)$", MOUNT_UNIT, re.MULTILINE)[1]
+    def start(name, options, unit=MOUNT_UNIT):
+        command = re.search("^ExecStart=/usr/bin/quorate (.*)$", unit, re.MULTILINE)[1]
         for variable, value in {"${MOUNT_DIRECTORY}": tmp_path / name, "%C": tmp_path, "%i": name.encode().hex(),
-                                "$MOUNT_OPTIONS": options}.items():
+                                "$MOUNT_OPTIONS": options, "${RUN_DIRECTORY}": tmp_path / name,
+                                " $RUN_OPTIONS": "", " $RUN_COMMAND": f" {options}".rstrip()}.items():
             command = command.replace(variable, str(value))
         systemd = manager()
         started.append(subprocess.Popen([*LEASH, *systemd.variables, BINARY, *command.split(" ")], text=True,
@@ -140,6 +142,19 @@ def mount(cluster, manager, tmp_path):
     for process in started:
         process.terminate()
         process.communicate(timeout=PATIENCE_S)
+
+
+def test_the_owner_and_the_standby_of_a_volume_are_ready(mount):
+    unit = RUN_UNIT.replace(" run %i ", " run wiki --lease-ms 60000 ")
+    first, owner = mount("first", "", unit)
+    first.wait(READY="1", STATUS="Mounted on")
+    second, standby = mount("second", "sleep infinity", unit)
+    second.wait(READY="1", STATUS="Standing by")
+    owner.terminate()
+    assert owner.wait(PATIENCE_S) == 0
+    second.wait(STATUS="Mounted on")
+    standby.terminate()
+    assert standby.wait(PATIENCE_S) in (0, 143) and "\nSuccessExitStatus=143\n" in unit
 
 
 def test_a_mount_is_ready_once_it_is_mounted(mount, tmp_path):

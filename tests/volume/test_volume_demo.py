@@ -4,9 +4,9 @@ import pathlib
 import subprocess
 import sys
 
-from mounts import BINARY, PATIENCE_S, environment
+from volumes import BINARY, PATIENCE_S, environment
 
-DEMO = pathlib.Path(__file__).resolve().parents[2] / "tools/mount_demo.py"
+DEMO = pathlib.Path(__file__).resolve().parents[2] / "tools/volume_demo.py"
 
 
 def run_demo(directory, *prefix):
@@ -18,14 +18,14 @@ def run_demo(directory, *prefix):
 
 def test_the_program_moves_and_nothing_is_left(tmp_path):
     output = run_demo(tmp_path)
-    assert "host2 took over" in output and "finds all" in output
+    assert "host2 took over" in output and "serves all" in output
     assert list(tmp_path.iterdir()) == []
 
 
 def test_without_the_device_it_says_so_and_succeeds(tmp_path):
     output = run_demo(tmp_path, "unshare", "--mount", "sh", "-c", 'mount -t tmpfs tmpfs /dev && exec "$@"', "sh")
-    assert output.startswith("Skipping the demo of mounts: /dev/fuse cannot be opened")
+    assert output.startswith("Skipping the demo of volumes: /dev/fuse cannot be opened")
 
 
 def test_without_the_capability_it_says_so_and_succeeds(tmp_path):
-    assert "Skipping the demo of mounts" in run_demo(tmp_path, "setpriv", "--bounding-set=-sys_admin")
+    assert "Skipping the demo of volumes" in run_demo(tmp_path, "setpriv", "--bounding-set=-sys_admin")

@@ -1,10 +1,9 @@
-"""mount_demo.py QUORATE: shows an unchanged program that moves to another mount when its host is killed.
+"""volume_demo.py QUORATE: shows an application that keeps its database and its uploads when its host is killed.
 
 Only child processes open the mounted files, because a dead mount hangs whoever has one open.
 """
 
 import contextlib
-import json
 import os
 import re
 import shutil
@@ -17,11 +16,11 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-PROGRAM = Path(__file__).resolve().parents[1] / "deploy/counter.py"
-DATABASE = "app.db"
+PROGRAM = Path(__file__).resolve().parents[1] / "deploy/uploads.py"
 PATIENCE_S = 60
 POLL_S = 0.05
-SHOWN_COMMITS = 5
+UPLOADS = 5
+UPLOAD_BYTES = 100_000
 
 
 class DemoError(Exception):
@@ -37,8 +36,10 @@ class Process:
     def find(self, pattern: str) -> list[str]:
         return re.findall(pattern, self.log.read_text(errors="replace"), re.MULTILINE)
 
-    def commits(self) -> list[int]:
-        return [int(number) for number in self.find(r"^committed (\d+)\n")]
+    def wait_for_url(self) -> str:
+        listening = r"^listening on (\S+)\n"
+        self.wait_until(lambda: self.find(listening), "listen")
+        return self.find(listening)[-1]
 
     def wait_until(self, holds: Callable[[], object], what: str) -> None:
         deadline = time.monotonic() + PATIENCE_S
@@ -78,67 +79,65 @@ def say(text: str) -> None:
     print(f"   {text}", flush=True)
 
 
-def show_commits(host: Process) -> None:
-    host.wait_until(lambda: len(host.commits()) >= SHOWN_COMMITS, "commit")
-    say(f"{host.name}: committed {', '.join(map(str, host.commits()))}")
-
-
-def stored_numbers(url: str) -> set[int]:
-    query = json.dumps({"sql": "SELECT number FROM counter"}).encode()
-    request = urllib.request.Request(f"{url}/db/{DATABASE}/v1/query", query, {"Content-Type": "application/json"})
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=PATIENCE_S) as response:
-        return {number for number, in json.load(response)["rows"]}
+def request(url: str, body: bytes | None = None) -> bytes:
+    try:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, body, PATIENCE_S) as response:
+            return bytes(response.read())
+    except OSError as error:
+        raise DemoError(f"{url}: {error}") from error
 
 
 def show_takeover(binary: Path, directory: Path, processes: contextlib.ExitStack) -> None:
     server = processes.enter_context(running("server", directory, binary, "serve", "--listen", "127.0.0.1:0"))
-    listening = r"^listening on (\S+)\n"
-    server.wait_until(lambda: server.find(listening), "start")
-    [url] = server.find(listening)
+    cluster = server.wait_for_url()
 
     def start_host(name: str) -> Process:
-        say(f"$ quorate mount {name} --exclusive --database {DATABASE} -- python3 {PROGRAM.name} {name}/{DATABASE}")
+        say(f"$ quorate run uploads {name} -- python3 {PROGRAM.name} {name} 127.0.0.1:0")
+        # A killed host leaves a dead mount.
+        processes.callback(subprocess.run, ["fusermount3", "-uzq", directory / name], capture_output=True)
         return processes.enter_context(running(
-            name, directory, binary, "mount", name, "--url", url, "--cache", f"{name}.cache", "--exclusive",
-            "--database", DATABASE, "--", sys.executable, PROGRAM, f"{name}/{DATABASE}"))
+            name, directory, binary, "run", "uploads", name, "--url", cluster, "--cache", f"{name}.cache",
+            "--", sys.executable, PROGRAM, name, "127.0.0.1:0"))
 
-    print("\n1. A program that knows only Python's sqlite3 runs on a mount of three nodes")
+    print("\n1. A web application that knows only files and SQLite runs on a volume of three nodes")
     first = start_host("host1")
-    show_commits(first)
+    url = first.wait_for_url()
+    files = [os.urandom(UPLOAD_BYTES) for _ in range(UPLOADS)]
+    paths = [request(url, file).decode().strip() for file in files]
+    say(f"host1 has accepted {UPLOADS} uploads: {', '.join(paths)}")
 
     print("\n2. A second host runs the same command, and waits")
     second = start_host("host2")
     second.wait_until(lambda: second.find("Standing by"), "stand by")
     say("host2: Standing by.")
 
-    print("\n3. The first host is killed, and the program continues on the second")
-    say(f"$ kill -9 {first.handle.pid}")
+    print("\n3. The first host accepts one more upload, and is killed at once")
+    files.append(os.urandom(UPLOAD_BYTES))
+    paths.append(request(url, files[-1]).decode().strip())
     first.handle.kill()
     killed = time.monotonic()
-    second.wait_until(second.commits, "take over")
-    say(f"host1's last commit was {first.commits()[-1]}. host2 took over after {time.monotonic() - killed:.1f} s.")
-    show_commits(second)
+    say(f"$ kill -9 {first.handle.pid}")
+    url = second.wait_for_url()
+    say(f"host2 took over after {time.monotonic() - killed:.1f} s.")
 
-    print("\n4. The cluster has every acknowledged write")
-    acknowledged = first.commits() + second.commits()
-    # After a lost row, the second host would use its number again.
-    if len(set(acknowledged)) < len(acknowledged) or not stored_numbers(url).issuperset(acknowledged):
-        raise DemoError(f"the cluster has lost one of the commits {acknowledged}")
-    say(f"A query over HTTP finds all {len(acknowledged)} rows that the two hosts have committed.")
+    print("\n4. The application has every row and every file")
+    if [request(url + path) for path in paths] != files:
+        raise DemoError("an upload has changed")
+    say(f"host2 serves all {len(files)} uploads, byte for byte.")
 
 
 def main() -> int:
     if missing := missing_for_mounts():
-        print(f"Skipping the demo of mounts: {missing}.\n")
+        print(f"Skipping the demo of volumes: {missing}.\n")
         return 0
-    print("An unchanged SQLite program survives the loss of its host. See for yourself:")
+    print("An unchanged application survives the loss of its host. See for yourself:")
     try:
         with tempfile.TemporaryDirectory(prefix="quorate-demo-") as directory, contextlib.ExitStack() as processes:
             show_takeover(Path(sys.argv[1]).absolute(), Path(directory), processes)
     except DemoError as error:
         # A container may have the device, and still lack the capability to mount.
         if "Cannot mount: FUSE has refused" in str(error):
-            print(f"\nSkipping the demo of mounts, because {error}")
+            print(f"\nSkipping the demo of volumes, because {error}")
             return 0
         print(f"\nFAILED: {error}")
         return 1
