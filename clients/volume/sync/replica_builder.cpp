@@ -53,8 +53,7 @@ Result<void> ReplicaBuilder::apply_row(const InodeRow& row) {
   }
   if (row.size > (S_ISREG(row.mode) ? kMaxFileBytes : 0))
     return invalid_tree(row.id, "is too large");
-  TreeInode& inode = replica_.assign_inode(row);
-  inode.is_replicated = inode.has_row = true;
+  replica_.assign_inode(row).is_replicated = true;
   unchecked_.insert(row.id);
   return {};
 }

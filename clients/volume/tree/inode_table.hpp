@@ -32,9 +32,6 @@ struct TreeInode {
   std::uint32_t stagings = 0;
   // Its changes are sent.
   bool is_replicated = false;
-  // The cluster has or will get its row. A removed id cannot return, so a file that becomes local
-  // leaves an empty row behind.
-  bool has_row = false;
 };
 
 class InodeTable {

@@ -44,7 +44,7 @@ TreeInode& OwnedTree::add_inode(InodeRow row) {
 }
 
 void OwnedTree::replicate(TreeInode& inode) {
-  inode.is_replicated = inode.has_row = true;
+  inode.is_replicated = true;
   bytes_ += inode.size;
   note_inode(inode);
 }
@@ -94,14 +94,11 @@ void OwnedTree::settle(InodeId id) {
   if (id == kRootInode || inode.replicated_names > 0 || inode.stagings > 0) return;
   if (std::exchange(inode.is_replicated, false)) {
     bytes_ -= std::min(bytes_, inode.size);
-    if (inode.names > 0 && S_ISREG(inode.mode)) {
-      unsent_.note(CutRow{.inode = id});
-      unsent_.note(InodeRow{.id = id, .mode = inode.mode});
-    }
+    // A local file may return within this batch, and its row then replaces the removal.
+    if (inode.names > 0) unsent_.note(CutRow{.inode = id});
+    unsent_.note(InodeRow{.id = id});
   }
-  if (inode.names > 0) return;
-  if (std::exchange(inode.has_row, false)) unsent_.note(InodeRow{.id = id});
-  if (inode.references > 0) return;
+  if (inode.names > 0 || inode.references > 0) return;
   if (S_ISREG(inode.mode)) blocks().remove(id);
   inodes().erase(id);
 }
