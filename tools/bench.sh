@@ -16,7 +16,7 @@ command_bench() {
       build release quorate quorate-bench
       exec build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" "--$1" "${@:2}"
       ;;
-    dump | large | turns | vectors)
+    dump | large | turns | vectors | volume)
       install_packages "${TEST_PACKAGES[@]}"
       build release quorate
       exec /usr/bin/python3 -m "tests.bench.$1" "${@:2}"

@@ -3,13 +3,11 @@ QUORATE_BENCH_LITEFS names the directory of a LiteFS primary, that is measured t
 
 import argparse
 import contextlib
+import functools
 import os
 import pathlib
-import random
 import shutil
 import socket
-import sqlite3
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -17,12 +15,11 @@ import time
 
 import psycopg2
 
+from tests.bench.bank import ROWS, Bank, compare, connect
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "mount"))
 
 from mounts import PATIENCE_S, Cluster, Mount, quorate, urls_of, wait_until
-
-ROWS = "WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i + 1 < {}) "
-BRANCHES, TELLERS = 100, 1000
 
 
 def free_port():
@@ -59,44 +56,6 @@ def postgres():
         yield connection
 
 
-class Bank:
-    """The tables and the transaction of TPC-B. PostgreSQL gets prepared statements, which sqlite3 keeps by itself."""
-
-    def __init__(self, connection, accounts):
-        self.cursor, self.accounts, self.prepared = connection.cursor(), accounts, {}
-        self.is_sqlite = isinstance(connection, sqlite3.Connection)
-        for table, count in (("account", accounts), ("teller", TELLERS), ("branch", BRANCHES)):
-            self.cursor.execute(f"CREATE TABLE {table} (id INTEGER PRIMARY KEY, balance BIGINT, filler TEXT)")
-            self.cursor.execute(ROWS.format(count) + f"INSERT INTO {table} SELECT i, 0, '{'x' * 84}' FROM n")
-        self.cursor.execute("CREATE TABLE history (account INTEGER, amount INTEGER)")
-        self.cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)" if self.is_sqlite else "VACUUM ANALYZE")
-
-    def run(self, sql, *values):
-        if self.is_sqlite:
-            return self.cursor.execute(sql, values).fetchall()
-        if sql not in self.prepared:
-            self.cursor.execute(f"PREPARE s{len(self.prepared)} AS {sql.replace('?', '$')}")
-            self.prepared[sql] = f"EXECUTE s{len(self.prepared)} ({', '.join(['%s'] * len(values))})"
-        self.cursor.execute(self.prepared[sql], values)
-        return self.cursor.description and self.cursor.fetchall()
-
-    def transfer(self):
-        account, amount = random.randrange(self.accounts), random.randrange(1, 5000)
-        self.cursor.execute("BEGIN IMMEDIATE" if self.is_sqlite else "BEGIN")
-        self.run("UPDATE account SET balance = balance + ?1 WHERE id = ?2", amount, account)
-        self.run("SELECT balance FROM account WHERE id = ?1", account)
-        self.run("UPDATE teller SET balance = balance + ?1 WHERE id = ?2", amount, account % TELLERS)
-        self.run("UPDATE branch SET balance = balance + ?1 WHERE id = ?2", amount, account % BRANCHES)
-        self.run("INSERT INTO history VALUES (?1, ?2)", account, amount)
-        self.cursor.execute("COMMIT")
-
-    def read(self):
-        assert self.run("SELECT balance FROM account WHERE id = ?1", random.randrange(self.accounts))
-
-    def scan(self):
-        assert self.run("SELECT count(*) FROM account WHERE balance >= ?1", 0) == [(self.accounts,)]
-
-
 def rate_of(work, seconds):
     work()
     began, count = time.monotonic(), 0
@@ -104,12 +63,6 @@ def rate_of(work, seconds):
         work()
         count += 1
     return count / (time.monotonic() - began)
-
-
-def connect(path):
-    connection = sqlite3.connect(path, isolation_level=None, timeout=PATIENCE_S)
-    connection.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")
-    return contextlib.closing(connection)
 
 
 def measure_speed(cluster, folder, options):
@@ -124,11 +77,8 @@ def measure_speed(cluster, folder, options):
         banks["PostgreSQL"] = Bank(stack.enter_context(postgres()), options.accounts)
         print("| per second | " + " | ".join(banks) + " |\n|---|" + "--:|" * len(banks))
         for title, work in (("transfers", Bank.transfer), ("reads by key", Bank.read), ("scans", Bank.scan)):
-            rates = {name: [] for name in banks}
-            for _ in range(options.rounds):
-                for name in random.sample(list(banks), len(banks)):
-                    rates[name].append(rate_of(work.__get__(banks[name]), options.seconds))
-            print(f"| {title} | " + " | ".join(f"{statistics.median(each):,.0f}" for each in rates.values()) + " |")
+            compare(title, {name: functools.partial(rate_of, work.__get__(bank), options.seconds)
+                            for name, bank in banks.items()}, options.rounds)
 
 
 def peak_mib(mount):
