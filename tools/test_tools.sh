@@ -18,6 +18,8 @@ readonly SCRIPT_LINTERS=(@biomejs/biome@2.6.9 typescript@5.8.3 @types/node@18.19
 readonly SEAWEEDFS=4.18 VERSITYGW=1.8.0 GO_TOOLCHAIN=1.25.5
 readonly WRANGLER=3.114.14 ATLAS=1.1.0  # wrangler 4 needs a later Node.js than Debian 12 has
 readonly APSW=3.55.0.0 BETTER_SQLITE3=13.2.0 NODE_FOR_BETTER_SQLITE3=22
+readonly DJANGO=5.2.20 CHROMA=1.5.9 GITEA=1.25.5 POCKETBASE=0.36.8
+readonly TRAC=(trac==1.6 jinja2==3.1.6 setuptools==80.9.0 legacy-cgi==2.6.3)  # it needs the modules pkg_resources and cgi
 readonly HATCHLING=1.27.0 ACTIONLINT=1.7.12
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
@@ -169,8 +171,8 @@ install_patroni() {
   export QUORATE_ETCD="$PWD/build/tools/etcd/usr/bin/etcd"
 }
 
-# pip_into DIRECTORY REQUIREMENT
-pip_into() { /usr/bin/python3 -m pip install --disable-pip-version-check --only-binary :all: --target "$1" "$2"; }
+# pip_into DIRECTORY REQUIREMENT...
+pip_into() { /usr/bin/python3 -m pip install --disable-pip-version-check --only-binary :all: --target "$@"; }
 get_apsw() { pip_into "$1" "apsw==$APSW"; }
 get_newest_apsw() { pip_into "$1" apsw; }
 
@@ -186,14 +188,17 @@ get_better_sqlite3() {
 }
 
 # From 1.21 on, Go fetches the toolchain that go.mod names.
-get_go_sqlite() {
+recent_go() {
   local go=go
   if [[ -z $(go env GOTOOLCHAIN 2>/dev/null) ]]; then
     install_packages "golang-$(debian_go)-go"
     go=/usr/lib/go-$(debian_go)/bin/go
   fi
-  GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" build -C tests/mount/builds -buildvcs=false -o "$1/connection" &&
-    GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" vet -C tests/mount/builds
+  GOTOOLCHAIN=auto CGO_ENABLED=0 "$go" "$@"
+}
+
+get_go_sqlite() {
+  recent_go build -C tests/mount/builds -buildvcs=false -o "$1/connection" && recent_go vet -C tests/mount/builds
 }
 
 # The builds of SQLite that tests/mount/sqlite_builds.py names. The newest APSW is looked up once a day.
@@ -204,6 +209,27 @@ install_sqlite_builds() {
   install_tool apsw_newest "$(date +%F)" get_newest_apsw
   install_tool better_sqlite3 "$BETTER_SQLITE3" get_better_sqlite3
   install_tool go_sqlite "$(cat tests/mount/builds/{go.mod,connection.go} | sha256sum | cut -c 1-16)" get_go_sqlite
+}
+
+get_django() { pip_into "$1" "django==$DJANGO"; }
+get_trac() { pip_into "$1" "${TRAC[@]}"; }
+# The server is one native module. The dependencies are those of the Python client.
+get_chroma() { pip_into "$1" --no-deps --no-compile "chromadb==$CHROMA"; }
+get_gitea() { micromamba create --yes --no-deps --prefix "$1/root" --channel conda-forge "gitea=$GITEA"; }
+get_pocketbase() {
+  GOBIN=$1 recent_go install -gcflags='github.com/...=-N -l' -gcflags='modernc.org/...=-N -l' -ldflags=-w \
+    "github.com/pocketbase/pocketbase/examples/base@v$POCKETBASE" && mv "$1/base" "$1/pocketbase"
+}
+
+# Those of tests/volume/applications. Only conda-forge has Gitea.
+install_applications() {
+  install_packages python3-pip
+  install_tool django "$DJANGO" get_django
+  install_tool trac "${TRAC[*]}" get_trac
+  [[ -n ${QUORATE_TEST_ALL_APPLICATIONS:-} ]] || return 0
+  install_tool chroma "$CHROMA" get_chroma
+  install_tool gitea "$GITEA" get_gitea
+  install_tool pocketbase "$POCKETBASE" get_pocketbase
 }
 
 # What a test group needs besides the packages of all.
@@ -221,6 +247,7 @@ install_for_group() {
       install_proxies
       install_packages "${CHAOS_PACKAGES[@]}"
       install_sqlite_builds
+      install_applications
       ;;
     image)
       install_packages buildah debootstrap
