@@ -94,7 +94,7 @@ def show_takeover(binary: Path, directory: Path, processes: contextlib.ExitStack
     def start_host(name: str) -> Process:
         say(f"$ quorate run uploads {name} -- python3 {PROGRAM.name} {name} 127.0.0.1:0")
         # A killed host leaves a dead mount.
-        processes.callback(subprocess.run, ["fusermount3", "-uzq", directory / name], capture_output=True)
+        processes.callback(lambda: subprocess.run(["fusermount3", "-uzq", directory / name], capture_output=True))
         return processes.enter_context(running(
             name, directory, binary, "run", "uploads", name, "--url", cluster, "--cache", f"{name}.cache",
             "--", sys.executable, PROGRAM, name, "127.0.0.1:0"))

@@ -41,7 +41,7 @@ def describe(top):
         if path.is_symlink():
             facts.append(os.readlink(path))
         else:
-            facts += [(name, os.getxattr(path, name)) for name in sorted(os.listxattr(path)) if name.startswith("user.")]
+            facts += [(key, os.getxattr(path, key)) for key in sorted(os.listxattr(path)) if key.startswith("user.")]
         if stat.S_ISREG(status.st_mode):
             facts += [status.st_nlink, hashlib.sha256(path.read_bytes()).hexdigest()]
         lines.append(ascii(facts))

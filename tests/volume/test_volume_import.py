@@ -3,6 +3,7 @@
 import contextlib
 import fcntl
 import os
+import select
 import signal
 import sqlite3
 import stat
@@ -13,7 +14,7 @@ import sys
 import pytest
 import sample_files
 from sample_files import describe
-from volumes import PATIENCE_S, SHORT_LEASE_MS, quorate
+from volumes import BINARY, PATIENCE_S, SHORT_LEASE_MS, environment, quorate, urls_of
 
 WITHOUT_OVERRIDE = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
 
@@ -126,18 +127,22 @@ def test_an_unfinished_import_serves_nobody_and_is_replaced(cluster, name, host,
     assert mounted_files(host("--import", path=data)) == before
 
 
-def test_a_change_during_the_import_is_noticed(cluster, host, data):
-    # The import waits for the paused cluster after its scan, whose last file causes this warning.
-    (data / "sub/closed/z").symlink_to("/")
-    for node in cluster:
-        node.pause()
-    importing = host("--import", path=data, waits=False)
-    importing.wait_log("z points outside")
-    (data / "sub/late").touch()
-    for node in cluster:
-        node.resume()
-    assert importing.wait_ended() == 1 and "sub has changed during the import" in importing.log()
-    assert importing.start().shell("ls sub").split() == ["closed", "late"]
+def test_a_change_during_the_import_is_noticed(cluster, name, host, data, tmp_path):
+    # This pipe holds one line. So once the line after the scan's warning is in it, the import stops before it verifies.
+    reading, writing = os.pipe2(os.O_DIRECT)
+    fcntl.fcntl(reading, fcntl.F_SETPIPE_SZ, 1)
+    importing = subprocess.Popen(["timeout", "-s", "KILL", str(PATIENCE_S), BINARY, "run", name, data, "--import",
+                                  "--url", urls_of(cluster), "--cache", tmp_path / "cache", "--", "true"],
+                                 stdin=subprocess.DEVNULL, stderr=writing, env=environment())
+    os.close(writing)
+    with importing, open(reading, "rb", 0) as log:
+        lines = iter(lambda: log.read(select.PIPE_BUF), b"")
+        assert any(b"points outside" in line for line in lines)
+        assert select.select([log], [], [], PATIENCE_S)[0]
+        (data / "sub/late").touch()
+        assert b"sub has changed during the import" in b"".join(lines)
+    assert importing.returncode == 1
+    assert host("--import", path=data).shell("ls sub").split() == ["closed", "late"]
 
 
 def test_a_killed_import_is_repeated(host, data, tmp_path):
