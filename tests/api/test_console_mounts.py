@@ -1,9 +1,11 @@
-"""The mounts in the console's overview, in a real browser. Reports stand in for mounts."""
+"""The mounts and volumes in the console's overview, in a real browser. Reports stand in for hosts."""
 
 import shutil
+from typing import Any
 
 import pytest
 from test_console import ADMIN, HOSTILE, READER, browser, log_in, open_page  # noqa: F401  (fixtures)
+from volume_client import Host, Inode, new_owner
 
 pytestmark = pytest.mark.skipif(shutil.which("chromium") is None, reason="there is no browser")
 
@@ -53,3 +55,15 @@ def test_only_admins_see_them_and_names_are_text(make_server, open_page):  # noq
     log_in(page, *READER)
     page.wait_text("Only an admin can change them.")
     assert "Mounts" not in page.text() and not page.evaluate("globalThis.isHacked")
+
+
+def test_each_volume_has_its_hosts_and_its_size(make_server: Any, open_page: Any) -> None:  # noqa: F811
+    server = make_server()
+    owner = new_owner(server, "wiki", max_bytes=2**30)
+    owner.commit(Inode(2, 5 * 2**20))
+    page = open_page(server)
+    Host(server, "wiki").report(mode="standby", host="web2")
+    rows = ROWS.replace("Mounts", "Volumes")
+    page.wait(rf"/^wiki\|[^|]+\|web1 [^|]+\|web2 [^|]+\|1\|5.* of 1/.test({rows}.join())")
+    owner.release()
+    page.wait(f"{rows}.join().startsWith('wiki|no owner|none|')")

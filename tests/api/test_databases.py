@@ -151,7 +151,7 @@ def test_bad_requests_create_nothing(server: Server) -> None:
     )
     assert server.get("/v1/databases?limit=1000").json() == before
     for reason in ("unknown_database", "database_exists", "database_full", "database_owned", "database_replaced",
-                   "pages_stale"):
+                   "pages_stale", "not_a_volume", "database_is_volume"):
         assert server.get(f"/problems/{reason}").text.startswith(reason + " (HTTP status 4")
 
 

@@ -17,6 +17,10 @@ set(codec
   ${PROJECT_SOURCE_DIR}/core/history/history_settings.cpp
   ${PROJECT_SOURCE_DIR}/core/pages/page_list.cpp
   ${PROJECT_SOURCE_DIR}/core/pages/page_step.cpp
+  ${PROJECT_SOURCE_DIR}/core/volumes/volume_bytes.cpp
+  ${PROJECT_SOURCE_DIR}/core/volumes/volume_query.cpp
+  ${PROJECT_SOURCE_DIR}/core/volumes/volume_rows.cpp
+  ${PROJECT_SOURCE_DIR}/core/volumes/volume_step.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/command_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/transaction_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/chunk_compression.cpp

@@ -14,6 +14,7 @@
 #include "server/peer/peer_frame.hpp"
 #include "tests/fuzz/record_form.hpp"
 #include "tests/fuzz/sample_messages.hpp"
+#include "tests/fuzz/sample_volume_messages.hpp"
 #include "tests/sim/sim_disk.hpp"
 
 namespace quorate {
@@ -63,7 +64,7 @@ void write_record(const std::filesystem::path& directory, RecordForm form,
 void write_catalog(const std::filesystem::path& directory) {
   const std::vector<CatalogChange> changes{
       {.id = 1, .name = "shop", .max_bytes = 4096, .has_webhooks = true, .clock_ms = 1},
-      {.id = 2},
+      {.id = 2, .is_volume = true},
       {.kind = CatalogChange::Kind::drop, .id = 3}};
   StoredCatalog stored{.cluster_id = "c", .instance = 1, .lacking = {2}};
   for (const CatalogChange& change : changes) {
@@ -110,6 +111,8 @@ void write_all(const std::filesystem::path& directory) {
   }
   stream += frame(encode(PeerControl(Goodbye{.code = "duplicate_node_id", .detail = "Two."})));
   write(directory / "fuzz_peer_frames", number, stream);
+  for (const std::string& bytes : volume::sample_volume_messages())
+    write(directory / "fuzz_wire_codec", number++, bytes);
   write(directory / "fuzz_chunk_compression", 0,
         compress_chunk(std::string(5'000, 'x')).value_or(""));
   write(directory / "fuzz_chunk_compression", 1,

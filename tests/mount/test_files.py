@@ -5,6 +5,7 @@ import os
 import shutil
 import sqlite3
 import subprocess
+from typing import Any
 
 import pytest
 from mounts import BINARY, PATIENCE_S, SqliteError, check_equal, quorate, rows, urls_of, wait_until, write
@@ -232,3 +233,15 @@ def test_a_directory_with_files_or_a_mount_is_refused(cluster, mount, tmp_path):
     assert "is mounted already" in quorate(cluster, "mount", host.path, check=False).stderr
     second = quorate(cluster, "mount", tmp_path / "new", "--cache", host.cache, check=False)
     assert "--cache of its own" in second.stderr
+
+
+def test_a_volume_is_not_among_the_files(cluster: Any, name: str, mount: Any) -> None:
+    quorate(cluster, "db", "create", "a-volume")
+    node = cluster.leader()
+    assert wait_until(lambda: node.session.post(node.url + "/db/a-volume/v1/volume", bytes(2), timeout=PATIENCE_S,
+                                                headers={"Content-Type": "application/octet-stream"}).ok, PATIENCE_S)
+    host = mount()
+    listed = shell(f"ls {host.path}").stdout.split()
+    assert name in listed and "a-volume" not in listed
+    assert "unable to open" in shell(f"sqlite3 {host / 'a-volume'} 'CREATE TABLE t (a)'").stderr
+    assert node.request("DELETE", "/v1/databases/a-volume").ok

@@ -174,7 +174,7 @@ TEST_CASE("a catalog is decoded only if it is whole") {
   for (std::size_t size = 0; size < bytes.size(); ++size)
     CHECK_FALSE(Catalog::decode(bytes.substr(0, size)));
   CHECK_FALSE(Catalog::decode(bytes + '\0'));
-  ++bytes.front();
+  bytes.front() = 3;
   CHECK(Catalog::decode(bytes).error().message.contains("later release"));
   CHECK(log.add(EntryKind::catalog, 4, "").error().code == ErrorCode::corrupt);
 }

@@ -93,6 +93,15 @@ TEST_CASE("a mount's steps are written, read and counted as by release 0.4") {
                  "0000000000000000");
 }
 
+TEST_CASE("a step of a volume is one BLOB") {
+  const Transaction sent =
+      after_forwarding(command_transaction(volume::VolumeStep{volume::MoveStep{7}}));
+  CHECK(first_command<volume::VolumeStep>(sent) != nullptr);
+  CHECK(statements_hex(sent) ==
+        "010000000c00000077726974655f766f6c756d65010000000409000000040700000000000000"
+        "0000000000000000000000000000");
+}
+
 TEST_CASE("a command that continues a transaction is forwarded as by release 0.4") {
   Transaction sent = page_command(sample_page_step());
   sent.id = "t";

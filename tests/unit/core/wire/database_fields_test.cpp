@@ -80,6 +80,16 @@ TEST_CASE("a report in the format of release 0.3 is of a node that knows no furt
       std::get<AppliedReport>(passed_on(report, kFormatOfOneDatabase).body).knows_databases);
 }
 
+TEST_CASE("the format of release 0.4 has nothing about volumes") {
+  const Call call{.body = MountsCall{.report = MountReport{.id = 1, .volume = 2}}};
+  for (const bool knows : {false, true}) {
+    const std::uint8_t version = knows ? 21 : 20;
+    CHECK(std::get<AppliedReport>(passed_on(AppliedReport{}, version).body).knows_volumes == knows);
+    const auto passed = std::get<Call>(passed_on(call, version).body);
+    CHECK(std::get<MountsCall>(passed.body).report->volume == (knows ? 2 : 0));
+  }
+}
+
 TEST_CASE("a page of databases keeps its fields") {
   const Message reply = passed_on(sample_replies().back());
   const auto page = std::get<DatabasePage>(std::get<CallReply>(reply.body).answer.value());
