@@ -16,7 +16,9 @@ from tools.references.command_line import TIMEOUT_S, GenerationError, environmen
 
 POLL_S = 0.05
 # These appear some time after the start: with a leader, the first statement, and the first backup.
-LATE_METRICS = {"quorate_cluster_node_up", "quorate_statement_runs_total", "quorate_backup_index", "quorate_mounts"}
+LATE_METRICS = {"quorate_cluster_node_up", "quorate_statement_runs_total", "quorate_backup_index", "quorate_mounts",
+                "quorate_volumes"}
+CREATE_VOLUME = bytes(2)
 
 
 @dataclass(frozen=True)
@@ -41,12 +43,13 @@ class Client:
     port: int
     tls: ssl.SSLContext
 
-    def request(self, method: str, path: str, body: str | None = None) -> tuple[int, str]:
+    def request(self, method: str, path: str, body: str | bytes | None = None) -> tuple[int, str]:
+        kind = "application/octet-stream" if isinstance(body, bytes) else "application/json"
         connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=TIMEOUT_S, context=self.tls)
         with contextlib.closing(connection):
-            connection.request(method, path, body, {"Content-Type": "application/json"} if body else {})
+            connection.request(method, path, body, {"Content-Type": kind} if body else {})
             response = connection.getresponse()
-            return response.status, response.read().decode()
+            return response.status, response.read().decode(errors="replace")
 
     def get(self, path: str) -> str:
         status, text = self.request("GET", path)
@@ -111,6 +114,8 @@ def read_metrics(client: Client) -> list[Metric]:
     while True:
         # These may fail until there is a leader.
         client.request("PUT", "/v1/mounts/0000000000000001", report)
+        client.request("PUT", "/v1/databases/files", "{}")
+        client.request("POST", "/db/files/v1/volume", CREATE_VOLUME)
         _, outcome = client.request("POST", "/v1/transactions", write)
         metrics = parse_metrics(client.get("/metrics"))
         sampled = {metric.name for metric in metrics if metric.labels is not None}
