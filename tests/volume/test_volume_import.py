@@ -166,3 +166,13 @@ def test_the_originals_of_a_mount_point_stay_within_it(host, refusal, data, tmp_
         owner = host(*flags, path=point, prefix=bound, command=["test", "-f", "{dir}/twin"], waits=False)
         assert owner.wait_ended() == 0, owner.log()
     assert describe(data / ".before-quorate") == before
+
+
+def test_the_originals_stay_within_if_the_parent_is_read_only(host, tmp_path):
+    (data := tmp_path / "parent/data").mkdir(parents=True)
+    (data / "file").write_text("kept")
+    data.parent.chmod(0o555)
+    owner = host("--import", path=data, prefix=WITHOUT_OVERRIDE)
+    assert owner.shell("ls -A") == "file\n"
+    owner.stop()
+    assert (data / ".before-quorate/file").read_text() == "kept"
