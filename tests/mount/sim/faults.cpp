@@ -3,47 +3,14 @@
 #include <fstream>
 
 #include "core/cluster/database_info.hpp"
+#include "tests/mount/sim/cluster_faults.hpp"
 
 namespace quorate::mount_sim {
 namespace {
 
-std::int64_t some_time_us() {
-  return random().between(0, random().chance(400) ? 6 * kSecond : 300 * kMs);
-}
-
-void kill_leader(SimCluster& cluster, Host&) {
-  if (cluster.is_whole()) cluster.kill(cluster.leader(), some_time_us());
-}
-
-void lose_responses(SimCluster&, Host& host) {
-  host.link.loses_responses_us = now_us() + random().between(0, 30 * kMs);
-  sleep_us(3 * kSecond);
-}
-
-void kill_nodes(SimCluster& cluster, Host&) {
-  for (const std::string& name : cluster.names()) {
-    if (random().chance(500)) cluster.kill(name, some_time_us());
-  }
-}
-
-void isolate_leader(SimCluster& cluster, Host&) {
-  cluster.isolate(cluster.leader());
-  sleep_us(some_time_us());
-  cluster.network().heal();
-}
-
-void roughen_network(SimCluster& cluster, Host&) {
-  cluster.network().drop_per_thousand = static_cast<int>(random().between(0, 100));
-  cluster.network().duplicate_per_thousand = static_cast<int>(random().between(0, 100));
-  cluster.network().max_delay_us = random().between(500, 20 * kMs);
-}
-
-void cut_link(SimCluster& cluster, Host& host) {
-  LinkFaults& link = host.link;
-  link.only_node = random().chance(300) ? cluster.leader() : "";
-  const std::array kinds{&link.loses_requests_us, &link.loses_responses_us,
-                         &link.holds_requests_us};
-  *kinds.at(random().next() % kinds.size()) = now_us() + some_time_us();
+template <ClusterFault Cause>
+void on_cluster(SimCluster& cluster, Host& host) {
+  Cause(cluster, host.link);
 }
 
 // For longer than a commit waits.
@@ -100,14 +67,13 @@ void write_stray_page(SimCluster&, Host& host) {
 }
 
 constexpr auto kFaults = std::to_array<Fault>({
-    {"killed leader", kill_leader, true},
-    {"lost responses", lose_responses, true},
-    {"killed nodes", kill_nodes},
-    {"paused leader",
-     [](SimCluster& cluster, Host&) { cluster.pause(cluster.leader(), some_time_us()); }},
-    {"leader cut off", isolate_leader},
-    {"rough network", roughen_network},
-    {"mount cut off", cut_link},
+    {"killed leader", on_cluster<kill_leader>, true},
+    {"lost responses", on_cluster<lose_responses>, true},
+    {"killed nodes", on_cluster<kill_nodes>},
+    {"paused leader", on_cluster<pause_leader>},
+    {"leader cut off", on_cluster<isolate_leader>},
+    {"rough network", on_cluster<roughen_network>},
+    {"mount cut off", on_cluster<cut_link>},
     {"commit held up", hold_commit},
     {"killed application", strike_client<false, true>},
     {"paused application", strike_client<false, false>},

@@ -20,6 +20,7 @@
 #include "server/http/request_target.hpp"
 #include "server/mounts/mount_handlers.hpp"
 #include "server/mounts/mount_requests.hpp"
+#include "server/volumes/volume_handlers.hpp"
 #include "tests/sim/sim_log.hpp"
 
 namespace quorate::mount_sim {
@@ -31,6 +32,14 @@ constexpr std::int64_t kNoClockOffset = 0;
 
 std::int64_t travel_us() {
   return random().between(20, random().chance(10) ? 50 * kMs : 500);
+}
+
+HandlerResult route(const ServedDatabase& served, const HttpRequest& request) {
+  if (request.path.ends_with("/volume")) return post_volume(served, request);
+  if (request.path.ends_with("/volume/query")) return post_volume_query(served, request);
+  if (request.path.ends_with("/pages")) return post_pages(served, request);
+  if (request.path.ends_with("/query")) return post_pages_query(served, request);
+  return put_owner(served, request);
 }
 
 WriteOptions within(std::int64_t time_us) {
@@ -57,6 +66,7 @@ struct SimCluster::Handlers {
   boost::asio::io_context context{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{
       context.get_executor()};
+  boost::asio::io_context stalled{1};
   ApiLimits limits;
   AuditLog audit{""};
   DatabaseActivity activity;
@@ -77,7 +87,7 @@ struct SimCluster::Node {
                      violate("the replica of " + id + " fails: " + why.message);
                  }}) {}
 
-  void handle(const FetchRequest& sent, const Respond& respond) {
+  void handle(const FetchRequest& sent, bool is_stalled, const Respond& respond) {
     const auto request = std::make_shared<HttpRequest>();
     parse_target(sent.url.substr(config.id.size()), *request).value();
     request->body = sent.body;
@@ -86,11 +96,8 @@ struct SimCluster::Node {
     if (path == kIdentityPath) return respond(HttpResponse{.body = "{}"});
     if (path.starts_with("/v1/mounts/"))
       return report(parse_mount_id(path.substr(path.rfind('/') + 1), "").value(), respond);
-    const auto handler = path.ends_with("/pages")   ? post_pages
-                         : path.ends_with("/query") ? post_pages_query
-                                                    : put_owner;
     boost::asio::co_spawn(
-        handlers.context, handler(served, *request),
+        is_stalled ? handlers.stalled : handlers.context, route(served, *request),
         [request, respond](const std::exception_ptr& thrown, const Result<HttpResponse>& response) {
           if (thrown) std::rethrow_exception(thrown);
           respond(response);
@@ -176,6 +183,11 @@ SimCluster::~SimCluster() = default;
 
 void SimCluster::run_handlers() {
   handlers_->context.poll();
+}
+
+void SimCluster::run_stalled_handlers() {
+  handlers_->stalled.restart();
+  handlers_->stalled.poll();
 }
 
 SimCluster::Node& SimCluster::node_of(const std::string& name) const {
@@ -269,24 +281,28 @@ Result<FetchedResponse> SimCluster::fetch(LinkFaults& link, const FetchRequest& 
   if (is_commit && link.hold_at_commit_us != 0)
     link.holds_requests_us = now_us() + std::exchange(link.hold_at_commit_us, 0);
   const auto arrive = [this, &node, &link, has, awaited, request] {
-    if (!node.node) return awaited->set(fail(ErrorCode::node_unavailable, "refused"));
+    if (!node.node || (link.refuses && link.refuses(request)))
+      return awaited->set(fail(ErrorCode::node_unavailable, "refused"));
     std::erase_if(node.connections, [](const auto& each) { return each.expired(); });
     node.connections.push_back(awaited);
     const std::uint64_t life = node.life;
-    node.handle(
-        request, [this, &node, &link, has, awaited, life](const Result<HttpResponse>& made) {
-          if (life != node.life || has(link.loses_responses_us)) return;
-          const HttpResponse problem = made ? HttpResponse() : problem_response(made.error(), "");
-          const HttpResponse& response = made ? *made : problem;
-          const FetchedResponse fetched{.status = response.status, .body = response.body};
-          world_.executor().post_at(std::max(now_us(), node.paused_until_us) + travel_us(),
-                                    [awaited, fetched] { awaited->set(fetched); });
-        });
+    node.handle(request, link.stalls && link.stalls(request),
+                [this, &node, &link, has, awaited, life](const Result<HttpResponse>& made) {
+                  if (life != node.life || has(link.loses_responses_us)) return;
+                  const HttpResponse problem =
+                      made ? HttpResponse() : problem_response(made.error(), "");
+                  const HttpResponse& response = made ? *made : problem;
+                  const FetchedResponse fetched{.status = response.status, .body = response.body};
+                  world_.executor().post_at(std::max(now_us(), node.paused_until_us) + travel_us(),
+                                            [awaited, fetched] { awaited->set(fetched); });
+                });
   };
   std::int64_t when_us = std::max(now_us(), node.paused_until_us) + travel_us();
   if (has(link.holds_requests_us))
     when_us = link.holds_requests_us + random().between(0, 4 * kSecond);
   if (!has(link.loses_requests_us)) world_.executor().post_at(when_us, arrive);
+  if (has(link.repeats_requests_us))
+    world_.executor().post_at(when_us + random().between(0, 2 * kSecond), arrive);
   const FetchProgress progress{.moved_at = SteadyTime::clock::now(), .is_sent = true};
   const std::int64_t end_us = now_us() + request.time.count() * kMs;
   while (now_us() < end_us && watch.keeps_waiting(progress)) {
@@ -296,11 +312,18 @@ Result<FetchedResponse> SimCluster::fetch(LinkFaults& link, const FetchRequest& 
   return fail(ErrorCode::io_error, "timed out", Outcome::unknown);
 }
 
-void SimCluster::create_database() {
+void SimCluster::create_database(std::optional<std::uint64_t> max_bytes) {
   if (!poll_until([this] { return is_whole(); }, 10 * kSecond)) violate("no leader is elected");
-  insist<DatabaseInfo>("create the database", [this](auto done) {
-    node_of(leader()).coordinator.change_catalog({.id = kDatabaseId, .name = kDatabaseName},
-                                                 within(10 * kSecond), std::move(done));
+  insist<DatabaseInfo>("create the database", [&](auto done) {
+    node_of(leader()).coordinator.change_catalog(
+        {.id = kDatabaseId, .name = kDatabaseName, .max_bytes = max_bytes}, within(10 * kSecond),
+        std::move(done));
+  });
+}
+
+void SimCluster::back_up(const std::filesystem::path& file) {
+  insist<Position>("back up", [&](auto done) {
+    node_of(leader()).database->backup(file, CopyKind::plain, std::move(done));
   });
 }
 

@@ -1,5 +1,5 @@
 // Three nodes on the simulated network, with one database of the SQLite engine, and the real
-// handlers of the routes that mounts use. Only HTTP itself and the logins are left out.
+// handlers of the routes that mounts and volumes use. Only HTTP itself and logins are left out.
 #pragma once
 
 #include <filesystem>
@@ -22,10 +22,16 @@ struct LinkFaults {
   std::int64_t loses_responses_us = 0;
   // Requests arrive only some time after that.
   std::int64_t holds_requests_us = 0;
+  // Requests arrive again, some time later.
+  std::int64_t repeats_requests_us = 0;
   // If not 0, the next commit begins such a fault, of this length.
   std::int64_t hold_at_commit_us = 0;
   // If not empty, only the way to this node has the faults.
   std::string only_node = {};
+  // If set, these choose the requests that fail at once, and those whose handlers continue only in
+  // run_stalled_handlers().
+  std::function<bool(const FetchRequest&)> refuses = {};
+  std::function<bool(const FetchRequest&)> stalls = {};
 };
 
 // Calls that return something block.
@@ -36,6 +42,8 @@ class SimCluster {
 
   // Must be called after each event of the scheduler.
   void run_handlers();
+  // Runs each up to its next wait.
+  void run_stalled_handlers();
 
   const std::vector<std::string>& names() const { return names_; }
   // Returns any node if none leads.
@@ -44,7 +52,8 @@ class SimCluster {
   std::shared_ptr<ClusterNodes> nodes_behind(LinkFaults& link);
 
   // These need a calm cluster.
-  void create_database();
+  void create_database(std::optional<std::uint64_t> max_bytes = {});
+  void back_up(const std::filesystem::path& file);
   // Changes the file.
   void restore(const std::filesystem::path& file);
   void check_replicas_are_equal();

@@ -14,8 +14,6 @@ struct TrialCounts {
   std::uint64_t acknowledged = 0;
   std::uint64_t errors = 0;
   std::uint64_t takeovers = 0;
-
-  bool operator==(const TrialCounts&) const = default;
 };
 
 // A process can run only one. It ends at a violation. The directory must be empty.
