@@ -43,7 +43,7 @@ class UploadsClient:
             self.is_waiting = False
 
     def next_request(self):
-        if self.removable and self.rng.random() < 0.2:
+        if len(self.removable) > BURST and self.rng.random() < 0.2:
             added = self.removable.pop(self.rng.randrange(len(self.removable)))
             return Request("remove", added.ledger, added.key, time.monotonic_ns())
         return Request("add", self.rng.choice(list(LEDGERS)), self.rng.randbytes(8).hex(), time.monotonic_ns())
