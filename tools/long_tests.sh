@@ -9,6 +9,10 @@ readonly CSHARP_PACKAGES=(
 )
 
 command_sim() {
+  if [[ ${1:-} == volume ]]; then
+    build release quorate-volume-sim
+    exec build/release/tests/volume/quorate-volume-sim "${@:2}"
+  fi
   build release quorate-sim
   exec build/release/tests/sim/quorate-sim "$@"
 }

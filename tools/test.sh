@@ -28,8 +28,10 @@ suite=all
 export no_proxy=127.0.0.1,localhost,${no_proxy:-${NO_PROXY:-::1}}
 
 has_cpp_tests() { [[ -f tests/$1/CMakeLists.txt && ($suite != usual || $1 =~ ^(unit|contract|sim)$) ]]; }
-# Some groups only build programs for their Python tests.
-has_ctest_tests() { [[ $1 == mount_sim ]] || { has_cpp_tests "$1" && grep -q add_test "tests/$1/CMakeLists.txt"; }; }
+# Some groups only build programs for their Python tests. Those of `volume` all run as `volume_sim`.
+has_ctest_tests() {
+  [[ $1 == *_sim ]] || { [[ $1 != volume ]] && has_cpp_tests "$1" && grep -q add_test "tests/$1/CMakeLists.txt"; }
+}
 has_python_tests() { compgen -G "tests/$1/test_*.py" >/dev/null; }
 result_file() { log_file "$1-$suite-$2.result"; }
 
@@ -42,7 +44,7 @@ run_ctest() {
     *-mount) filter=(--exclude-regex ^mount_sim) ;;
     *-mount_sim) filter=(--tests-regex ^mount_sim) ;;
   esac
-  ctest --test-dir "build/$1/tests/${2/mount_sim/mount}" -V -C with_postgres "${filter[@]}" \
+  ctest --test-dir "build/$1/tests/${2%_sim}" -V -C with_postgres "${filter[@]}" \
     --timeout "$GROUP_TIMEOUT_S" --output-junit "$PWD/$3" --test-output-truncation head
 }
 
@@ -155,8 +157,10 @@ run_tests() {
   local preset=$1 group patient=() urgent=() computing=() results=()
   prepare "$@"
   shift
-  # The simulator of mounts computes, unlike the rest of its group.
-  if [[ " $* " == *" mount "* && $preset == release && $suite != usual ]]; then set -- "$@" mount_sim; fi
+  # The simulators of mounts and volumes compute, unlike the rest of their groups.
+  for group in mount volume; do
+    if [[ " $* " == *" $group "* && $preset == release && $suite != usual ]]; then set -- "$@" "${group}_sim"; fi
+  done
   for group in "$@"; do
     if [[ " ${PATIENT_GROUPS[*]} " == *" $group "* ]]; then
       patient+=("$group")

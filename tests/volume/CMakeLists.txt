@@ -1,0 +1,10 @@
+# The simulator of volumes. Like that of mounts, it cannot run with the sanitizers.
+if(NOT QUORATE_SANITIZE)
+  file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} sim/*.cpp)
+  add_executable(quorate-volume-sim ${sources})
+  target_link_libraries(quorate-volume-sim PRIVATE simulated_system)
+  compile_together(quorate-volume-sim)
+  add_test(NAME volume_sim COMMAND quorate-volume-sim --seeds 30)
+  add_test(NAME volume_sim_replay COMMAND quorate-volume-sim --twice --first 30 --seeds 2)
+  add_test(NAME volume_sim_controls COMMAND quorate-volume-sim --controls)
+endif()

@@ -1,0 +1,17 @@
+// What the application does. Each action says after which of its calls nothing may be lost.
+#pragma once
+
+#include <span>
+
+#include "tests/volume/sim/worker.hpp"
+
+namespace quorate::volume::simulation {
+
+struct Action {
+  std::string_view name;
+  void (*perform)(Worker& worker);
+};
+
+std::span<const Action> all_actions();
+
+}  // namespace quorate::volume::simulation

@@ -1,0 +1,62 @@
+#include "tests/volume/sim/sim_host.hpp"
+
+#include <utility>
+
+#include "clients/volume/host/ownership.hpp"
+#include "clients/volume/host/standby.hpp"
+
+namespace quorate::volume::simulation {
+
+SimHost::SimHost(mount_sim::SimCluster& cluster, Stage& stage,
+                 const std::filesystem::path& cache_path)
+    : cache{.path = cache_path, .lock = {}}, cluster_(cluster), stage_(stage) {
+  start();
+  Process::current().spawn([this] {
+    while (true) {
+      sleep_us(random().between(0, kSecond));
+      if (!process().is_alive()) start();
+    }
+  });
+}
+
+void SimHost::kill_and_wipe() {
+  process().kill();
+  std::filesystem::remove_all(cache.files());
+}
+
+void SimHost::start() {
+  std::filesystem::create_directories(cache.files());
+  has_damaged_cache = false;
+  applications_.emplace_back(stage_, name());
+  processes_.emplace_back().spawn([this] { stand_by_and_own(); });
+}
+
+void SimHost::stand_by_and_own() {
+  const StandbyOptions options{.yields = std::exchange(has_moved_, false)};
+  SimLink way(cluster_, link);
+  mount::MountLease lease(way.client, mount::Millis(mount::kShortestLeaseMs));
+  while (!lease.start([] { return MountReport(); })) sleep_us(100 * kMs);
+  const HostParts parts{.link = way.volume, .lease = lease, .application = application()};
+  const std::unique_ptr<Follower> follower = create_follower(cache, way.volume);
+  const Result<bool> owns = Standby(parts, *follower, options).wait_for_volume();
+  if (!owns) violate("a standby fails: " + owns.error().message);
+
+  std::optional<Ownership> ownership;
+  if (*owns) {
+    const Result<OwnershipEnd> end =
+        ownership.emplace(parts, follower->into_tree({.local_patterns = {"*.tmp"}})).run();
+    trace(name() + ": The ownership ends. " + (end ? "" : end.error().message));
+    if (stage_.plan.is_mild) violate("an ownership ends without a reason");
+    // Damage may hit an unsent block, and an orderly end does not wait for ever.
+    if (!end && !has_damaged_cache && !application().is_terminated())
+      violate("an owner fails: " + end.error().message);
+    if (end && end->kind != OwnershipEnd::Kind::lost) application().note_orderly_end();
+    has_moved_ = end && end->kind == OwnershipEnd::Kind::moved;
+  }
+  lease.leave();
+  // As in the real process, nothing is destroyed.
+  process().kill();
+  sleep_us(0);
+}
+
+}  // namespace quorate::volume::simulation
