@@ -40,7 +40,7 @@ void write_transaction(Worker& worker, bool ends_blank) {
     const bool is_commit = frame + 1 == frames;
     const std::string blank = big_endian_words({frame + 1, is_commit ? frames : 0, 0, 0, 0, 0});
     const std::string page = noise(kSimulatedWal.page_bytes);
-    valid = mount::valid_frame_header(header, valid, blank + page);
+    valid = mount::valid_frame_header(header, valid, std::string(blank).append(page));
     worker.write(wal, kSimulatedWal.offset_of(frame), is_commit && ends_blank ? blank : valid);
     wal.model->write(kSimulatedWal.offset_of(frame), valid);
     worker.write(wal, kSimulatedWal.page_of(frame).begin, page);
