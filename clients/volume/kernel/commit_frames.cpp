@@ -9,6 +9,7 @@ bool CommitFrames::may_commit(const WalFile& wal, ByteRange write) {
   const bool rewrites_frame_header =
       write.begin >= kWalHeaderBytes && written_.has_all(write) &&
       write.end <= layout.header_of(layout.frame_at(write.begin)).end;
+  const bool is_rewrite = recent_.has_any(write);
   add(write);
   if (write.begin < kWalHeaderBytes) {
     if (!last_commit_ || !wal.has_salts(wal.frame_header(*last_commit_))) {
@@ -17,11 +18,7 @@ bool CommitFrames::may_commit(const WalFile& wal, ByteRange write) {
     }
     write.end = recent_end_;
   }
-  if (find_commit_frames(wal, write)) {
-    recent_ = {};
-    recent_end_ = 0;
-    return true;
-  }
+  if (find_commit_frames(wal, write, is_rewrite)) return true;
   if (!last_commit_ || write.begin >= layout.offset_of(*last_commit_)) return false;
   // A large transaction rewrites thousands of checksums. While its commit frame is blank, they
   // decide nothing: that frame is either rewritten too, or mended together with them.
@@ -34,13 +31,22 @@ void CommitFrames::add(ByteRange write) {
   recent_end_ = std::max(recent_end_, write.end);
 }
 
-bool CommitFrames::find_commit_frames(const WalFile& wal, ByteRange range) {
+bool CommitFrames::find_commit_frames(const WalFile& wal, ByteRange range, bool is_rewrite) {
   bool has_found = false;
   for (const std::uint64_t frame : wal.layout().frames_in(range)) {
-    if (!written_.has_all(wal.layout().all_of(frame)) || !has_commit_mark(wal.frame_header(frame)))
-      continue;
+    const ByteRange whole = wal.layout().all_of(frame);
+    if (!written_.has_all(whole)) continue;
+    const std::string header = wal.frame_header(frame);
+    if (!has_commit_mark(header)) continue;
     has_found = true;
+    const bool is_blank = mount::has_blank_checksum(header);
+    if (!is_blank && !wal.has_salts(header)) continue;
     last_commit_ = std::max(last_commit_.value_or(0), frame);
+    // After a rewrite, the salts may be those of a frame that was rolled back.
+    if (recent_.has_all(whole) && (is_blank || !is_rewrite)) {
+      recent_ = {};
+      recent_end_ = 0;
+    }
   }
   return has_found;
 }

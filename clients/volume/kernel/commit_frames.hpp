@@ -24,11 +24,11 @@ class CommitFrames {
  private:
   void add(ByteRange write);
   // Returns whether any of these bytes belong to a complete commit frame.
-  bool find_commit_frames(const WalFile& wal, ByteRange range);
+  bool find_commit_frames(const WalFile& wal, ByteRange range, bool is_rewrite);
 
   // Since the WAL has restarted.
   ByteRanges written_;
-  // Since the last commit frame. They may belong to a restart whose header is still to come.
+  // Since the last commit under this header. They may belong to a restart that is still to come.
   ByteRanges recent_;
   std::uint64_t recent_end_ = 0;
   std::optional<std::uint64_t> last_commit_;
