@@ -20,6 +20,7 @@ readonly WRANGLER=3.114.14 ATLAS=1.1.0  # wrangler 4 needs a later Node.js than 
 readonly APSW=3.55.0.0 BETTER_SQLITE3=13.2.0 NODE_FOR_BETTER_SQLITE3=22
 readonly DJANGO=5.2.20 CHROMA=1.5.9 GITEA=1.25.5 POCKETBASE=0.36.8
 readonly TRAC=(trac==1.6 jinja2==3.1.6 setuptools==80.9.0 legacy-cgi==2.6.3)  # it needs the modules pkg_resources and cgi
+readonly SQLCIPHER3=0.6.4 APSW_SQLITE3MC=3.54.0.0
 readonly HATCHLING=1.27.0 ACTIONLINT=1.7.12
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
@@ -175,6 +176,7 @@ install_patroni() {
 pip_into() { /usr/bin/python3 -m pip install --disable-pip-version-check --only-binary :all: --target "$@"; }
 get_apsw() { pip_into "$1" "apsw==$APSW"; }
 get_newest_apsw() { pip_into "$1" apsw; }
+get_sqlite_ciphers() { pip_into "$1" "sqlcipher3==$SQLCIPHER3" "apsw-sqlite3mc==$APSW_SQLITE3MC"; }
 
 # It needs a later Node.js than Debian has.
 get_better_sqlite3() {
@@ -248,6 +250,7 @@ install_for_group() {
       install_packages "${CHAOS_PACKAGES[@]}"
       install_sqlite_builds
       install_applications
+      install_tool sqlite_ciphers "$SQLCIPHER3 $APSW_SQLITE3MC" get_sqlite_ciphers
       ;;
     image)
       install_packages buildah debootstrap
