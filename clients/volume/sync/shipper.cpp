@@ -125,6 +125,9 @@ class BatchShipper final : public Shipper, private TreeUplink {
 
   void commit_next(Lock& lock) {
     is_committing_ = true;
+    // This batch has all that was due. An earlier timer would split the next commit of SQLite.
+    if (shipping_due_ != SteadyTime::max())
+      shipping_due_ = SteadyTime::clock::now() + kShippingDelay;
     lock.unlock();
     if (const auto sent = send_batch(); sent) {
       finish_commit();
