@@ -9,10 +9,6 @@ readonly CSHARP_PACKAGES=(
 )
 
 command_sim() {
-  if [[ ${1:-} == volume ]]; then
-    build release quorate-volume-sim
-    exec build/release/tests/volume/quorate-volume-sim "${@:2}"
-  fi
   build release quorate-sim
   exec build/release/tests/sim/quorate-sim "$@"
 }
@@ -22,8 +18,12 @@ command_sim_mount() {
   exec build/release/tests/mount/quorate-mount-sim "$@"
 }
 
+command_sim_volume() {
+  build release quorate-volume-sim
+  exec build/release/tests/volume/quorate-volume-sim "$@"
+}
+
 command_chaos() {
-  if [[ ${1:-} == volume ]]; then run_fuse_chaos tests/volume/volume_chaos.py "${@:2}"; fi
   install_packages "${CHAOS_PACKAGES[@]}"
   build release quorate
   exec /usr/bin/python3 -m tests.chaos "$@"
@@ -50,6 +50,7 @@ run_fuse_chaos() {
 }
 
 command_chaos_mount() { run_fuse_chaos tests/mount/chaos_run.py "$@"; }
+command_chaos_volume() { run_fuse_chaos tests/volume/volume_chaos.py "$@"; }
 
 command_soak() {
   install_packages "${TEST_PACKAGES[@]}"

@@ -1,4 +1,4 @@
-"""A short run of `./dev chaos volume`, and the histories that its checker must not accept."""
+"""A short run of `./dev chaos-volume`, and the histories that its checker must not accept."""
 
 import contextlib
 import random

@@ -47,7 +47,7 @@ def run(folder, seconds, seed, phases, rate=RATE):
 
 
 def main():
-    parser = argparse.ArgumentParser(prog="./dev chaos volume", description=__doc__)
+    parser = argparse.ArgumentParser(prog="./dev chaos-volume", description=__doc__)
     parser.add_argument("--minutes", type=float, default=5, help="shared by all combinations of the modes")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="chooses the faults")
     parser.add_argument("--sync", nargs="+", choices=SYNC_MODES, default=SYNC_MODES)
