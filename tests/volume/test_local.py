@@ -1,0 +1,38 @@
+"""Files that stay on their host."""
+
+from volumes import SHORT_LEASE_MS
+
+LOCAL = ("--local", "*.log", "--local", "/tmp")
+
+
+def files_of(owner):
+    return set(owner.shell("find . ! -type d -printf '%P '").split())
+
+
+def test_local_files_last_for_one_ownership(host):
+    owner = host(*LOCAL)
+    owner.shell("mkdir -p tmp/deep data/tmp; echo x | tee tmp/deep/a data/tmp/b data/c.log d; mv d d.log; mkfifo pipe")
+    assert files_of(owner) == {"tmp/deep/a", "data/tmp/b", "data/c.log", "d.log", "pipe"}
+    owner.stop()
+    assert files_of(owner.start()) == {"data/tmp/b"}
+    owner.shell("test -d tmp/deep")
+
+
+def test_what_leaves_a_local_path_is_replicated(host, take_over):
+    first = host(*LOCAL, lease_ms=SHORT_LEASE_MS)
+    first.shell("""mkdir -p tmp/album/inner; seq 800000 > tmp/large; mv tmp/large large
+                   echo one > tmp/linked; ln tmp/linked linked
+                   echo two > back; mv back tmp; echo three >> tmp/back; mv tmp/back back
+                   echo four | tee tmp/album/inner/photo tmp/album/a.log; ln -s inner/photo tmp/album/cover
+                   mv tmp/album album""")
+    second = take_over(first)
+    assert files_of(second) == {"large", "linked", "back", "album/inner/photo", "album/cover"}
+    assert second.shell("seq 800000 | cmp - large; cat linked back album/cover") == "one\ntwo\nthree\nfour\n"
+
+
+def test_only_the_shm_of_a_database_is_local(host, take_over, connect):
+    first = host(lease_ms=SHORT_LEASE_MS)
+    connect(first / "app.db").run("PRAGMA journal_mode = WAL", "CREATE TABLE t (a)")
+    first.shell("cp app.db copy; mkdir copy-shm; echo x | tee alone-shm text text-shm copy-shm/a")
+    before = files_of(first)
+    assert before - files_of(take_over(first)) == {"app.db-shm"}
