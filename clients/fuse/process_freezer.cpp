@@ -24,11 +24,12 @@ bool has_no_running_thread(pid_t process) {
 
 bool ProcessFreezer::freeze() {
   is_frozen_ = true;
+  std::vector<pid_t> processes = descendants_of(::getpid());
   const SteadyTime deadline = SteadyTime::clock::now() + kFreezeTime;
   std::set<pid_t> seen;
   for (int round = 0; round < kMaxFreezeRounds; ++round) {
     const std::size_t seen_before = seen.size();
-    for (const pid_t process : descendants_of(::getpid())) {
+    for (const pid_t process : processes) {
       if (!seen.insert(process).second) continue;
       // A signal to the process may go to a thread in a held request, and then stops no other.
       for (const ThreadState& thread : threads_of(process)) {
@@ -40,6 +41,7 @@ bool ProcessFreezer::freeze() {
       poll_until(deadline, kStopCheckPause, [process] { return has_no_running_thread(process); });
     }
     if (seen.size() == seen_before) return !seen.empty();
+    processes = descendants_of(::getpid());
   }
   return false;
 }
