@@ -15,6 +15,7 @@ struct HostParts {
 // Has no effect unless this host is the owner. If it fails, the lease runs out instead.
 inline void release_volume(const HostParts& host) {
   constexpr std::chrono::seconds kMaxReleaseTime{2};
+  if (!host.lease.is_valid()) return;
   [[maybe_unused]] const Result<StepOutcome> released = retry_until(
       mount::Clock::now() + kMaxReleaseTime, mount::kRetryPause,
       [&host] { return host.link.try_step({ReleaseStep{.mount = host.lease.owner().mount}}); },

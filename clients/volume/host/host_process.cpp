@@ -56,15 +56,15 @@ class HostProcess {
 
  private:
   Result<OwnershipEnd> stand_by_and_own() {
-    if (auto opened = open(); !opened) {
-      if (signals_.is_stop_requested()) return OwnershipEnd();
-      return fail(opened);
-    }
+    const Result<void> opened = open();
+    const Result<bool> owns = opened ? standby_->wait_for_volume() : fail(opened);
     // From here on, even a host that stops has requests to finish.
     signals_.set_cancelling(false);
-    const Result<bool> owns = standby_->wait_for_volume();
-    if (!owns) return fail(owns);
-    if (!*owns) return OwnershipEnd();
+    if (!owns.value_or(false)) {
+      if (standby_ && standby_->may_own()) release_volume(parts());
+      if (owns || signals_.is_stop_requested()) return OwnershipEnd();
+      return fail(owns);
+    }
     is_owner_ = true;
     const TreeOptions tree{
         .local_patterns = options_.local_patterns, .user = ::geteuid(), .group = ::getegid()};

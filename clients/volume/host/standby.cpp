@@ -23,12 +23,6 @@ Standby::Standby(HostParts host, Follower& follower, StandbyOptions options)
       current_at_(mount::Clock::now()) {}
 
 Result<bool> Standby::wait_for_volume() {
-  const Result<bool> owns = follow_and_take();
-  if (has_tried_ && !owns.value_or(false)) release_volume(host_);
-  return owns;
-}
-
-Result<bool> Standby::follow_and_take() {
   while (!host_.application.poll_stop_request()) {
     const Result<bool> is_current = follower_.advance();
     if (!is_current) return is_current;
@@ -71,7 +65,7 @@ Result<bool> Standby::try_to_take(const VolumeState& state) {
 }
 
 Result<bool> Standby::send_take(bool is_probe) {
-  if (!is_probe) has_tried_ = true;
+  if (!is_probe) may_own_ = true;
   const Result<StepOutcome> outcome =
       host_.link.try_step({TakeStep{.owner = host_.lease.owner(), .is_probe = is_probe}});
   if (!outcome && is_final(outcome.error())) return fail(outcome);

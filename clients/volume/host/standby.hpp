@@ -23,11 +23,12 @@ class Standby {
   // Returns true when this host owns the volume and the follower has caught up since, or false
   // after a request to stop. Waits through outages, so all errors are final.
   Result<bool> wait_for_volume();
+  // Whether it has tried to take the volume. A host that gives up must then release it.
+  bool may_own() const { return may_own_; }
   // For how long the cache has not been known to be current.
   mount::Millis lag() const;
 
  private:
-  Result<bool> follow_and_take();
   Result<bool> try_to_take(const VolumeState& state);
   Result<bool> send_take(bool is_probe);
   void note_outage();
@@ -40,7 +41,7 @@ class Standby {
   SteadyTime yields_until_;
   SteadyTime grace_until_;
   std::atomic<SteadyTime> current_at_;
-  bool has_tried_ = false;
+  bool may_own_ = false;
   bool has_announced_ = false;
 };
 
