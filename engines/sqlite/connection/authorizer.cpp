@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "engines/sqlite/base/request_limits.hpp"
+#include "engines/sqlite/base/volume_mark.hpp"
 
 namespace quorate {
 namespace {
@@ -208,6 +209,9 @@ int Authorizer::decide_pragma(const Action& action) {
   const bool sets = action.second != nullptr && !contains(kPragmasWithArgument, action.first);
   const bool is_main = action.database == nullptr || sqlite3_stricmp(action.database, "main") == 0;
   if (sets && is_main && contains(kSettablePragmas, action.first)) {
+    if (sqlite3_stricmp(action.first, "application_id") == 0 &&
+        volume::spells_volume_mark(action.second))
+      return refuse("This application_id marks a volume. Choose another one.");
     reach_.defines = true;
     return SQLITE_OK;
   }

@@ -8,15 +8,14 @@
 
 #include "core/storage/disk.hpp"
 #include "core/volumes/volume_results.hpp"
+#include "engines/sqlite/base/volume_mark.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
 
 namespace quorate::volume {
 namespace {
 
-// "Qvol", as the file's application id.
-constexpr std::uint32_t kVolumeMark = 0x5176'6f6c;
 constexpr std::size_t kApplicationIdField = 68;
-// As its user version. Any change of the texts below needs a new one.
+// The file's user version. Any change of the texts below needs a new one.
 constexpr int kVolumeSchemaVersion = 1;
 
 // A block's bytes have a table of their own. So the keys stay dense, and SQLite overwrites a block
