@@ -63,8 +63,10 @@ class DatabaseRecovery {
     include(former_.checkpoint);
   }
 
-  Result<RecoveryLosses> run(FileLogStore& log, const Membership& membership) {
+  Result<RecoveryLosses> run(FileLogStore& log, Membership membership) {
     for (const auto& [id, record] : former_.catalog.records()) {
+      // The membership is that of `main`, which may be behind the catalog.
+      if (record.info.is_volume) membership.has_volumes = true;
       if (auto done = keep_or_drop(record); !done) return fail(done);
     }
     Result<void> done = set_others_aside();
