@@ -3798,7 +3798,7 @@ paths:
       summary: Report on a mount
       description: |
         Tells the leader that a mount is running, and renews its lease on all databases that it owns. The leader keeps
-        reports in memory only. The id of another user's mount gets 403.
+        reports in memory only. The id of another user's mount gets 403, as does a standby without a role in its volume.
       parameters:
         - name: id
           in: path

@@ -5,6 +5,7 @@
 
 #include "common/json/json_tree.hpp"
 #include "core/pages/page_step.hpp"
+#include "server/api/admin/database_viewer.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
@@ -89,6 +90,19 @@ JsonTree mount_json(const MountReport& mount) {
           {"silent_ms", mount.silent_ms}};
 }
 
+// A false standby would silence the alert of another tenant's volume. An owner needs no such check,
+// because the volume names it.
+boost::asio::awaitable<Result<void>> check_may_stand_by(const ClusterServices& services,
+                                                        const HttpRequest& request, DatabaseId id) {
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  if (!directory) co_return fail(directory);
+  const Result<DatabaseViewer> viewer = co_await DatabaseViewer::of(services, request);
+  if (!viewer) co_return fail(viewer);
+  if (viewer->sees((*directory)->known_database(id).value_or(DatabaseInfo{.id = id})))
+    co_return Result<void>();
+  co_return fail(ErrorCode::not_permitted, "A standby requires a role in its volume.");
+}
+
 }  // namespace
 
 HandlerResult get_mounts(const ClusterServices& services, const HttpRequest& request) {
@@ -105,6 +119,10 @@ HandlerResult put_mount(const ClusterServices& services, const HttpRequest& requ
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
   Result<MountReport> report = decode_mount_report(services.limits.json, request);
   if (!report) co_return fail(report);
+  if (report->volume != 0 && report->mode == "standby") {
+    const Result<void> allowed = co_await check_may_stand_by(services, request, report->volume);
+    if (!allowed) co_return fail(allowed);
+  }
   MountsCall call{.report = std::move(*report)};
   const Result<MountList> recorded =
       co_await call_mounts(services, std::move(call), services.limits.core.default_timeout);

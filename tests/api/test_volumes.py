@@ -182,6 +182,21 @@ def test_an_admin_of_the_database_suffices_and_is_required(server: Server) -> No
     assert_problem(admin.post(COLLECT, "?id=0000000000000002"), 404, "not_found", reason="unknown_database")
 
 
+def test_only_a_volumes_own_users_are_its_standbys(server: Server, owner: Host) -> None:
+    report = {"mode": "standby", "volume": must(server.get(f"/v1/databases/{owner.name}"))["id"]}
+    must(server.put("/v1/databases/elsewhere", {}))
+    stranger = tenant(server, "stranger", elsewhere="admin")
+    assert_problem(server.put("/v1/mounts/00000000000000a1", report, headers=stranger), 403, "not_permitted")
+    must(server.put("/v1/mounts/00000000000000a2", report, headers=tenant(server, "keeper", **{owner.name: "admin"})))
+    assert [each["id"] for each in must(server.get(f"/db/{owner.name}/v1/volume"))["standbys"]] == ["00000000000000a2"]
+
+
+@pytest.mark.parametrize("mark", ["0x51766f6c", "0X0051766F6C", "+1366716268", "'01366716268 and text'", "1366716268.5"])
+def test_sql_cannot_mark_a_database_as_a_volume(server: Server, mark: str) -> None:
+    response = server.post("/v1/transactions", {"statements": [{"sql": f"PRAGMA Application_Id = {mark}"}]})
+    assert not response.ok and "marks a volume" in response.text
+
+
 def test_the_status_and_the_metrics_show_hosts_and_size(server: Server, owner: Host) -> None:
     Host(server, owner.name).report(mode="standby", host="web2", lag_ms=250)
     shown = must(server.get(f"/db/{owner.name}/v1/volume"))
