@@ -30,6 +30,16 @@ def test_what_leaves_a_local_path_is_replicated(host, take_over):
     assert second.shell("seq 800000 | cmp - large; cat linked back album/cover") == "one\ntwo\nthree\nfour\n"
 
 
+def test_the_journals_of_a_replicated_file_are_never_local(host):
+    first = host()
+    first.shell("mkdir tmp; touch tmp/old")
+    first.stop()
+    second = host(*LOCAL, "--local", "*-wal", "--local", "*-journal")
+    second.shell("mkdir tmp/d; touch a-journal a a-wal tmp/old-wal tmp/new tmp/new-wal tmp/d/b tmp/d/b-wal; mv tmp/d d")
+    second.stop()
+    assert files_of(first.start()) == {"a", "a-journal", "a-wal", "tmp/old", "tmp/old-wal", "d/b", "d/b-wal"}
+
+
 def test_only_the_shm_of_a_database_is_local(host, take_over, connect):
     first = host(lease_ms=SHORT_LEASE_MS)
     connect(first / "app.db").run("PRAGMA journal_mode = WAL", "CREATE TABLE t (a)")

@@ -9,7 +9,7 @@ import socket
 import pytest
 import requests
 from hosted import DIARY, check_fails, outage, wait_command
-from volumes import PATIENCE_S, Cluster, children_of, is_alive, quorate, rows, wait_any_owner, write
+from volumes import PATIENCE_S, SHORT_LEASE_MS, Cluster, children_of, is_alive, quorate, rows, wait_any_owner, write
 
 
 def test_two_hosts_start_in_an_outage_and_create_one_volume(cluster, host):
@@ -41,9 +41,21 @@ def test_files_require_import_which_may_stay_on_all_hosts(host, standby, tmp_pat
 def test_files_that_appear_under_a_standby_are_not_hidden(host, standby):
     owner, waiting = host(), standby()
     (waiting / "stray").write_text("text")
-    assert owner.stop() == 0
-    check_fails(waiting, "is not empty")
-    owner.start()
+    check_fails(waiting, "Move them away")
+    assert owner.is_owner()
+
+
+def test_a_standby_needs_its_program_unless_the_volume_may_have_it(host, standby, tmp_path):
+    host()
+    check_fails(host(command=["no-such-program"], waits=False), "Cannot run no-such-program")
+    (tmp_path / "link").symlink_to("linked/bin")
+    standby(command=["{dir}/program"])
+    standby(command=[tmp_path / "link/program"], path=tmp_path / "linked")
+    standby(command=["program"], path=tmp_path / "searched", PATH=f"{os.environ['PATH']}:{tmp_path}/searched/bin")
+
+
+def test_a_local_pattern_with_the_directory_is_refused(host, tmp_path):
+    check_fails(host("--local", tmp_path / "data/logs", path=tmp_path / "data", waits=False), "from the volume's top")
 
 
 @pytest.mark.parametrize(("flags", "message"), [
@@ -71,7 +83,22 @@ def test_a_deleted_volume_ends_its_hosts_and_is_not_created_again(cluster, name,
     check_fails(owner, "deleted")
     check_fails(waiting, "deleted")
     owner.wait_for(lambda: not is_alive(command))
-    check_fails(owner.start(waits=False), "remove the cache")
+    check_fails(owner.start(waits=False), "this login has no access")
+    advice = f"quorate db create {name} --from {name} --at"
+    assert advice in owner.log()
+    assert advice in quorate(cluster, "volume", "restore", name, "--at", "1", check=False).stderr
+    assert "quorate db delete" in quorate(cluster, "volume", "--help").stdout
+
+
+def test_a_frozen_owner_can_be_copied_while_a_write_waits(cluster, host, tmp_path):
+    owner = host(command=DIARY, lease_ms=SHORT_LEASE_MS)
+    wait_command(owner)
+    with outage(cluster):
+        owner.wait_log("Frozen until")
+        owner.shell("sh -c 'echo held >> diary' > /dev/null 2>&1 & until grep -q held diary; do sleep 0.1; done")
+        owner.run("cp", "-a", ".", tmp_path / "saved")
+        cached = owner.cache / "files" / owner.shell("stat -c %i diary").strip()
+        assert (tmp_path / "saved/diary").read_text() == cached.read_text() == "start\nheld\n"
 
 
 def test_logins_are_checked_and_last_through_a_move(name, host, tmp_path):
@@ -104,7 +131,7 @@ def test_the_command_works_in_the_volume_and_gives_its_exit_code(host, tmp_path)
     done = host(path=data, prefix=["env", "-C", data], command=["sh", "-c", "echo $TZ > zone; exit 7"], waits=False,
                 TZ="Asia/Tokyo")
     assert done.wait_ended() == 7 and not done.is_mounted() and not list(data.iterdir())
-    check_fails(host(command=["no-such-program"], waits=False), "Cannot run no-such-program")
+    check_fails(host(command=["{dir}/missing"], waits=False), "missing: No such file")
     assert host().shell("cat zone") == "Asia/Tokyo\n"
 
 

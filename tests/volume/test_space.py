@@ -41,7 +41,7 @@ def test_the_size_limit_refuses_growth_and_loses_nothing(cluster, host):
     first = host("--local", "*.tmp")
     set_limit(cluster, first, MIB)
     accepted = first.python(FILL)
-    first.wait_log("size limit")
+    first.wait_log("quorate db limit")
     first.shell("seq 100000 > local.tmp")
     for growth in ("truncate -s 2M filling", "fallocate -l 2M filling", "mv local.tmp kept"):
         assert "No space left" in first.run(*growth.split(), check=False, LC_ALL="C").stderr

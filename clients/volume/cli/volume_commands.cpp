@@ -13,6 +13,7 @@
 #include "clients/volume/cli/volume_fork.hpp"
 #include "clients/volume/copy/patient_link.hpp"
 #include "clients/volume/copy/volume_export.hpp"
+#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace volume {
@@ -48,6 +49,16 @@ Result<void> on_found_volume(VolumeCall& call) {
   const auto found = find_volume(call.server.cluster(), call.name, end_of_patience());
   if (!found) return fail(found);
   return Work(call, *found);
+}
+
+Result<void> restore_if_found(VolumeCall& call) {
+  auto found = find_volume(call.server.cluster(), call.name, end_of_patience());
+  if (found) return restore_volume(call, *found);
+  if (found.error().reason == ErrorReason::unknown_database) {
+    found.error().message += " If it was deleted, run `quorate db create " + call.name +
+                             " --from " + call.name + " --at " + call.at + "`.";
+  }
+  return fail(found);
 }
 
 int run_volume_work(VolumeCall& call, VolumeWork work) {
@@ -93,8 +104,8 @@ void add_commands_to(CLI::App& group, std::function<int()>& chosen) {
   add_point_in_time(save, *call);
   named(
       add("move", "Move a volume and its application to a standby", on_found_volume<move_volume>));
-  CLI::App& restore = named(add("restore", "Put a volume back as it was, and keep a fork of it",
-                                on_found_volume<restore_volume>));
+  CLI::App& restore =
+      named(add("restore", "Put a volume back as it was, and keep a fork of it", restore_if_found));
   add_point_in_time(restore, *call)->required();
   restore.add_flag("--yes", call->is_confirmed,
                    "Do not ask for a confirmation. Required without a terminal.");
@@ -107,6 +118,7 @@ void add_volume_commands(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& group = *app.add_subcommand("volume", "List, export, move and restore volumes");
   group.require_subcommand(1);
   volume::add_commands_to(group, chosen);
+  group.footer("`quorate db delete` deletes a volume, and `quorate db limit` sets its size limit.");
 }
 
 }  // namespace quorate

@@ -8,6 +8,7 @@
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/local_application.hpp"
 #include "clients/volume/host/ownership.hpp"
+#include "clients/volume/host/path_checks.hpp"
 #include "clients/volume/host/standby.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 
@@ -24,6 +25,8 @@ Result<void> prepare_host(ApiClient& server, HostOptions& options) {
   const std::filesystem::path working = std::filesystem::current_path(ignored);
   if (!is_restarted_host() && std::ranges::mismatch(*directory, working).in1 == directory->end())
     options.working_directory = working;
+  if (auto found = check_program(options); !found) return found;
+  if (auto valid = check_local_patterns(options); !valid) return valid;
   if (!options.imports) {
     if (auto empty = check_hides_no_files(*directory); !empty) return empty;
   }
@@ -72,7 +75,9 @@ class HostProcess {
   }
 
   Result<void> open() {
-    const StandbyOptions standing{.yields = options_.yields};
+    const StandbyOptions standing{.yields = options_.yields, .check_host = [this] {
+                                    return check_hides_no_files(options_.directory);
+                                  }};
     const VolumeOpening opening(options_, cluster_, application_);
     if (options_.imports) {
       if (auto imported = opening.import_files(server_); !imported) return imported;

@@ -15,15 +15,17 @@ constexpr mount::Millis kGraceTime{3'000};
 
 }  // namespace
 
-Standby::Standby(HostParts host, Follower& follower, StandbyOptions options)
+Standby::Standby(HostParts host, Follower& follower, const StandbyOptions& options)
     : host_(host),
       follower_(follower),
+      check_host_(options.check_host),
       checked_at_(options.started_at),
       yields_until_(options.yields ? mount::Clock::now() + kYieldTime : SteadyTime()),
       current_at_(mount::Clock::now()) {}
 
 Result<bool> Standby::wait_for_volume() {
   while (!host_.application.poll_stop_request()) {
+    if (auto able = check_host_(); !able) return fail(able);
     const Result<bool> is_current = follower_.advance();
     if (!is_current) return is_current;
     note_outage();

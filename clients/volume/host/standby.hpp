@@ -14,11 +14,13 @@ struct StandbyOptions {
   bool yields = false;
   // When the host first tried to reach the cluster.
   SteadyTime started_at = mount::Clock::now();
+  // Called in each round. An error means that this host could not take over, and ends the wait.
+  std::function<Result<void>()> check_host = [] { return Result<void>(); };
 };
 
 class Standby {
  public:
-  Standby(HostParts host, Follower& follower, StandbyOptions options);
+  Standby(HostParts host, Follower& follower, const StandbyOptions& options);
 
   // Returns true when this host owns the volume and the follower has caught up since, or false
   // after a request to stop. Waits through outages, so all errors are final.
@@ -36,6 +38,7 @@ class Standby {
 
   const HostParts host_;
   Follower& follower_;
+  const std::function<Result<void>()> check_host_;
   SteadyTime checked_at_;
   // Before these times, it takes no volume that is free, and none from a silent owner.
   SteadyTime yields_until_;

@@ -32,8 +32,8 @@ Result<void> check_hides_no_files(const std::filesystem::path& directory) {
   if (!*hides) return {};
   return fail(ErrorCode::precondition_failed,
               directory.string() +
-                  " is not empty, and the volume would hide its files. Add --import to copy them "
-                  "into a new volume, or move them away.");
+                  " is not empty, and the volume would hide its files. Move them away. If the "
+                  "volume does not exist yet, --import creates it from them.");
 }
 
 Result<void> VolumeOpening::import_files(ApiClient& server) const {
@@ -63,7 +63,9 @@ Result<VolumeAddress> VolumeOpening::find_or_create() const {
     if (found || found.error().reason != ErrorReason::unknown_database) return found;
     return fail(ErrorCode::not_found,
                 "The volume " + held +
-                    " was deleted, or this is another cluster. Restore it, or remove the cache " +
+                    " was deleted, this login has no access to it, or this is another cluster. If "
+                    "it was deleted, restore it with `quorate db create " +
+                    held + " --from " + held + " --at TIME`, or remove the cache " +
                     options_.cache.string() + " to start with an empty volume.");
   }
   Result<VolumeAddress> found = options_.imports ? wait_for_import() : find(true);

@@ -25,9 +25,18 @@ Locality LocalNames::locality_of(InodeId directory, std::string_view name,
                                  std::uint32_t mode) const {
   if (S_ISSOCK(mode) || S_ISFIFO(mode)) return Locality::by_kind;
   if (S_ISDIR(mode) || patterns_.is_empty()) return Locality::replicated;
-  const bool is_local = patterns_.covers(path_of(directory, name)) &&
-                        (!is_moving() || patterns_.covers(path_of(directory, name, destinations_)));
-  return is_local ? Locality::by_path : Locality::replicated;
+  const auto is_covered = [&](std::string_view each) {
+    return patterns_.covers(path_of(directory, each)) &&
+           (!is_moving() || patterns_.covers(path_of(directory, each, destinations_)));
+  };
+  if (!is_covered(name)) return Locality::replicated;
+  if (!name.ends_with("-wal") && !name.ends_with("-journal")) return Locality::by_path;
+  // A replicated database needs these, even if it arrives after them.
+  const std::string_view base = name.substr(0, name.rfind('-'));
+  if (!is_covered(base)) return Locality::replicated;
+  const TreeName* const database = tree_.names().find(directory, base);
+  const bool is_needed = database != nullptr && database->locality == Locality::replicated;
+  return is_needed ? Locality::replicated : Locality::by_path;
 }
 
 OrObstacle<Locality> LocalNames::locality_of_new(InodeId directory, std::string_view name,

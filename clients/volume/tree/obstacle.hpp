@@ -39,7 +39,7 @@ inline std::unexpected<Obstacle> refuse_with(int error) {
 }
 
 inline constexpr const char* kAtSizeLimit =
-    "the volume would exceed its size limit. Delete files, or raise its max_bytes";
+    "the volume would exceed its size limit. Delete files, or raise it with `quorate db limit`";
 inline constexpr const char* kAtFileLimit = "the volume has reached its limit of files";
 inline constexpr const char* kCacheDiskIsFull = "the disk of the cache is full";
 
