@@ -4,6 +4,19 @@
 #include <unistd.h>
 
 namespace quorate::volume {
+namespace {
+
+// As root, SQLite sets the owner of each journal that it opens, under a shared lock. If that
+// waited, processes that find a hot journal would keep each other from the lock that its rollback
+// needs.
+bool only_repeats_owner(VolumeTree& tree, InodeId inode, const StatusChange& change) {
+  if (change.mode || change.size || change.accessed_ns || change.modified_ns) return false;
+  const OrErrno<struct stat> status = tree.status(inode);
+  return status && change.user.value_or(status->st_uid) == status->st_uid &&
+         change.group.value_or(status->st_gid) == status->st_gid;
+}
+
+}  // namespace
 
 template <typename Value>
 OrErrno<Value> VolumeCalls::settle(OrErrno<Value> outcome, bool must_wait) {
@@ -123,6 +136,7 @@ OrErrno<void> VolumeCalls::rename(InodeId directory, std::string_view name, Inod
 }
 
 OrErrno<struct stat> VolumeCalls::change_status(InodeId inode, const StatusChange& change) {
+  if (only_repeats_owner(tree_, inode, change)) return tree_.change_status(inode, change);
   const OrErrno<struct stat> changed = tree_.change_status(inode, change);
   if (change.size) sqlite_.note_change(inode);
   return settle(

@@ -82,6 +82,15 @@ TEST_CASE_FIXTURE(UncommittedCalls, "A copy of a database waits only at its end"
   CHECK_FALSE(calls->flush(*only_written).has_value());
 }
 
+TEST_CASE_FIXTURE(UncommittedCalls, "Setting the owner waits only if it changes something") {
+  const InodeId file = host.put("a-journal", "");
+  CHECK_FALSE(calls->change_status(file, {.user = 7, .group = 8}).has_value());
+  CHECK(calls->change_status(file, {.user = 7, .group = 8}).has_value());
+  CHECK_FALSE(calls->change_status(file, {.user = 7, .group = 9}).has_value());
+  CHECK_FALSE(calls->change_status(file, {.user = 6}).has_value());
+  CHECK_FALSE(calls->change_status(file, {.mode = 0400, .user = 6}).has_value());
+}
+
 TEST_CASE_FIXTURE(UncommittedCalls, "Nothing waits for a local file, or with --sync response") {
   const char* name = "a";
   SUBCASE("local") {
