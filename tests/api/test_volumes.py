@@ -191,7 +191,7 @@ def test_only_a_volumes_own_users_are_its_standbys(server: Server, owner: Host) 
     assert [each["id"] for each in must(server.get(f"/db/{owner.name}/v1/volume"))["standbys"]] == ["00000000000000a2"]
 
 
-@pytest.mark.parametrize("mark", ["0x51766f6c", "0X0051766F6C", "+1366716268", "'01366716268 and text'", "1366716268.5"])
+@pytest.mark.parametrize("mark", ["0x51766f6c", "0X0051766F6C", "+1366716268", "'01366716268 text'", "1366716268.5"])
 def test_sql_cannot_mark_a_database_as_a_volume(server: Server, mark: str) -> None:
     response = server.post("/v1/transactions", {"statements": [{"sql": f"PRAGMA Application_Id = {mark}"}]})
     assert not response.ok and "marks a volume" in response.text

@@ -10,6 +10,7 @@ from uploads_client import UploadsClient
 from volumes import WITH_OWN_SQLITE, Host, urls_of
 
 CLIENTS = 2
+CAUSES_OF_A_FAILED_STOP = ("no longer owns the volume", "stops without a last commit")
 APPLICATION = ["env", f"PYTHONPATH={pathlib.Path(chaos_journal.__file__).parent}", sys.executable, "-S",
                uploads_application.__file__]
 
@@ -42,10 +43,16 @@ class SupervisedHost(Host):
         self.clients[0].has_response.clear()
         self.clients[0].has_response.wait(within_s)
 
+    def has_ended_as_expected(self):
+        """If the next fault cuts off a host that is stopping, that host must fail, and say why."""
+        if self.process.returncode == 1 and -signal.SIGTERM in self.expected_codes:
+            return any(cause in self.log()[-300:] for cause in CAUSES_OF_A_FAILED_STOP)
+        return self.process.returncode in self.expected_codes
+
     def supervise(self):
         if self.is_running():
             return
-        if self.process is not None and self.process.returncode not in self.expected_codes:
+        if self.process is not None and not self.has_ended_as_expected():
             self.violations.append(f"{self.name} has ended with {self.process.returncode}: {self.log()[-300:]}")
         self.expected_codes = set()
         self.start(waits=False)
