@@ -167,3 +167,11 @@ def test_systemd_hears_of_each_state(cluster, name, host, standby):
         wait_report("WATCHDOG=1\nSTATUS=Standing by.")
         first.process.terminate()
         wait_report("STOPPING=1")
+
+
+def test_a_new_volume_is_as_private_as_its_first_directory(host, tmp_path):
+    (private := tmp_path / "private").mkdir(mode=0o700)
+    for path in (private, None):
+        owner = host(path=path)
+        assert owner.shell("stat -c %a .") == "700\n"
+        assert owner.stop() == 0

@@ -176,3 +176,15 @@ def test_the_originals_stay_within_if_the_parent_is_read_only(host, tmp_path):
     assert owner.shell("ls -A") == "file\n"
     owner.stop()
     assert (data / ".before-quorate/file").read_text() == "kept"
+
+
+def test_nobody_gains_access_by_the_loss_of_an_acl(host, tmp_path):
+    tags = (1, 2, 4, 16, 32)  # the owner, a named user, the group, the mask, others
+    (data := tmp_path / "data").mkdir()
+    for file, permissions in {"a": (6, 6, 0, 6, 0), "b": (6, 0, 4, 4, 4), "c": (6, 6, 4, 6, 4)}.items():
+        (data / file).touch()
+        entries = [struct.pack("<HHI", *each, 1234) for each in zip(tags, permissions, strict=True)]
+        os.setxattr(data / file, "system.posix_acl_access", struct.pack("<I", 2) + b"".join(entries))
+    owner = host("--import", path=data)
+    assert owner.shell("stat -c %a a b c").split() == ["600", "600", "644"]
+    assert owner.log().count("has an ACL") == 3

@@ -9,6 +9,7 @@
 #include <ranges>
 
 #include "clients/volume/copy/escaped_name.hpp"
+#include "clients/volume/copy/mode_without_acl.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {
@@ -50,7 +51,7 @@ bool SourceFile::is_unchanged(const struct stat& now) const {
 }
 
 Result<InodeRow> SourceFile::read_row() const {
-  InodeRow row{.mode = status.st_mode,
+  InodeRow row{.mode = mode_without_acl(path, status.st_mode),
                .user = status.st_uid,
                .group = status.st_gid,
                .size = S_ISREG(status.st_mode) ? static_cast<std::uint64_t>(status.st_size) : 0,

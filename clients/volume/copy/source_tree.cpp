@@ -41,7 +41,7 @@ class SourceScanner {
       return tree_.files.front().refusal("has more files than a volume can hold.");
     if (S_ISLNK(mode)) check_link(file);
     if (::lgetxattr(file.path.c_str(), "system.posix_acl_access", nullptr, 0) > 0)
-      warn(file, "has an ACL, which is not imported. Check the group's permissions.");
+      warn(file, "has an ACL, which is not imported. Some users may lose their access.");
     if (!S_ISDIR(mode) && file.status.st_nlink > 1) {
       const std::pair inode(file.status.st_dev, file.status.st_ino);
       file.first_link = first_links_.try_emplace(inode, file.first_link).first->second;

@@ -6,7 +6,9 @@
 
 #include "clients/fuse/mount_point.hpp"
 #include "clients/fuse/process_freezer.hpp"
+#include "clients/volume/copy/mode_without_acl.hpp"
 #include "clients/volume/host/volume_opening.hpp"
+#include "clients/volume/tree/change_outbox.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -14,6 +16,27 @@ namespace {
 constexpr std::chrono::seconds kWatchdogPause{1};
 constexpr std::chrono::seconds kMaxWriteBackTime{25};
 constexpr std::chrono::seconds kMaxKeeperExitTime{2};
+
+// A new volume takes the mode and owner of the directory that it covers, which may be private.
+Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& directory) {
+  const OrErrno<struct stat> root = tree.status(kRootInode);
+  // All three times are equal until the root first changes.
+  const auto is_last_change = [&](const timespec& time) {
+    return time.tv_sec == root->st_ctim.tv_sec && time.tv_nsec == root->st_ctim.tv_nsec;
+  };
+  if (!root || tree.outbox().first_state().last_inode != kRootInode ||
+      !is_last_change(root->st_atim) || !is_last_change(root->st_mtim))
+    return {};
+  StatusChange change{.mode = S_IRWXU};
+  if (struct stat bare{};
+      !mount::has_dead_mount(directory) && ::stat(directory.c_str(), &bare) == 0) {
+    change = {.mode = mode_without_acl(directory, bare.st_mode),
+              .user = bare.st_uid,
+              .group = bare.st_gid};
+  }
+  if (tree.change_status(kRootInode, change)) return {};
+  return fail(ErrorCode::io_error, "Cannot give the volume the mode of " + directory.string());
+}
 
 }  // namespace
 
@@ -42,6 +65,7 @@ void LocalApplication::announce(const std::string& status) {
 Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
                                      std::function<std::chrono::milliseconds()> time_left) {
   if (auto empty = check_hides_no_files(options_.directory); !empty) return empty;
+  if (auto inherited = inherit_access(tree, options_.directory); !inherited) return inherited;
   if (!options_.relay.ports.empty()) {
     Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
     if (!relay) return fail(relay);
