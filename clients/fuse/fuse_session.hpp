@@ -10,8 +10,10 @@
 
 #include "core/util/error.hpp"
 
+// NOLINTBEGIN(readability-identifier-naming): libfuse has named them.
 struct fuse_lowlevel_ops;
 struct fuse_session;
+// NOLINTEND(readability-identifier-naming)
 
 namespace quorate::mount {
 

@@ -19,7 +19,7 @@ bool has_changed_since(const File& directory, timespec since) {
   const auto ordered = [](timespec time) { return std::pair(time.tv_sec, time.tv_nsec); };
   struct stat status = {};
   timespec now{};
-  return ::fstat(directory.descriptor(), &status) == 0 &&
+  return directory.is_open() && ::fstat(directory.descriptor(), &status) == 0 &&
          ::clock_gettime(CLOCK_REALTIME, &now) == 0 && ordered(since) <= ordered(status.st_mtim) &&
          ordered(status.st_mtim) <= ordered(now);
 }
