@@ -3,6 +3,9 @@
 import subprocess
 from pathlib import Path, PurePosixPath
 
+# These went to another room, and have grown too much for git to recognise them.
+KNOWN_MOVES = {"server/api/routes.cpp": "server/app/routes.cpp"}
+
 
 class NoHistoryError(Exception):
     """The working tree cannot be compared with the commit. The message says what to do."""
@@ -30,6 +33,8 @@ def is_moved(former: PurePosixPath, now: PurePosixPath) -> bool:
 
     C++ that went from server/ to clients/ or common/ only has to keep its name.
     """
+    if KNOWN_MOVES.get(str(former)) == str(now):
+        return True
     if former.parts[0] == "server" and now.parts[0] in ("clients", "common") and now.suffix in (".cpp", ".hpp"):
         return former.name == now.name
     top, directories = former.parent.parts[:2], now.parent.parts
